@@ -8,6 +8,7 @@ using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.Services.Upgrades;
@@ -46,11 +47,12 @@ internal sealed class GroupStack : IAsyncDisposable
         var proposer = NewProposer(first, () => consensus.Note);
         var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
         var sites = new GroupSites(first.Directory, () => desk.DescribeAsync(first.Id), options.ReplaceDeadAfter);
-        (_consensus, Commands) = (consensus, new CommandSender(proposer, first.Id));
+        (_consensus, Commands) = (consensus, new QueueSender(proposer, first.Id));
         var keys = new ReservedKeys(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: true));
         _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
+        Admission = new CommandAdmission(options.Budget, consensus.Queues.Memory, () => first.Alarms);
         Homes = new QueueHomes(keys, Router, FindLedAsync);
         Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
@@ -97,7 +99,9 @@ internal sealed class GroupStack : IAsyncDisposable
     public GroupRouter Router { get; }
 
     /// <summary>Carries out commands of the node itself in the first group.</summary>
-    public CommandSender Commands { get; }
+    public QueueSender Commands { get; }
+
+    public CommandAdmission Admission { get; }
 
     public QueueHomes Homes { get; }
 

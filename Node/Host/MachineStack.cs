@@ -34,8 +34,8 @@ internal sealed class MachineStack : IAsyncDisposable
         var publisher = new MachinePublisher(router, new GroupSenders(router, new Outboxes(router, logger)), groups.Homes);
         var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites);
         _local = NewDirectory(isLinear: false);
-        Replicas = new MachineReplicas(consensus.Loop, publisher, options.ProposalTimeout, logger);
-        Service = new MachinesService(router, new MachineLocator(options.Machines, machines, _local, directory, router));
+        Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, options.ProposalTimeout, logger);
+        Service = new MachinesService(router, new MachineLocator(options.Machines, machines, _local, directory, router), groups.Admission);
         _placing = new Chore("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, logger);
         if (options.Machines.Count > 0)
         {

@@ -43,7 +43,10 @@ public sealed class MachineCore(MachineRegistration registration)
     public int Version => _effects.Version;
 
     /// <summary>The number of commands that the machine has applied in its life.</summary>
-    public ulong Commands { get; private set; }
+    public ulong Commands => _effects.Commands;
+
+    /// <summary>The approximate memory of its timers, published messages and stored replies. The application's state is not included.</summary>
+    public long BytesHeld => _effects.BytesHeld + _sessions.Bytes;
 
     /// <summary>When the next timer is due, in Unix milliseconds; 0 if there is none. The first entry from then on fires it.</summary>
     public ulong NextDue => _effects.NextDue;
@@ -66,7 +69,7 @@ public sealed class MachineCore(MachineRegistration registration)
         {
             using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
             var core = input.ReadByte() == Format ? new MachineCore(registration) : throw new InvalidDataException("its format is unknown");
-            core.Commands = input.ReadUInt64();
+            core._effects.Commands = input.ReadUInt64();
             core._effects.Load(input);
             core.RequireVersion((ulong)core.Version);
             MachineSessions.Load(core._sessions, input);
@@ -156,7 +159,11 @@ public sealed class MachineCore(MachineRegistration registration)
             )
             : null;
 
-    private static string Describe(Exception failure) => $"{failure.GetType().Name}: {failure.Message}";
+    /// <summary>One short line. The message can quote a client's text, and goes to logs and terminals.</summary>
+    private static string Describe(Exception failure) =>
+        string.Concat(
+            $"{failure.GetType().Name}: {failure.Message}".Take(ReasonCharsMax).Select(static one => char.IsControl(one) ? ' ' : one)
+        );
 
     private static byte[] Reason(string reason) => Encoding.UTF8.GetBytes(reason, 0, Math.Min(reason.Length, ReasonCharsMax));
 
@@ -245,8 +252,8 @@ public sealed class MachineCore(MachineRegistration registration)
     private void ApplyCommand(ReadOnlySpan<byte> command)
     {
         _effects.Rejection = null;
+        _effects.Commands++;
         _machine.Apply(_effects, command, NewResult());
-        Commands++;
         if (_effects.Rejection is { } reason)
         {
             MachineRequest.WriteItem(_reply, Reason(reason), MachineStatus.Rejected);

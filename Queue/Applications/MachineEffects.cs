@@ -11,6 +11,9 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Bytes that a waiting message costs besides its payload and its name.</summary>
     private const int MessageBytes = 64;
 
+    /// <summary>Bytes that a timer costs besides the characters of its name.</summary>
+    private const int TimerBytes = 128;
+
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
     private static readonly Comparer<(ulong Due, string Name)> s_order = Comparer<(ulong Due, string Name)>.Create(
         static (one, other) => one.Due != other.Due ? one.Due.CompareTo(other.Due) : string.CompareOrdinal(one.Name, other.Name)
@@ -22,8 +25,14 @@ internal sealed class MachineEffects : MachineContext
     private readonly Queue<PublishedMessage> _messages = new();
     private LogIndex _index;
     private int _version;
+    private long _timerBytes;
 
     public override LogIndex Index => _index;
+
+    public override ulong CommandNumber => Commands;
+
+    /// <summary>The number of commands that the machine has begun to apply.</summary>
+    public ulong Commands { get; set; }
 
     public override DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
 
@@ -44,6 +53,9 @@ internal sealed class MachineEffects : MachineContext
 
     public long BytesWaiting { get; private set; }
 
+    /// <summary>The approximate memory of the timers and the messages.</summary>
+    public long BytesHeld => _timerBytes + BytesWaiting;
+
     /// <summary>Why the current command is rejected; null if it is not.</summary>
     public string? Rejection { get; set; }
 
@@ -60,7 +72,12 @@ internal sealed class MachineEffects : MachineContext
         Set(name, (ulong)(ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond);
     }
 
-    public override bool CancelTimer(string name) => _timers.Remove(name, out var due) && _schedule.Remove((due, name));
+    public override bool CancelTimer(string name)
+    {
+        var wasSet = _timers.Remove(name, out var due) && _schedule.Remove((due, name));
+        _timerBytes -= wasSet ? Cost(name) : 0;
+        return wasSet;
+    }
 
     /// <summary>Removes the first timer if its time has come, and returns its name; otherwise null.</summary>
     public string? TakeDue() => _schedule.Min is (var due, { } name) && due <= Clock && CancelTimer(name) ? name : null;
@@ -125,6 +142,8 @@ internal sealed class MachineEffects : MachineContext
         }
     }
 
+    private static long Cost(string timer) => TimerBytes + (sizeof(char) * timer.Length);
+
     private static long Cost(in PublishedMessage message) => MessageBytes + message.Queue.Length + message.Payload.Length;
 
     /// <summary>Text that is not valid would be another one after a snapshot.</summary>
@@ -139,6 +158,7 @@ internal sealed class MachineEffects : MachineContext
         _ = CancelTimer(name);
         _timers.Add(name, due);
         _schedule.Add((due, name));
+        _timerBytes += Cost(name);
     }
 
     private void Add(string queue, byte[] payload)

@@ -35,8 +35,7 @@ internal sealed class Ledger() : ReplicatedMachine<Transfer, string, long>(Contr
         }
         else if (command.Delay > TimeSpan.Zero)
         {
-            // Commands can share an index, but no timer fires between them.
-            var timer = $"{context.Index}/{_books.Scheduled.Count}";
+            var timer = $"{context.CommandNumber}";
             _books.Scheduled.Add(timer, command);
             context.SetTimer(timer, context.Time + command.Delay);
         }

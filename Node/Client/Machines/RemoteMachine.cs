@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -9,13 +11,16 @@ namespace Wetware.Client;
 /// <summary>A replicated state machine of an application, called through any node. Safe for concurrent use.</summary>
 public sealed class RemoteMachine
 {
-    private readonly MachineCalls _calls;
-    private readonly MachineSender _sender;
+    private readonly MachineLink _link;
+    private readonly MachineLink _staleLink;
+    private readonly MachineBatcher _batcher;
+    private readonly MachineFailures _failures;
+    private readonly string _spanName;
 
     internal RemoteMachine(ISessionSource source, string name)
     {
-        (Name, _calls) = (name, new MachineCalls(source, name));
-        _sender = new MachineSender(_calls);
+        (_link, _staleLink) = (new(source, name, isStale: false), new(source, name, isStale: true));
+        (Name, _batcher, _failures, _spanName) = (name, new(_link), new(name), $"execute {name}");
     }
 
     /// <summary>The name of the machine.</summary>
@@ -27,16 +32,8 @@ public sealed class RemoteMachine
     /// <exception cref="WetwareException">
     /// The machine is unknown, has stopped or has rejected the command, the command is too large or not granted, or no quorum answered.
     /// </exception>
-    public ValueTask<byte[]> ExecuteAsync(ReadOnlySpan<byte> command, CancellationToken cancellationToken = default)
-    {
-        if (WetwareTelemetry.Activities.HasListeners())
-        {
-            return new(TraceAsync(command.ToArray(), reply: null, cancellationToken));
-        }
-
-        var call = _sender.Add(command, reply: null, cancellationToken);
-        return new(call, call.Version);
-    }
+    public ValueTask<byte[]> ExecuteAsync(ReadOnlySpan<byte> command, CancellationToken cancellationToken = default) =>
+        ReturnReplyAsync(Begin(command, cancellationToken), cancellationToken);
 
     /// <summary>Executes a command exactly once, and writes its reply to a buffer instead of allocating one.</summary>
     /// <param name="command">Copied before this method returns. Concurrent commands can take effect in any order.</param>
@@ -46,51 +43,76 @@ public sealed class RemoteMachine
     public ValueTask ExecuteAsync(ReadOnlySpan<byte> command, IBufferWriter<byte> reply, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reply);
-        if (WetwareTelemetry.Activities.HasListeners())
-        {
-            return new(TraceAsync(command.ToArray(), reply, cancellationToken));
-        }
-
-        var call = _sender.Add(command, reply, cancellationToken);
-        return new(call, call.Version);
+        return WriteReplyAsync(Begin(command, cancellationToken), reply, cancellationToken);
     }
 
     /// <summary>Answers a query linearizably: the state includes every command that completed before the call.</summary>
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no quorum answered.</exception>
     public Task<byte[]> QueryAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
-        AskAsync(Encode(query), isStale: false, cancellationToken);
+        AskAsync(_link, Encode(query), cancellationToken);
 
     /// <summary>Answers a query from what one replica has, which may be behind. It needs no quorum.</summary>
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no replica answered.</exception>
     public Task<byte[]> QueryStaleAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
-        AskAsync(Encode(query), isStale: true, cancellationToken);
+        AskAsync(_staleLink, Encode(query), cancellationToken);
 
-    private static byte[] Encode(ReadOnlySpan<byte> query)
+    private static MachineCall Begin(ReadOnlySpan<byte> command, CancellationToken cancellationToken)
     {
-        PeerText.Require("a query", query.Length, ExceededLimit.Of(MachineLimits.CommandBytesMax));
-        return new MachineRequest(MachineRequestKind.Query).Encode(query);
+        PeerText.Require("a command", command.Length, ExceededLimit.Of(MachineLimits.CommandBytesMax));
+        cancellationToken.ThrowIfCancellationRequested();
+        return MachineCall.Of(new(MachineRequestKind.Execute), command);
     }
 
-    private async Task<byte[]> TraceAsync(byte[] command, IBufferWriter<byte>? reply, CancellationToken cancellationToken)
+    private static MachineCall Encode(ReadOnlySpan<byte> query)
     {
-        using var span = WetwareTelemetry.Activities.StartActivity($"execute {Name}", ActivityKind.Client);
+        PeerText.Require("a query", query.Length, ExceededLimit.Of(MachineLimits.CommandBytesMax));
+        return MachineCall.Of(new(MachineRequestKind.Query), query);
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<byte[]> ReturnReplyAsync(MachineCall call, CancellationToken cancellationToken)
+    {
+        var reply = ReplyOf(call, await SubmitAsync(call, cancellationToken).ConfigureAwait(false)).ToArray();
+        call.Return();
+        return reply;
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask WriteReplyAsync(MachineCall call, IBufferWriter<byte> reply, CancellationToken cancellationToken)
+    {
+        var status = await SubmitAsync(call, cancellationToken).ConfigureAwait(false);
+        reply.Write(ReplyOf(call, status));
+        call.Return();
+    }
+
+    private ValueTask<MachineStatus> SubmitAsync(MachineCall call, CancellationToken cancellationToken) =>
+        WetwareTelemetry.Activities.HasListeners() ? TraceAsync(call, cancellationToken) : _batcher.JoinAsync(call, cancellationToken);
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<MachineStatus> TraceAsync(MachineCall call, CancellationToken cancellationToken)
+    {
+        using var span = WetwareTelemetry.Activities.StartActivity(_spanName, ActivityKind.Client);
         span?.SetTag("wetware.machine.name", Name);
         try
         {
-            var call = _sender.Add(command, reply, cancellationToken);
-            return await new ValueTask<byte[]>(call, call.Version).ConfigureAwait(false);
+            var status = await _batcher.JoinAsync(call, cancellationToken).ConfigureAwait(false);
+            _ = ReplyOf(call, status);
+            return status;
         }
-        catch (WetwareException failure)
+        catch (Exception failure)
         {
-            span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Reason.ToString());
+            span.Fail(SpanErrors.Word(failure), failure.Message);
             throw;
         }
     }
 
-    private async Task<byte[]> AskAsync(byte[] request, bool isStale, CancellationToken cancellationToken)
+    private async Task<byte[]> AskAsync(MachineLink link, MachineCall call, CancellationToken cancellationToken)
     {
-        var (reply, _) = await _calls.SendAsync(request, isStale, cancellationToken).ConfigureAwait(false);
-        var status = (MachineStatus)reply.Span[0];
-        return status == MachineStatus.Ok ? reply[1..].ToArray() : throw _calls.Failure(status, reply.Span[1..], isQuery: true);
+        var answer = ReplyOf(call, await link.SendAsync(call, cancellationToken).ConfigureAwait(false)).ToArray();
+        call.Return();
+        return answer;
     }
+
+    private ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) =>
+        status == MachineStatus.Ok ? call.Reply.Span : throw _failures.Of(status, call.Reply.Span, isQuery: call.IsIdempotent);
 }

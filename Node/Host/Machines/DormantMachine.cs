@@ -21,6 +21,8 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
 
     public long Bytes => (_stored?.Bytes.Length ?? 0) + _entryBytes;
 
+    public long BytesHeld => _entries is { } kept ? _entryBytes + ((long)Limits.JobBytes * kept.Count) : 0;
+
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         _entries?.Add((index, time, entry.ToArray()));
@@ -39,15 +41,8 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
 
     private sealed class Copy(StoredMachine? stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
     {
-        public void WriteTo(IBufferWriter<byte> output)
-        {
-            var later = entries ?? throw new IOException($"{trouble}, and too many of its entries wait");
-            using var section = new ChunkWriter(output);
-            using var saved = stored?.OpenSaved();
-            saved?.CopyTo(section);
-            section.End();
-            StoredMachine.WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
-        }
+        public void WriteTo(IBufferWriter<byte> output) =>
+            StoredMachine.WriteUnapplied(output, stored, entries ?? throw new IOException($"{trouble}, and too many of its entries wait"));
 
         public void Dispose() => stored?.Bytes.Dispose();
     }

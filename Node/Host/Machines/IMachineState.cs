@@ -12,6 +12,9 @@ internal interface IMachineState : IDisposable
     /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>
     long Bytes { get; }
 
+    /// <summary>The approximate memory that the node holds for it, without the application's own state. Safe for concurrent use.</summary>
+    long BytesHeld { get; }
+
     void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry);
 
     /// <summary>Captures the state after the entries so far, as the two sections that <see cref="StoredMachine"/> reads.</summary>

@@ -18,14 +18,14 @@ internal sealed class MachineRunner : IMachineState
     private readonly ILogger _logger;
     private readonly KeyValuePair<string, object?> _tag;
 
-    // Guards the inboxes, the waiters and changes of the trouble. The thread waits on it.
+    // Guards the inboxes and changes of the trouble. The thread waits on it.
     private readonly object _gate = new();
-    private readonly Dictionary<(ulong Session, ulong Number), TaskCompletionSource<byte[]?>> _waiters = [];
     private MachineInbox _arriving = new();
     private MachineInbox _running = new();
     private volatile string _trouble = "";
     private volatile bool _isBacklogged;
     private long _bytes;
+    private long _coreBytes;
 
     /// <param name="registration">The machine.</param>
     /// <param name="stored">The snapshot from which it starts, and which it disposes of; null for the initial state.</param>
@@ -46,10 +46,15 @@ internal sealed class MachineRunner : IMachineState
 
     public long Bytes => Volatile.Read(ref _bytes);
 
+    public long BytesHeld => _trouble.Length > 0 ? 0 : Volatile.Read(ref _coreBytes) + _arriving.Bytes + _running.Bytes;
+
+    /// <summary>The requests that wait for replies.</summary>
+    public ReplyWaiters Waiters { get; } = new();
+
     /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
     public bool IsBacklogged => _isBacklogged;
 
-    /// <summary>A machine that has stopped drops entries. It writes no snapshot, so the log keeps them for the next start.</summary>
+    /// <summary>A machine that has stopped drops entries. <see cref="MachineHistory"/> finds them in the log.</summary>
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         lock (_gate)
@@ -62,28 +67,16 @@ internal sealed class MachineRunner : IMachineState
         }
     }
 
-    public IStateCapture Capture() => Post(new SaveJob(_registration.Name, bytes => Volatile.Write(ref _bytes, bytes)), bytes: 0);
+    public IStateCapture Capture() => Post(new SaveJob(_registration.Name, CountSaved), bytes: 0);
+
+    /// <summary>Learns the size of its part of a snapshot.</summary>
+    public void CountSaved(long bytes) => Volatile.Write(ref _bytes, bytes);
 
     /// <summary>Runs a function on the thread, after the entries so far.</summary>
     /// <param name="call">The function.</param>
     /// <param name="bytes">The memory that it holds while it waits.</param>
     /// <exception cref="WetwareException">The machine has stopped.</exception>
     public Task<T> CallAsync<T>(Func<MachineCore, T> call, int bytes = 0) => Post(new CallJob<T>(call), bytes).Task;
-
-    /// <summary>Waits for the reply to an entry that is about to be proposed. Call <see cref="Forget"/> afterwards.</summary>
-    /// <returns>The reply; null if the machine stops, or another caller with the same request gives up.</returns>
-    public Task<byte[]?> Expect(in MachineRequest request)
-    {
-        lock (_gate)
-        {
-            var key = (request.Session, request.Number);
-            return _trouble.Length > 0 ? Task.FromResult<byte[]?>(null)
-                : _waiters.TryGetValue(key, out var waiter) ? waiter.Task
-                : (_waiters[key] = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-        }
-    }
-
-    public void Forget(in MachineRequest request) => TakeWaiter(request)?.SetResult(null);
 
     /// <summary>Ends the thread after its current entry, without waiting for that.</summary>
     public void Dispose() => Stop($"this replica of machine '{_registration.Name}' has ended");
@@ -119,7 +112,7 @@ internal sealed class MachineRunner : IMachineState
         try
         {
             var core = Start(stored);
-            for (_observed(core); Take(); _observed(core))
+            for (Report(core); Take(); Report(core))
             {
                 var (started, commands) = (Stopwatch.GetTimestamp(), core.Commands);
                 Work(core);
@@ -141,6 +134,12 @@ internal sealed class MachineRunner : IMachineState
                 _observed(null);
             }
         }
+    }
+
+    private void Report(MachineCore core)
+    {
+        Volatile.Write(ref _coreBytes, core.BytesHeld);
+        _observed(core);
     }
 
     private MachineCore Start(StoredMachine? stored)
@@ -187,20 +186,12 @@ internal sealed class MachineRunner : IMachineState
             var reply = core.Apply(index, time, _running[range]);
             if (request.Kind is MachineRequestKind.Execute or MachineRequestKind.OpenSession)
             {
-                TakeWaiter(request)?.SetResult(reply.ToArray());
+                Waiters.Answer(request, reply);
             }
             else if (core.Version != version)
             {
                 Log.Switched(_logger, _registration.Name, core.Version, index.Value);
             }
-        }
-    }
-
-    private TaskCompletionSource<byte[]?>? TakeWaiter(in MachineRequest request)
-    {
-        lock (_gate)
-        {
-            return _waiters.Remove((request.Session, request.Number), out var waiter) ? waiter : null;
         }
     }
 
@@ -220,12 +211,7 @@ internal sealed class MachineRunner : IMachineState
                 item.Job?.Fail(reason);
             }
 
-            foreach (var waiter in _waiters.Values)
-            {
-                waiter.SetResult(null);
-            }
-
-            _waiters.Clear();
+            Waiters.Close();
             _arriving = new();
             Monitor.Pulse(_gate);
             return true;

@@ -17,6 +17,10 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     private volatile IMachineState? _state;
     private volatile Action<MachineCore?>? _observed;
 
+    // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded.
+    private LogIndex _first;
+    private LogIndex _last;
+
     /// <summary>The name of the machine; empty if the group has none.</summary>
     public string Name { get; private set; } = "";
 
@@ -25,6 +29,9 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 
     /// <summary>The latest time of the machine's entries.</summary>
     public ulong Clock { get; private set; }
+
+    /// <summary>Makes the snapshots after the machine has stopped; null for a group that does not run.</summary>
+    public MachineHistory? History { get; set; }
 
     /// <summary>Reports the core on its thread after it has worked, or null on any thread when the replica applies no entries.</summary>
     public void Watch(Action<MachineCore?> observed)
@@ -48,24 +55,36 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
             && MachineLimits.IsName(name)
         )
         {
+            _first = index;
             Start(name, null);
         }
 
         if (_state is { } state)
         {
-            Clock = Math.Max(Clock, time);
+            (Clock, _last) = (Math.Max(Clock, time), index);
             state.Append(index, time, entry);
         }
     }
 
     /// <summary>Adds the machine, if there is one, to a capture of the queue machine.</summary>
-    public IStateCapture Capture(IStateCapture queues) => _state is { } state ? new Joined(Name, Clock, state.Capture(), queues) : queues;
+    public IStateCapture Capture(IStateCapture queues) =>
+        _state switch
+        {
+            null => queues,
+            MachineRunner { Trouble.Length: > 0 } stopped when History is { } history => new Joined(
+                Name,
+                Clock,
+                history.Capture(_first, _last, stopped.CountSaved),
+                queues
+            ),
+            var state => new Joined(Name, Clock, state.Capture(), queues),
+        };
 
     /// <summary>Replaces the state by that of a snapshot, which the machine's thread then reads.</summary>
     public void Load(StoredMachine? stored)
     {
         Dispose();
-        (_state, Name, Clock) = (null, "", stored?.Clock ?? 0);
+        (_state, Name, Clock, _first, _last) = (null, "", stored?.Clock ?? 0, default, default);
         if (stored is not null)
         {
             Start(stored.Name, stored);

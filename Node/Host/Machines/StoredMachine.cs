@@ -10,7 +10,7 @@ namespace Wetware.Host.Machines;
 /// <summary>
 /// The part of a group's snapshot that belongs to a machine of the application. It precedes the state of the queue machine: "WWM1", the
 /// clock, the name after its length, and two sections. The first is what the machine has saved, and is empty before its first snapshot. The
-/// second has the entries after that. Only a node without the machine's code writes some: so it can store, verify and restore the machine.
+/// second has the entries after that. Only a replica that has stopped or lacks the code writes some: so it still has backups.
 /// </summary>
 /// <param name="Name">The name of the machine.</param>
 /// <param name="Clock">The latest time of its entries.</param>
@@ -68,8 +68,21 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
         output.Write(Encoding.ASCII.GetBytes(name));
     }
 
-    /// <summary>Writes the second section.</summary>
-    public static void WriteEntries(IBufferWriter<byte> output, IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> entries)
+    /// <summary>Writes both sections without the machine's code, and returns their size.</summary>
+    /// <param name="output">Receives them.</param>
+    /// <param name="stored">The last snapshot; null if there is none.</param>
+    /// <param name="later">The entries after it.</param>
+    public static long WriteUnapplied(IBufferWriter<byte> output, StoredMachine? stored, IEnumerable<(LogIndex, ulong, byte[])> later)
+    {
+        using var section = new ChunkWriter(output);
+        using var saved = stored?.OpenSaved();
+        saved?.CopyTo(section);
+        section.End();
+        return section.Length + WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
+    }
+
+    /// <summary>Writes the second section, and returns its size.</summary>
+    public static long WriteEntries(IBufferWriter<byte> output, IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> entries)
     {
         using var section = new ChunkWriter(output);
         using var writer = new BinaryWriter(section);
@@ -82,6 +95,7 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
         }
 
         section.End();
+        return section.Length;
     }
 
     public Stream OpenSaved() => new ChunkReader(Bytes, SavedAt);

@@ -5,8 +5,15 @@ namespace Wetware.Protocol.Machines;
 /// <summary>What a state machine can know and do while it applies an entry. It is the same on every replica.</summary>
 public abstract class MachineContext
 {
-    /// <summary>The index of the log entry. Commands that a client sends together share one.</summary>
+    /// <summary>The index of the log entry. It is no id of a command, because those of one batch share it; see <see cref="CommandNumber"/>.</summary>
     public abstract LogIndex Index { get; }
+
+    /// <summary>
+    /// The number of the command in the life of the machine, from 1 on, without gaps. Rejected commands count. Outside
+    /// <see cref="IReplicatedMachine.Apply"/>, it is that of the last command.
+    /// </summary>
+    /// <remarks>A context of a test that does not override it has one command in each entry.</remarks>
+    public virtual ulong CommandNumber => Index.Value;
 
     /// <summary>When the leader took the entry, to the millisecond. It never goes back.</summary>
     public abstract DateTimeOffset Time { get; }

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Wetware.Protocol.Machines;
 
 /// <summary>The limits of the state machines of applications. They are constants, because all replicas must agree on them.</summary>
@@ -26,8 +28,12 @@ public static class MachineLimits
 
     internal const string NameRule = "the name of a machine has 1 to 255 letters, digits and '-_./', and does not start with 'ww/'";
 
+    private static readonly SearchValues<char> s_nameChars = SearchValues.Create(
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./"
+    );
+
     internal static bool IsName(string name) =>
         name.Length is > 0 and <= NameBytesMax
         && !name.StartsWith("ww/", StringComparison.Ordinal)
-        && name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_' or '.' or '/');
+        && !name.AsSpan().ContainsAnyExcept(s_nameChars);
 }

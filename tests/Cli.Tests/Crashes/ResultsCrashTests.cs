@@ -99,7 +99,7 @@ public sealed class ResultsCrashTests
             PeerId.None,
             TestContext.Current.CancellationToken
         );
-        var queues = new CommandSender(new Leader(remote), new GroupId(1));
+        var queues = new QueueSender(new Leader(remote), new GroupId(1));
         var queue = (
             await queues.ExecuteAsync(
                 QueueCommand.CreateQueue(CrawlNames.Results(1), new() { IsPacked = true, IsCompressed = true }),

@@ -17,7 +17,7 @@ public sealed class CommandBatcherTests : IAsyncLifetime
     private readonly Lock _gate = new();
     private readonly QueueMachine _machine = new();
     private readonly List<int> _sizes = [];
-    private readonly CommandSender _sender;
+    private readonly QueueSender _sender;
     private TaskCompletionSource? _open;
     private QueueId _queue;
     private ulong _index;

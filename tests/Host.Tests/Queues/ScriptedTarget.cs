@@ -7,7 +7,7 @@ namespace Wetware.Host.Tests.Queues;
 /// <summary>A node whose answers a test decides.</summary>
 internal sealed class ScriptedTarget(Func<ReadOnlyMemory<byte>, Task<Outcome>> propose) : ICommandTarget
 {
-    public static CommandSender Sender(Func<ReadOnlyMemory<byte>, Task<Outcome>> propose, TimeSpan? outageMax = null) =>
+    public static QueueSender Sender(Func<ReadOnlyMemory<byte>, Task<Outcome>> propose, TimeSpan? outageMax = null) =>
         new(new ScriptedTarget(propose), new GroupId(1)) { OutageMax = outageMax ?? TimeSpan.FromMinutes(1) };
 
     public ValueTask<Outcome> ProposeAsync(

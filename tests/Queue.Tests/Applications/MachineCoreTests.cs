@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using FsCheck.Fluent;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
@@ -157,6 +158,27 @@ public sealed class MachineCoreTests
         }
     }
 
+    [Fact]
+    public void Each_command_of_a_batch_has_a_number_of_its_own_also_after_a_snapshot()
+    {
+        var registration = new MachineRegistration("ids", static () => new Numbering());
+        var core = new MachineCore(registration);
+        _ = core.Apply(new(1), 1, new MachineRequest(MachineRequestKind.Switch, Number: 1).Encode());
+        var session = BitConverter.ToUInt64(core.Apply(new(2), 1, new MachineRequest(MachineRequestKind.OpenSession).Encode())[1..]);
+        _ = core.Apply(new(3), 1, Encode(session, 1, [], [], []));
+        core = MachineCore.Load(registration, Save(core));
+        var held = core.BytesHeld;
+        _ = core.Apply(new(4), 1, Encode(session, 2, [], []));
+        Assert.Equal([(4UL, 4UL), (4UL, 5UL)], ((Numbering)core.Machine).Seen);
+        Assert.InRange(core.BytesHeld - held, 2 * 128, 1_024);
+
+        // A client's text in the exception cannot forge a line of a log.
+        var stopped = Assert.Throws<MachineStoppedException>(() =>
+            _ = core.Apply(new(5), 1, Encode(session, 3, "a\n\u001b[0m"u8.ToArray()))
+        );
+        Assert.Equal("machine 'ids' has stopped at entry 5: FormatException: a  [0m", stopped.Message);
+    }
+
     private static MemoryStream Save(MachineCore core)
     {
         var snapshot = new MemoryStream();
@@ -205,6 +227,25 @@ public sealed class MachineCoreTests
             Assert.Equal(reply, Second.Apply(index, Time, entry).ToArray());
             return reply;
         }
+    }
+
+    private sealed class Numbering : IReplicatedMachine
+    {
+        public List<(ulong Index, ulong Number)> Seen { get; } = [];
+
+        public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+        {
+            Seen.Add(
+                command.IsEmpty ? (context.Index.Value, context.CommandNumber) : throw new FormatException(Encoding.UTF8.GetString(command))
+            );
+            context.SetTimer($"{context.CommandNumber}", context.Time.AddDays(1));
+        }
+
+        public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => throw new NotSupportedException();
+
+        public void Save(Stream output, int version) { }
+
+        public void Load(Stream input, int version) { }
     }
 
     private sealed class Idle : IReplicatedMachine

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -12,7 +11,8 @@ namespace Wetware.Client;
 /// Sends commands to one placement group, each with effect exactly once. A command contains a command session and a number. So a command
 /// whose outcome is unknown can be sent again, through the same node or another one. Safe for concurrent use.
 /// </summary>
-internal sealed class CommandSender : IQueueCommands
+/// <typeparam name="TStatus">The status of a reply.</typeparam>
+internal abstract class CommandSender<TStatus>
 {
     /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
@@ -26,52 +26,24 @@ internal sealed class CommandSender : IQueueCommands
     private readonly ICommandTarget _target;
     private readonly GroupId _group;
     private readonly CommandSessions _sessions;
-    private readonly CommandBatcher _messages;
-    private readonly CommandBatcher _puts;
-    private readonly QueueTelemetry _telemetry = new();
 
     /// <param name="target">Takes the commands to the leader.</param>
-    /// <param name="group">The placement group.</param>
-    /// <param name="allInFlight">Counts the batches of the client's senders; null if this is the only one.</param>
-    public CommandSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
-    {
-        (_target, _group) = (target, group);
-        _sessions = new CommandSessions(OpenSessionAsync);
-        _messages = new CommandBatcher(this, allInFlight ?? new());
-        _puts = new CommandBatcher(this, new());
-    }
+    /// <param name="group">The placement group, if the target needs one.</param>
+    /// <param name="places">The replies that a command session keeps.</param>
+    protected CommandSender(ICommandTarget target, GroupId group, int places) =>
+        (_target, _group, _sessions) = (target, group, new CommandSessions(OpenSessionAsync, places));
 
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
-    public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
-    {
-        var pending = PooledCommand.Of(command);
-        await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
-        var reply = pending.CopyReply();
-        pending.Return();
-        _telemetry.Learn(command, reply);
-        return reply;
-    }
-
-    /// <summary>Carries out a command, which then has its reply. It allocates nothing unless an attempt fails.</summary>
-    public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
-        QueueTelemetry.NameIfWatched(command) is { } name
-            ? _telemetry.WatchAsync(name, command, this, cancellationToken)
-            : SubmitAsync(command, cancellationToken);
-
-    /// <summary>Sends a command, in a batch if it can share one. A recorded trace shows the way of a single message.</summary>
-    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested || !CommandBatcher.CanJoin(command) || Activity.Current is { Recorded: true }
-            ? SendAsync(command, cancellationToken)
-            : (CommandBatcher.IsPut(command) ? _puts : _messages).SendAsync(command, cancellationToken);
+    /// <summary>What a command waits for, in the message of a timeout.</summary>
+    protected abstract string Awaited { get; }
 
     /// <summary>Sends a command until it is committed, or the deadline has passed. This is the retry loop of the write path.</summary>
     /// <param name="command">The command, which gets the reply.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <param name="secret">For the command that opens a session, its random number; otherwise null.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    public async ValueTask<QueueStatus> SendAsync(PooledCommand command, CancellationToken cancellationToken, ulong? secret = null)
+    public async ValueTask<TStatus> SendAsync(PendingCommand<TStatus> command, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         CommandSessions.Place? place = null;
@@ -82,9 +54,9 @@ internal sealed class CommandSender : IQueueCommands
             {
                 if (bytes.IsEmpty)
                 {
-                    place = secret is null ? await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false) : null;
-                    bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? secret.GetValueOrDefault());
-                    attempts = new Attempts(OutageMax);
+                    place = command.IsIdempotent ? null : await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
+                    bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? 0);
+                    attempts = new Attempts(this, command.IsIdempotent);
                 }
 
                 var outcome = await AttemptAsync(bytes, command.ReplyBuffer, attempts, cancellationToken).ConfigureAwait(false);
@@ -96,10 +68,10 @@ internal sealed class CommandSender : IQueueCommands
                     continue;
                 }
 
-                command.ReadReply(outcome.Reply);
-                if (command.Status != QueueStatus.SessionUnknown || place is null)
+                var status = command.ReadReply(outcome.Reply);
+                if (place is null || !IsSessionUnknown(status))
                 {
-                    return command.Status;
+                    return status;
                 }
 
                 // The cluster closes sessions that were idle for long. A command that was sent once and rejected had no effect, and can be
@@ -118,6 +90,14 @@ internal sealed class CommandSender : IQueueCommands
             }
         }
     }
+
+    /// <summary>Opens a command session, and returns its number. One may be opened twice; the unused one expires.</summary>
+    protected abstract Task<ulong> OpenSessionAsync(ulong secret);
+
+    protected abstract bool IsSessionUnknown(TStatus status);
+
+    /// <summary>The failure of a command that had no effect, because nodes refuse commands until an operator acts.</summary>
+    protected abstract WetwareException Refuse(string reason);
 
     /// <summary>Sends a command once. If it throws, the target may still be using the command and the buffer.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
@@ -146,28 +126,24 @@ internal sealed class CommandSender : IQueueCommands
         }
     }
 
-    private async Task<ulong> OpenSessionAsync()
-    {
-        // The number of the session contains a part of this one, so that other clients cannot guess it and use the session. If the outcome
-        // is unknown, a session may be opened twice. The unused one expires.
-        var secret = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var command = PooledCommand.Of(QueueCommand.OpenSession);
-        await SendAsync(command, CancellationToken.None, secret).ConfigureAwait(false);
-        var session = command.CopyReply().Session;
-        command.Return();
-        return session;
-    }
+    /// <summary>The number of the session contains a part of a secret, so that other clients cannot guess it and use the session.</summary>
+    private Task<ulong> OpenSessionAsync() => OpenSessionAsync(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     /// <summary>What the attempts of one command have shown, and when they end.</summary>
-    private struct Attempts(TimeSpan outageMax)
+    private struct Attempts(CommandSender<TStatus> sender, bool isIdempotent)
     {
         private readonly long _started = Stopwatch.GetTimestamp();
         private long _refusedAt;
 
         /// <summary>Whether an attempt with an unknown outcome may have taken effect.</summary>
-        public bool IsInDoubt { get; set; }
+        public bool IsInDoubt
+        {
+            readonly get;
+            set => field = value && !isIdempotent;
+        }
 
-        public readonly TimeSpan Left => TimeSpan.FromMilliseconds(Math.Clamp((outageMax - Elapsed).TotalMilliseconds, 0, int.MaxValue));
+        public readonly TimeSpan Left =>
+            TimeSpan.FromMilliseconds(Math.Clamp((sender.OutageMax - Elapsed).TotalMilliseconds, 0, int.MaxValue));
 
         private readonly TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
 
@@ -180,19 +156,18 @@ internal sealed class CommandSender : IQueueCommands
                 _refusedAt = _refusedAt == 0 ? Stopwatch.GetTimestamp() : _refusedAt;
                 if (Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
                 {
-                    var reason = IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Storage;
-                    throw new WetwareException(reason, outcome.Reason, new StorageException(outcome.Reason));
+                    var refusal = sender.Refuse(outcome.Reason);
+                    throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, outcome.Reason, refusal.InnerException) : refusal;
                 }
             }
 
-            if (Elapsed > outageMax)
+            if (Elapsed > sender.OutageMax)
             {
                 throw Expire(outcome.Reason);
             }
         }
 
-        public readonly WetwareException Expire(string reason) =>
-            Fail($"waited {Elapsed.TotalSeconds:0} s for a quorum to take the command: {reason}");
+        public readonly WetwareException Expire(string reason) => Fail($"waited {Elapsed.TotalSeconds:0} s for {sender.Awaited}: {reason}");
 
         public readonly WetwareException Fail(string message) =>
             new(IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable, message);

@@ -8,9 +8,10 @@ namespace Wetware.Client;
 /// session, so many concurrent commands need several sessions. Safe for concurrent use.
 /// </summary>
 /// <param name="open">Opens a session, and returns its number.</param>
-internal sealed class CommandSessions(Func<Task<ulong>> open)
+/// <param name="places">The places that are used in the window of each session. Each keeps a reply.</param>
+internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 {
-    /// <summary>The number of concurrent commands. Further callers wait.</summary>
+    /// <summary>The number of concurrent commands, if all places are used. Further callers wait.</summary>
     private const int WindowMax = 1_024;
 
     private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
@@ -82,7 +83,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open)
             _sessions++;
         }
 
-        for (var number = 1UL; number <= QueueLimits.SessionWindow; number++)
+        for (var number = 1UL; number <= (ulong)places; number++)
         {
             _free.Writer.TryWrite(new Place(opened, number));
         }

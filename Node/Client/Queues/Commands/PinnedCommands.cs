@@ -19,7 +19,7 @@ internal sealed class PinnedCommands : IQueueCommands
     private readonly PinnedSession _source;
 
     // Each placement group has its own command sessions.
-    private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+    private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
 
     public PinnedCommands(PinnedSession source) => (_source, Moves, Calls) = (source, new(source), new(source));
@@ -223,9 +223,9 @@ internal sealed class PinnedCommands : IQueueCommands
         QueueInfo Place(QueueInfo queue) => queue with { Id = queue.Id with { Group = group } };
     }
 
-    private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
+    private QueueSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
-    private CommandSender NewSender(GroupId group) => new(Calls, group, _inProgress) { OutageMax = _source.OutageMax };
+    private QueueSender NewSender(GroupId group) => new(Calls, group, _inProgress) { OutageMax = _source.OutageMax };
 
     /// <summary>Whether a command had no effect because a split has moved a queue, and should be sent to the new place.</summary>
     private ValueTask<bool> IsRedirectedAsync(QueueStatus status, QueueCommand command, long since, CancellationToken cancellationToken) =>

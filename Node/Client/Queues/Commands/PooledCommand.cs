@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Wetware.Capnp;
 using Wetware.Core;
@@ -14,7 +13,7 @@ namespace Wetware.Client;
 /// A command from the API to its reply: its operations, their encoding, and what the machine has answered. Reused. Its caller returns it
 /// after a reply. After an exception, an attempt may still be using it, so it is left to the garbage collector.
 /// </summary>
-internal sealed class PooledCommand : Completion<QueueStatus>
+internal sealed class PooledCommand : PendingCommand<QueueStatus>
 {
     /// <summary>Operations for which an unused object keeps room. Most have one, and few are batches.</summary>
     private const int KeptOperationsMax = 8;
@@ -26,7 +25,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
     private QueueCommand? _given;
     private PooledBuffer? _copies;
     private PooledBuffer? _encoded;
-    private PooledBuffer? _replyBuffer;
+    private ulong? _secret;
     private bool _isStable;
 
     public PooledCommand() => _transaction = QueueCommand.Transact(_few);
@@ -37,11 +36,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
     /// <summary>The operations of a transaction in one group; empty for other commands.</summary>
     public List<QueueOperation> Operations => _batch?.Operations ?? _few;
 
-    /// <summary>The token of the caller while the command waits for a batch.</summary>
-    public CancellationToken Cancellation { get; set; }
-
-    /// <summary>The activity of the caller while the command waits for a batch.</summary>
-    public Activity? Trace { get; set; }
+    public override bool IsIdempotent => _secret is not null;
 
     /// <inheritdoc cref="QueueReply.Status"/>
     public QueueStatus Status { get; private set; }
@@ -57,9 +52,6 @@ internal sealed class PooledCommand : Completion<QueueStatus>
 
     /// <summary>The encoded reply; empty if the command has only a part of one. Valid until <see cref="Return"/>.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
-
-    /// <summary>Memory for the reply of an attempt.</summary>
-    public PooledBuffer ReplyBuffer => _replyBuffer ??= PooledBuffer.Rent();
 
     /// <summary>Bytes of the payloads, keys and headers of <see cref="Operations"/>. No limit has been checked yet.</summary>
     public long Bytes
@@ -91,6 +83,14 @@ internal sealed class PooledCommand : Completion<QueueStatus>
     {
         var pending = Transact(1, isStable);
         pending.Operations.Add(operation);
+        return pending;
+    }
+
+    /// <summary>The command that opens a session.</summary>
+    public static PooledCommand OpenSession(ulong secret)
+    {
+        var pending = Of(QueueCommand.OpenSession);
+        pending._secret = secret;
         return pending;
     }
 
@@ -134,20 +134,16 @@ internal sealed class PooledCommand : Completion<QueueStatus>
         }
     }
 
-    /// <summary>Encodes the command. The bytes are valid until the next call.</summary>
-    /// <exception cref="WetwareException">It is too large.</exception>
-    public ReadOnlyMemory<byte> Encode(ulong session, ulong number)
+    public override ReadOnlyMemory<byte> Encode(ulong session, ulong number)
     {
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
-        QueueCodec.EncodePooled(Command, session, number, _encoded);
+        QueueCodec.EncodePooled(Command, session, _secret ?? number, _encoded);
         PeerText.Require("a command", _encoded.Written.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         return _encoded.Written;
     }
 
-    /// <summary>Takes the machine's reply.</summary>
-    /// <exception cref="DecodeException">It is malformed.</exception>
-    public void ReadReply(ReadOnlyMemory<byte> reply)
+    public override QueueStatus ReadReply(ReadOnlyMemory<byte> reply)
     {
         using var message = new ScratchReader(reply);
         var wire = message.GetRoot<Wire.Reply.Reader>();
@@ -156,7 +152,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
         Outcomes.Clear();
         if (Status != QueueStatus.Ok || Operations.Count == 0)
         {
-            return;
+            return Status;
         }
 
         if (wire.Which != Wire.Reply.Which.Outcomes || wire.Outcomes.Count != Operations.Count)
@@ -168,6 +164,8 @@ internal sealed class PooledCommand : Completion<QueueStatus>
         {
             Outcomes.Add(new OperationResult((OperationOutcome)outcome.Kind, outcome.Offset));
         }
+
+        return Status;
     }
 
     /// <summary>Takes its part of the reply to a batch that has succeeded.</summary>
@@ -198,10 +196,10 @@ internal sealed class PooledCommand : Completion<QueueStatus>
         Outcomes.Clear();
         _copies?.Return();
         _encoded?.Return();
-        _replyBuffer?.Return();
         _batch?.Return();
-        (_batch, _given, _copies, _encoded, _replyBuffer) = (null, null, null, null, null);
-        (Cancellation, Trace, Reply, Messages) = (default, null, default, 0);
+        (_batch, _given, _copies, _encoded, _secret) = (null, null, null, null, null);
+        (Reply, Messages) = (default, 0);
+        Reset();
         Pool<PooledCommand>.Return(this);
     }
 

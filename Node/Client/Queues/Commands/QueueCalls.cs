@@ -40,18 +40,7 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         }
         catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
         {
-            try
-            {
-                return !await source.RenewAsync(services, cancellationToken).ConfigureAwait(false)
-                        ? throw new WetwareException(FailureReason.OutcomeUnknown, lost.Message, lost)
-                    : wasLost && source.HasEnded ? Outcome.Dropped(lost.Message)
-                    : Outcome.Unknown(lost.Message);
-            }
-            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
-            {
-                // There is no other node, but the lost one may have carried out the command.
-                throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
-            }
+            return await LostCommand.OutcomeAsync(source, services, wasLost, lost, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class QueueTelemetry
     public async ValueTask<QueueStatus> WatchAsync(
         QueueOperationName operation,
         PooledCommand command,
-        CommandSender sender,
+        QueueSender sender,
         CancellationToken cancellationToken
     )
     {

@@ -84,9 +84,12 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         request.Group == GroupInfo.First ? First.SendAsync(request, cancellationToken) : RouteAsync(request, cancellationToken);
 
     public ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>
-        FindDirect(request) is { } replica
-            ? replica.RequestAsync(request, recipient, cancellationToken)
-            : new(SendAsync(request.Detach(), cancellationToken));
+        FindDirect(request) switch
+        {
+            { } replica when !MachineRequest.IsIn(request.Bytes.Span) => replica.RequestAsync(request, recipient, cancellationToken),
+            not null when !Machines.IsDown(request.Group) => Machines.ServeAsync(request, recipient, cancellationToken),
+            _ => new(SendAsync(request.Detach(), cancellationToken)),
+        };
 
     /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop)
@@ -98,7 +101,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
         if (MachineRequest.IsIn(request.Bytes.Span))
         {
-            return await Machines.ServeAsync(request, stop).ConfigureAwait(false);
+            return await Machines.ServeAsync(request, default, stop).ConfigureAwait(false);
         }
 
         if (request.Kind == RequestKind.Command)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 
@@ -10,6 +11,6 @@ internal interface IMachineReplicas
     /// <summary>Whether the replica in a group has stopped, or lacks its code, so that other members should be asked.</summary>
     bool IsDown(GroupId group);
 
-    /// <summary>Answers a request whose bytes are a <see cref="Protocol.Machines.MachineRequest"/>.</summary>
-    Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop);
+    /// <summary>Answers a request whose bytes are a <see cref="Protocol.Machines.MachineRequest"/>. A command allocates nothing.</summary>
+    ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop);
 }

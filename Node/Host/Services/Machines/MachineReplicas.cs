@@ -2,16 +2,19 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Machines;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
+using Wetware.Raft.Log;
 
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.</summary>
-internal sealed class MachineReplicas(RaftLoop loop, MachinePublisher publisher, TimeSpan timeout, ILogger logger) : IMachineReplicas
+internal sealed class MachineReplicas(RaftLoop loop, WriteAheadLog log, MachinePublisher publisher, TimeSpan timeout, ILogger logger)
+    : IMachineReplicas
 {
     private readonly ConcurrentDictionary<GroupId, (MachineSlot Slot, Lazy<MachineReplica> Replica)> _groups = new();
 
@@ -26,13 +29,14 @@ internal sealed class MachineReplicas(RaftLoop loop, MachinePublisher publisher,
         });
         var entry = _groups[replica.Group.Id] = (slot, served);
         replica.Ended.Register(() => _groups.TryRemove(new(replica.Group.Id, entry)));
+        slot.History = new MachineHistory(loop, log, replica.Group.Id, logger, replica.Ended);
         slot.Watch(core => served.Value.Upkeep.Observe(core));
     }
 
     public bool IsDown(GroupId group) => _groups.TryGetValue(group, out var one) && one.Slot.State is { Trouble.Length: > 0 };
 
-    public Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop) =>
+    public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
         _groups.TryGetValue(request.Group, out var one)
-            ? one.Replica.Value.ServeAsync(request, stop)
-            : Task.FromResult(Outcome.Dropped($"this node has no replica of group {request.Group}"));
+            ? one.Replica.Value.ServeAsync(request, recipient, stop)
+            : new(Outcome.Dropped($"this node has no replica of group {request.Group}"));
 }

@@ -1,6 +1,12 @@
+using System.Runtime.CompilerServices;
+using System.Text;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
@@ -11,33 +17,35 @@ using Outcome = Wetware.Protocol.Outcome;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>The machines of applications for one session. Grants name machines, such as <c>machines.write=ledger</c>.</summary>
-internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator, SessionRights rights) : MachineService.IServer
+internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator, CommandAdmission admission, SessionRights rights)
+    : MachineService.IServer,
+        ILocalMachines
 {
+    private readonly CommandLimiter _limiter = admission.NewLimiter();
+
+    // The name in the last call, so that the next one needs no string of its own.
+    private string _lastName = "";
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask CallAsync(CallContext<MachineService.CallParams.Reader, MachineService.CallResults.Builder> call)
     {
-        var (name, bytes) = (PeerText.Read(call.Params.Name), call.Params.Request.Memory);
-        PeerText.Require("a request", bytes.Length, ExceededLimit.Of(MachineLimits.RequestBytesMax));
-        var header = MachineRequest.IsIn(bytes.Span) ? MachineRequest.Read(bytes.Span) : default;
-        var request = header.Kind switch
-        {
-            _ when !MachineLimits.IsName(name) => throw new WetwareException(FailureReason.Invalid, MachineLimits.NameRule),
-            MachineRequestKind.Execute when header.Session != 0 => new GroupRequest(default, RequestKind.Command, bytes),
-            MachineRequestKind.OpenSession => new(
-                default,
-                RequestKind.Command,
-                (header with { Session = 0, Account = rights.Number }).Encode()
-            ),
-            // The machine can read a query after its call was cancelled.
-            MachineRequestKind.Query => new(default, call.Params.Stale ? RequestKind.StaleQuery : RequestKind.Query, bytes.ToArray()),
-            _ => throw new WetwareException(FailureReason.Invalid, "the request is not one that clients can send to a machine"),
-        };
-        var isQuery = header.Kind == MachineRequestKind.Query;
-        rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
-        using var turn = isQuery
-            ? await rights.Life.Turns.ForItemAsync(call.Cancellation).ConfigureAwait(false)
-            : default(AnswerTurns.Turn?);
-        var outcome = await SendAsync(name, request, call.Cancellation).ConfigureAwait(false);
+        var name = _lastName is var last && Ascii.Equals(call.Params.Name.Utf8, last) ? last : _lastName = PeerText.Read(call.Params.Name);
+        var reply = PooledBuffer.Rent();
+        var outcome = await CallAsync(name, call.Params.Request.Memory, call.Params.Stale, reply, call.Cancellation).ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
+        reply.Return();
+    }
+
+    ValueTask<Outcome> ILocalMachines.CallAsync(
+        string name,
+        ReadOnlyMemory<byte> request,
+        bool isStale,
+        PooledBuffer reply,
+        CancellationToken stop
+    )
+    {
+        DirectCalls.RequireAlive(rights);
+        return DirectCalls.AsCallAsync(CallAsync(name, request, isStale, reply, stop));
     }
 
     public async ValueTask ListAsync(CallContext<MachineService.ListParams.Reader, MachineService.ListResults.Builder> call)
@@ -54,13 +62,50 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
     private bool IsKnown(string name) =>
         rights.Allows(ServiceNames.Machines, GrantText.Read, name) || rights.Allows(ServiceNames.Machines, GrantText.Write, name);
 
-    private async ValueTask<Outcome> SendAsync(string name, GroupRequest request, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> CallAsync(
+        string name,
+        ReadOnlyMemory<byte> bytes,
+        bool isStale,
+        PooledBuffer reply,
+        CancellationToken stop
+    )
     {
+        PeerText.Require("a request", bytes.Length, ExceededLimit.Of(MachineLimits.RequestBytesMax));
+        var header = MachineRequest.IsIn(bytes.Span) ? MachineRequest.Read(bytes.Span) : default;
+        var request = header.Kind switch
+        {
+            _ when !MachineLimits.IsName(name) => throw new WetwareException(FailureReason.Invalid, MachineLimits.NameRule),
+            MachineRequestKind.Execute when header.Session != 0 => new GroupRequest(default, RequestKind.Command, bytes),
+            MachineRequestKind.OpenSession => new(
+                default,
+                RequestKind.Command,
+                (header with { Session = 0, Account = rights.Number }).Encode()
+            ),
+            MachineRequestKind.Query => new(default, isStale ? RequestKind.StaleQuery : RequestKind.Query, bytes),
+            _ => throw new WetwareException(FailureReason.Invalid, "the request is not one that clients can send to a machine"),
+        };
+        var isQuery = header.Kind == MachineRequestKind.Query;
+        rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
+        admission.Require(header.Kind == MachineRequestKind.Execute ? MemoryAlarms.Data : MemoryAlarms.None);
+        using var turn = isQuery ? await rights.Life.Turns.ForItemAsync(stop).ConfigureAwait(false) : default(AnswerTurns.Turn?);
         try
         {
-            return await locator.FindAsync(name).ConfigureAwait(false) is { } group
-                ? await groups.SendAsync(request with { Group = group }, stop).ConfigureAwait(false)
-                : Outcome.Dropped("its group is being founded; see 'ww machine ls'");
+            if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)
+            {
+                return Outcome.Dropped("its group is being founded; see 'ww machine ls'");
+            }
+
+            var (placed, recipient) = (request with { Group = group }, new Recipient(reply, Resumption.Alone));
+            var sending = isQuery
+                ? groups.RequestAsync(placed, recipient, stop)
+                : _limiter.SendAsync(
+                    bytes.Length,
+                    (groups, placed, recipient, stop),
+                    static one => one.groups.RequestAsync(one.placed, one.recipient, one.stop),
+                    stop
+                );
+            return await sending.ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {

@@ -124,7 +124,7 @@ internal sealed class MachineUpkeep : IDisposable
         var (progress, isLeader, isDown) = (Latest, Group.Status.IsLeader, _slot.State is { Trouble.Length: > 0 });
         if (isDown && isLeader && _loop.Now >= _transferAt)
         {
-            // It could not send a snapshot to a new member.
+            // A new member would have to apply all entries since it has stopped.
             _transferAt = _loop.Now + TransferMilliseconds;
             _ = _loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = (Action)Group.TransferLeadership });
         }

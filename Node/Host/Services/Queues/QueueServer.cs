@@ -51,8 +51,8 @@ internal sealed class QueueServer(
 
     ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop)
     {
-        RequireAlive();
-        return AsCallAsync(ProposeAsync(GroupOf(group.Value), command, new Recipient(reply, Resumption.Alone), stop));
+        DirectCalls.RequireAlive(rights);
+        return DirectCalls.AsCallAsync(ProposeAsync(GroupOf(group.Value), command, new Recipient(reply, Resumption.Alone), stop));
     }
 
     ValueTask<ReadOnlyMemory<byte>> ILocalQueues.QueryAsync(
@@ -63,8 +63,8 @@ internal sealed class QueueServer(
         CancellationToken stop
     )
     {
-        RequireAlive();
-        return AsCallAsync(QueryAsync(GroupOf(group.Value), isStale, query, new Recipient(answer, Resumption.Alone), stop));
+        DirectCalls.RequireAlive(rights);
+        return DirectCalls.AsCallAsync(QueryAsync(GroupOf(group.Value), isStale, query, new Recipient(answer, Resumption.Alone), stop));
     }
 
     public async ValueTask CreateAsync(CallContext<QueueService.CreateParams.Reader, QueueService.CreateResults.Builder> call)
@@ -196,28 +196,6 @@ internal sealed class QueueServer(
     /// <summary>The end of a call from this process can run the application's code, so it must not happen on the loop.</summary>
     private static Recipient RecipientOf(CallContext call, PooledBuffer reply) =>
         new(reply, call.IsRemote ? Resumption.Inline : Resumption.Alone);
-
-    /// <summary>Gives a direct caller the exceptions that a call would have.</summary>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private static async ValueTask<T> AsCallAsync<T>(ValueTask<T> work)
-    {
-        try
-        {
-            return await work.ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is not (RpcException or OperationCanceledException))
-        {
-            throw RpcException.From(failure);
-        }
-    }
-
-    private void RequireAlive()
-    {
-        if (rights.Life.Over.IsCancellationRequested)
-        {
-            throw RpcException.From(rights.Life.Denial);
-        }
-    }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> sent, Recipient recipient, CancellationToken stop)

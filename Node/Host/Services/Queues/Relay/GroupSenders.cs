@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Queues.Relay;
 /// <summary>Carries out commands of the node itself in any group, exactly once each. Safe for concurrent use.</summary>
 internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQueueCommands, ICommandTarget
 {
-    private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+    private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
 
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
         _senders.GetOrAdd(command.Group, static (group, self) => self.NewSender(group), this).ExecuteAsync(command, cancellationToken);
@@ -37,7 +37,7 @@ internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQu
         return targets;
     }
 
-    private CommandSender NewSender(GroupId group) => new(this, group);
+    private QueueSender NewSender(GroupId group) => new(this, group);
 
     async ValueTask<Outcome> ICommandTarget.ProposeAsync(
         GroupId group,

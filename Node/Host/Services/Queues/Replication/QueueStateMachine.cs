@@ -63,7 +63,8 @@ internal sealed class QueueStateMachine(
 
     public string? MemoryRefusal => memory is { IsFull: true } ? memory.Refusal : null;
 
-    private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
+    private MemoryUse Use =>
+        new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld + (Hosted.State?.BytesHeld ?? 0), _machine.ReplyBytes);
 
     /// <summary>The digest and the snapshot of an empty state at a level, with which a cluster is founded.</summary>
     public static (ulong Digest, byte[] Snapshot) Blank(int level)

@@ -1,0 +1,65 @@
+using System.Runtime.InteropServices;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// A request to a machine from the API to its reply: a command, a batch of them, or a query. Reused. Its caller returns it after a reply.
+/// After an exception, an attempt may still be using it, so it is left to the garbage collector.
+/// </summary>
+internal sealed class MachineCall : PendingCommand<MachineStatus>
+{
+    private PooledBuffer _bytes = null!;
+    private MachineRequest _header;
+
+    /// <summary>The bytes after the header.</summary>
+    public ReadOnlySpan<byte> Body => _bytes.Written.Span[MachineRequest.Bytes..];
+
+    /// <summary>The reply without its status. Valid until <see cref="Return"/>.</summary>
+    public ReadOnlyMemory<byte> Reply { get; private set; }
+
+    public override bool IsIdempotent => _header.Kind != MachineRequestKind.Execute;
+
+    /// <summary>A request with a copy of a body.</summary>
+    public static MachineCall Of(in MachineRequest header, ReadOnlySpan<byte> body = default)
+    {
+        var call = Pool<MachineCall>.Rent();
+        (call._header, call._bytes) = (header, PooledBuffer.Rent());
+        call._bytes.Reserve(MachineRequest.Bytes + body.Length);
+        call._bytes.Advance(MachineRequest.Bytes);
+        call._bytes.Append(body);
+        return call;
+    }
+
+    /// <summary>Adds a command to a batch.</summary>
+    public void Add(MachineCall command) => MachineRequest.WriteItem(_bytes, command.Body);
+
+    public override ReadOnlyMemory<byte> Encode(ulong session, ulong number)
+    {
+        (IsIdempotent ? _header : _header with { Session = session, Number = number }).Write(MemoryMarshal.AsMemory(_bytes.Written).Span);
+        return _bytes.Written;
+    }
+
+    public override MachineStatus ReadReply(ReadOnlyMemory<byte> reply)
+    {
+        Reply = reply[1..];
+        return (MachineStatus)reply.Span[0];
+    }
+
+    /// <summary>Takes its part of the reply to a batch, in place of its command.</summary>
+    public void SetResult(MachineStatus status, ReadOnlySpan<byte> reply)
+    {
+        Reply = _bytes.Set(reply);
+        SetResult(status);
+    }
+
+    public void Return()
+    {
+        _bytes.Return();
+        (_bytes, Reply) = (null!, default);
+        Reset();
+        Pool<MachineCall>.Return(this);
+    }
+}

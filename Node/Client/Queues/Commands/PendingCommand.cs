@@ -1,0 +1,41 @@
+using System.Diagnostics;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+
+namespace Wetware.Client;
+
+/// <summary>What the write path needs of a command, for queues and for the state machines of applications alike.</summary>
+/// <typeparam name="TStatus">The status of its reply.</typeparam>
+internal abstract class PendingCommand<TStatus> : Completion<TStatus>
+{
+    private PooledBuffer? _replyBuffer;
+
+    /// <summary>The token of the caller while the command waits for a batch.</summary>
+    public CancellationToken Cancellation { get; set; }
+
+    /// <summary>The activity of the caller while the command waits for a batch.</summary>
+    public Activity? Trace { get; set; }
+
+    /// <summary>Memory for the reply of an attempt.</summary>
+    public PooledBuffer ReplyBuffer => _replyBuffer ??= PooledBuffer.Rent();
+
+    /// <summary>Whether a repetition does no harm. Then it needs no command session, and its outcome is never in doubt.</summary>
+    public abstract bool IsIdempotent { get; }
+
+    /// <summary>Encodes the command. The bytes are valid until the next call.</summary>
+    /// <param name="session">Its command session; 0 if it <see cref="IsIdempotent"/>.</param>
+    /// <param name="number">Its number there.</param>
+    /// <exception cref="Core.WetwareException">It is too large.</exception>
+    public abstract ReadOnlyMemory<byte> Encode(ulong session, ulong number);
+
+    /// <summary>Takes the machine's reply.</summary>
+    /// <exception cref="Capnp.DecodeException">It is malformed.</exception>
+    public abstract TStatus ReadReply(ReadOnlyMemory<byte> reply);
+
+    /// <summary>Prepares the object for its pool.</summary>
+    protected void Reset()
+    {
+        _replyBuffer?.Return();
+        (_replyBuffer, Cancellation, Trace) = (null, default, null);
+    }
+}

@@ -1,0 +1,58 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Sends commands to the queues and keys of one placement group, each with effect exactly once. Safe for concurrent use.</summary>
+internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
+{
+    private readonly TransactionBatcher _messages;
+    private readonly TransactionBatcher _puts;
+    private readonly QueueTelemetry _telemetry = new();
+
+    /// <param name="target">Takes the commands to the leader.</param>
+    /// <param name="group">The placement group.</param>
+    /// <param name="allInFlight">Counts the batches of the client's senders; null if this is the only one.</param>
+    public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
+        : base(target, group, QueueLimits.SessionWindow) =>
+        (_messages, _puts) = (new TransactionBatcher(this, allInFlight ?? new()), new TransactionBatcher(this, new()));
+
+    protected override string Awaited => "a quorum to take the command";
+
+    public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+    {
+        var pending = PooledCommand.Of(command);
+        await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
+        var reply = pending.CopyReply();
+        pending.Return();
+        _telemetry.Learn(command, reply);
+        return reply;
+    }
+
+    /// <summary>Carries out a command, which then has its reply. It allocates nothing unless an attempt fails.</summary>
+    public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        QueueTelemetry.NameIfWatched(command) is { } name
+            ? _telemetry.WatchAsync(name, command, this, cancellationToken)
+            : SubmitAsync(command, cancellationToken);
+
+    /// <summary>Sends a command, in a batch if it can share one. A recorded trace shows the way of a single message.</summary>
+    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested || !TransactionBatcher.CanJoin(command) || Activity.Current is { Recorded: true }
+            ? SendAsync(command, cancellationToken)
+            : (TransactionBatcher.IsPut(command) ? _puts : _messages).JoinAsync(command, cancellationToken);
+
+    protected override async Task<ulong> OpenSessionAsync(ulong secret)
+    {
+        var command = PooledCommand.OpenSession(secret);
+        await SendAsync(command, CancellationToken.None).ConfigureAwait(false);
+        var session = command.CopyReply().Session;
+        command.Return();
+        return session;
+    }
+
+    protected override bool IsSessionUnknown(QueueStatus status) => status == QueueStatus.SessionUnknown;
+
+    protected override WetwareException Refuse(string reason) => new(FailureReason.Storage, reason, new StorageException(reason));
+}

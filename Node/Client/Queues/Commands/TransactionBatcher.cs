@@ -1,0 +1,143 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Joins small transactions to one. If that one is refused, it had no effect, and each is sent alone. Safe for concurrent use.
+/// </summary>
+/// <param name="sender">Sends the commands.</param>
+/// <param name="allInFlight">The batches in flight for all placement groups of the client.</param>
+internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
+    : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
+{
+    /// <summary>Operations of a batch: the machine carries them out in a fraction of a millisecond.</summary>
+    private const int OperationsMax = 512;
+
+    /// <summary>Bytes of payloads in a batch. A larger transaction is sent alone.</summary>
+    private const int PayloadBytesMax = 256 << 10;
+
+    // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
+    private int _operations;
+
+    /// <summary>Puts need a batcher of their own: a split leaves a queue behind if it was in a transaction with a key.</summary>
+    public static bool IsPut(PooledCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
+
+    public static bool CanJoin(PooledCommand command) =>
+        command.Operations.Count is > 0 and < OperationsMax
+        && command.Bytes < PayloadBytesMax
+        && (
+            IsPut(command)
+            || command.Operations.TrueForAll(static operation =>
+                operation.Kind
+                    is OperationKind.Enqueue
+                        or OperationKind.Ack
+                        or OperationKind.Nack
+                        or OperationKind.Extend
+                        or OperationKind.Pace
+            )
+        );
+
+    /// <summary>Sends a command that <see cref="CanJoin"/>.</summary>
+    public override ValueTask<QueueStatus> JoinAsync(PooledCommand command, CancellationToken cancellationToken)
+    {
+        if (cancellationToken.CanBeCanceled)
+        {
+            command.Stabilize();
+        }
+
+        return base.JoinAsync(command, cancellationToken);
+    }
+
+    protected override int SizeOf(PooledCommand request) => (int)request.Bytes;
+
+    protected override bool Fits(List<PooledCommand> batch, PooledCommand next, long bytes)
+    {
+        _operations = (batch.Count == 1 ? batch[0].Operations.Count : _operations) + next.Operations.Count;
+        return _operations <= OperationsMax && bytes <= PayloadBytesMax && !(IsPut(next) && HasKeyOf(batch, next));
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    protected override async ValueTask SendAsync(List<PooledCommand> batch)
+    {
+        if (batch.Count == 1)
+        {
+            await SendAloneAsync(batch[0]).ConfigureAwait(false);
+        }
+        else if (!await TrySendTogetherAsync(batch).ConfigureAwait(false))
+        {
+            await Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask())).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Two values of one key need two revisions.</summary>
+    private static bool HasKeyOf(List<PooledCommand> batch, PooledCommand put)
+    {
+        var key = KeyOf(put);
+        foreach (var other in batch)
+        {
+            if (KeyOf(other).SequenceEqual(key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+
+        static ReadOnlySpan<byte> KeyOf(PooledCommand put) => CollectionsMarshal.AsSpan(put.Operations)[0].Key.GetValueOrDefault().Span;
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask SendAloneAsync(PooledCommand command)
+    {
+        try
+        {
+            command.SetResult(await sender.SendAsync(command, command.Cancellation).ConfigureAwait(false));
+        }
+        catch (Exception failure)
+        {
+            command.SetException(failure);
+        }
+    }
+
+    /// <summary>Returns false if the transaction was refused, perhaps because of a single caller's part.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<bool> TrySendTogetherAsync(List<PooledCommand> batch)
+    {
+        var joined = PooledCommand.Transact(OperationsMax);
+        foreach (var command in batch)
+        {
+            joined.Operations.AddRange(CollectionsMarshal.AsSpan(command.Operations));
+        }
+
+        try
+        {
+            var isOk = await sender.SendAsync(joined, CancellationToken.None).ConfigureAwait(false) == QueueStatus.Ok;
+            for (int i = 0, first = 0; isOk && i < batch.Count; first += batch[i++].Operations.Count)
+            {
+                batch[i].ReadReply(joined, first);
+                batch[i].SetResult(QueueStatus.Ok);
+            }
+
+            joined.Return();
+            return isOk;
+        }
+        catch (WetwareException refused)
+            when (refused.Reason is FailureReason.Denied or FailureReason.TooLarge or FailureReason.Exhausted or FailureReason.Invalid)
+        {
+            return false;
+        }
+        catch (Exception failure)
+        {
+            foreach (var command in batch)
+            {
+                command.SetException(failure);
+            }
+
+            return true;
+        }
+    }
+}

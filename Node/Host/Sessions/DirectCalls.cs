@@ -1,0 +1,32 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core.Threading;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Sessions;
+
+/// <summary>Makes a method call from this process, which bypasses <see cref="Guarded"/>, fail like an RPC call.</summary>
+internal static class DirectCalls
+{
+    /// <exception cref="RpcException">The rights have ended.</exception>
+    public static void RequireAlive(SessionRights rights)
+    {
+        if (rights.Life.Over.IsCancellationRequested)
+        {
+            throw RpcException.From(rights.Life.Denial);
+        }
+    }
+
+    /// <summary>Gives a direct caller the exceptions that a call would have.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public static async ValueTask<T> AsCallAsync<T>(ValueTask<T> work)
+    {
+        try
+        {
+            return await work.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not (RpcException or OperationCanceledException))
+        {
+            throw RpcException.From(failure);
+        }
+    }
+}
