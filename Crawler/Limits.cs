@@ -101,13 +101,13 @@ public static class Limits
     /// <summary>Bytes of a body that all workers can decode at once. Those with larger ones take turns.</summary>
     internal const int SmallBodyBytesMax = 1 << 20;
 
-    /// <summary>Bytes of all downloads of a process, besides the first 64 KiB of each. Further ones go to files.</summary>
+    /// <summary>Bytes of all downloads of a node, besides the first 64 KiB of each. Further ones go to files.</summary>
     internal const int DownloadBytesMax = 48 << 20;
 
-    /// <summary>Bytes of all downloads of a process in temporary files, which some systems keep in memory. Then all but one wait.</summary>
+    /// <summary>Bytes of all downloads of a node in temporary files, which some systems keep in memory. Then all but one wait.</summary>
     internal const int SpilledBytesMax = 256 << 20;
 
-    /// <summary>Lookups of names that a process makes at a time, each on a thread. Further ones wait.</summary>
+    /// <summary>Lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
     internal const int LookupsMax = 256;
 
     /// <summary>Characters that the wildcards of a robots.txt search for one URL: some milliseconds. Then the URL is forbidden.</summary>

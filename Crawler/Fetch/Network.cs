@@ -9,23 +9,31 @@ internal sealed record Network(
     Func<IPEndPoint, CancellationToken, Task<Stream>> ConnectAsync
 )
 {
-    private static readonly SemaphoreSlim s_lookups = new(Limits.LookupsMax);
-
-    public static Network Real { get; } = Within(SocketLimit.None);
+    public static Network Real => Within(SocketLimit.None);
 
     public SocketLimit Sockets { get; private init; } = SocketLimit.None;
 
-    /// <summary>The real network, for a process with a limit of descriptors.</summary>
-    public static Network Within(SocketLimit sockets) =>
-        new(static (host, stop) => LookUpAsync(() => Dns.GetHostAddresses(host), stop), (server, stop) => OpenAsync(sockets, server, stop))
+    /// <summary>The real network, for a process with a limit of descriptors. It has its own limit of concurrent lookups.</summary>
+    public static Network Within(SocketLimit sockets)
+    {
+        var lookups = new SemaphoreSlim(Limits.LookupsMax);
+        return new(
+            (host, stop) => LookUpAsync(lookups, () => Dns.GetHostAddresses(host), stop),
+            (server, stop) => OpenAsync(sockets, server, stop)
+        )
         {
             Sockets = sockets,
         };
+    }
 
     /// <summary>The system's resolver blocks. On threads of the pool, silent name servers would stop the whole node.</summary>
-    internal static async Task<IPAddress[]> LookUpAsync(Func<IPAddress[]> resolve, CancellationToken cancellationToken)
+    internal static async Task<IPAddress[]> LookUpAsync(
+        SemaphoreSlim lookups,
+        Func<IPAddress[]> resolve,
+        CancellationToken cancellationToken
+    )
     {
-        await s_lookups.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await lookups.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             return await Task
@@ -39,7 +47,7 @@ internal sealed record Network(
         }
         finally
         {
-            s_lookups.Release();
+            lookups.Release();
         }
     }
 

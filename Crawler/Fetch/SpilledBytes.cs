@@ -1,16 +1,14 @@
 using Microsoft.Win32.SafeHandles;
-using Wetware.Core;
 
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// The rest of a download for which there is no memory. Its file has no name, so it cannot outlive the process.
-/// Invariant: the first <c>_stored</c> bytes are in the file and count for the process, and the others are in the chunk.
+/// Invariant: the first <c>_stored</c> bytes are in the file and count for the node, and the others are in the chunk.
 /// </summary>
-internal sealed class SpilledBytes : IDisposable
+internal sealed class SpilledBytes(CrawlBudget budget) : IDisposable
 {
     private const int ChunkBytes = 32 << 10;
-    private static long s_bytes;
     private readonly byte[] _chunk = GC.AllocateUninitializedArray<byte>(ChunkBytes);
     private SafeFileHandle? _file;
     private int _stored;
@@ -54,7 +52,7 @@ internal sealed class SpilledBytes : IDisposable
     public void Dispose()
     {
         _file?.Dispose();
-        Invariant.Check(Interlocked.Add(ref s_bytes, -_stored) >= 0);
+        budget.AddSpilled(-_stored);
         (_stored, Count) = (0, 0);
     }
 
@@ -75,7 +73,7 @@ internal sealed class SpilledBytes : IDisposable
     {
         try
         {
-            if (Interlocked.Add(ref s_bytes, ChunkBytes) <= Limits.SpilledBytesMax)
+            if (budget.AddSpilled(ChunkBytes))
             {
                 RandomAccess.Write(_file ??= Open(), _chunk, _stored);
                 _stored += ChunkBytes;
@@ -87,7 +85,7 @@ internal sealed class SpilledBytes : IDisposable
             // Without a temporary folder that has room, the download waits for memory.
         }
 
-        Interlocked.Add(ref s_bytes, -ChunkBytes);
+        budget.AddSpilled(-ChunkBytes);
         return false;
     }
 }

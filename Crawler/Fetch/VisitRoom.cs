@@ -1,4 +1,3 @@
-using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
@@ -12,8 +11,6 @@ internal sealed class VisitRoom : IDisposable
 {
     /// <summary>A host can become due without a change of the visits.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
-    private static int s_visits;
-    private static int s_rooms;
     private readonly List<RunningVisit> _visits = [];
     private readonly CrawlWorkerOptions _options;
     private readonly TimeProvider _time;
@@ -24,7 +21,7 @@ internal sealed class VisitRoom : IDisposable
     public VisitRoom(CrawlWorkerOptions options, TimeProvider time)
     {
         (_options, _time, _seats) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
-        Interlocked.Increment(ref s_rooms);
+        options.Budget.AddRooms(1);
     }
 
     /// <summary>Whether each worker has a visit, or no more fit. Then only hosts without a request get another one.</summary>
@@ -38,14 +35,14 @@ internal sealed class VisitRoom : IDisposable
     /// <summary>The number of further visits that fit.</summary>
     public int Free => VisitsMax - _visits.Count;
 
-    /// <summary>What the others leave of the room of the process. A quarter more is kept for those below their equal shares.</summary>
+    /// <summary>What the others leave of the room of the node. A quarter more is kept for those below their equal shares.</summary>
     private int VisitsMax
     {
         get
         {
             var all = Math.Min(_options.SocketsMax, CrawlLimits.ProcessVisitsMax);
-            var left = _visits.Count + all - Volatile.Read(ref s_visits);
-            var share = Math.Min(CrawlLimits.WorkerBodiesMax * _options.Parallelism, all / Volatile.Read(ref s_rooms));
+            var left = _visits.Count + all - _options.Budget.Visits;
+            var share = Math.Min(CrawlLimits.WorkerBodiesMax * _options.Parallelism, all / _options.Budget.Rooms);
             return Math.Clamp(
                 Math.Max(left, Math.Min(share, left + (all / 4))),
                 CrawlLimits.WorkerBodiesMax,
@@ -78,7 +75,7 @@ internal sealed class VisitRoom : IDisposable
             IsPutOff =
                 message.Attempts > 1 && _visits.Count(static other => other is { IsRepeated: true, IsPutOff: false }) >= VisitsMax / 2,
         };
-        Interlocked.Increment(ref s_visits);
+        _options.Budget.AddVisits(1);
         _visits.Add(visit);
         visit.Task = Task.Run(() => RunAsync(visit, run), CancellationToken.None);
         visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Wake);
@@ -100,10 +97,10 @@ internal sealed class VisitRoom : IDisposable
     public void Dispose()
     {
         _seats.Dispose();
-        Invariant.Check(Interlocked.Decrement(ref s_rooms) >= 0);
+        _options.Budget.AddRooms(-1);
     }
 
-    private static async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)
+    private async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)
     {
         try
         {
@@ -112,7 +109,7 @@ internal sealed class VisitRoom : IDisposable
         finally
         {
             visit.LeaveSeat();
-            Invariant.Check(Interlocked.Decrement(ref s_visits) >= 0);
+            _options.Budget.AddVisits(-1);
         }
     }
 

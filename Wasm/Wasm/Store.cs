@@ -277,7 +277,7 @@ public sealed unsafe class Store : IDisposable, ITurnTaker
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void FitStack(nuint address)
     {
-        _share ??= new StackShare(Options.StackBytes, () => Stop(TrapKind.CallStackExhausted));
+        _share ??= new StackShare(Options.Stacks ?? GuestStacks.Common, Options.StackBytes, () => Stop(TrapKind.CallStackExhausted));
         _share.Fit((long)_limitTop - (long)address);
         SetLimit(_share.Bytes);
     }

@@ -41,6 +41,9 @@ public sealed record StoreOptions
     /// <summary>The turns that the store shares with others; null to run at any time.</summary>
     public GuestTurns? Turns { get; init; }
 
+    /// <summary>The stack that a store of the managed engine shares with others; null for a default of the process.</summary>
+    public GuestStacks? Stacks { get; init; }
+
     internal void Validate()
     {
         Invariant.Check(MemoryPagesMax <= ModuleLimits.MemoryPagesCeiling && InstancesMax > 0);

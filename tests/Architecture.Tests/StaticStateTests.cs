@@ -33,9 +33,7 @@ public class StaticStateTests
             "Poller",
             "ProcessorShares",
             "SocketTransport",
-            "StackShare",
         ],
-        ["limits of crawls, which the nodes of a process share"] = ["BodyPermit", "CrawlRequests", "Network", "SpilledBytes", "VisitRoom"],
     };
 
     [Fact]

@@ -2,19 +2,17 @@ using Wetware.Crawler.Fetch;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>Runs alone, because it needs the download budget of the whole process.</summary>
-[CollectionDefinition(nameof(BodyPermitTests), DisableParallelization = true)]
-[Collection(nameof(BodyPermitTests))]
 public sealed class BodyPermitTests
 {
     [Fact]
     public async Task A_download_goes_on_when_the_budget_has_room_and_a_canceled_one_takes_nothing()
     {
         using var stop = new CancellationTokenSource();
-        using BodyPermit slow = new(default),
-            large = new(default),
-            canceled = new(default),
-            next = new(default);
+        var budget = new CrawlBudget();
+        using BodyPermit slow = new(budget, default),
+            large = new(budget, default),
+            canceled = new(budget, default),
+            next = new(budget, default);
         await slow.GrowAsync(Limits.DownloadBytesMax + 1, default);
         await large.GrowAsync(Limits.DownloadBytesMax / 3, default);
         var gone = canceled.GrowAsync(Limits.DownloadBytesMax / 3, stop.Token);
@@ -24,5 +22,16 @@ public sealed class BodyPermitTests
         Assert.False(waiting.IsCompleted);
         large.Dispose();
         await waiting.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task The_downloads_of_one_node_take_nothing_from_another()
+    {
+        using BodyPermit greedy = new(new(), default),
+            other = new(new(), default);
+        await greedy.GrowAsync(Limits.DownloadBytesMax + 1, default);
+        Assert.True(greedy.TryHoldLarge());
+        Assert.True(other.GrowAsync(Limits.DownloadBytesMax + 1, default).IsCompleted);
+        Assert.True(other.TryHoldLarge());
     }
 }

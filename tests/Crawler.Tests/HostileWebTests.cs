@@ -163,8 +163,9 @@ public class HostileWebTests
     [Fact]
     public async Task One_download_at_a_time_exceeds_the_budget()
     {
-        using BodyPermit first = new(default),
-            second = new(default);
+        var budget = new CrawlBudget();
+        using BodyPermit first = new(budget, default),
+            second = new(budget, default);
         await first.GrowAsync(Limits.DownloadBytesMax + 1, default);
         var waiting = second.GrowAsync(Limits.DownloadBytesMax + 1, default);
         Assert.False(waiting.IsCompleted);
@@ -177,8 +178,9 @@ public class HostileWebTests
     {
         var time = new OneTimer();
         using var deadline = new FetchDeadline(TimeSpan.FromSeconds(30), time, default);
-        using BodyPermit slow = new(default),
-            other = new(default) { Deadline = deadline };
+        var budget = new CrawlBudget();
+        using BodyPermit slow = new(budget, default),
+            other = new(budget, default) { Deadline = deadline };
         await slow.GrowAsync(Limits.DownloadBytesMax + 1, default);
         time.Now = TimeSpan.FromSeconds(10);
         var waiting = other.GrowAsync(Limits.DownloadBytesMax + 1, deadline.Token);

@@ -138,7 +138,7 @@ public class PolitenessTests
         {
             var plan = queue.Plan(new([]), server.Url());
             queue.Seed(plan, server.Url());
-            using var permit = new BodyPermit(default);
+            using var permit = new BodyPermit(new(), default);
             var visitor = new Visitor(plan, queue, fetcher, Loopback);
             var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
             queue.Execute(

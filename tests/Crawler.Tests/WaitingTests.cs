@@ -33,7 +33,7 @@ public class WaitingTests
     }
 
     [Fact]
-    public void Workers_do_not_multiply_the_room_of_the_process()
+    public void Workers_do_not_multiply_the_room_of_the_node()
     {
         using var room = new VisitRoom(new(Parallelism: 256, SocketsMax: 100), TimeProvider.System);
         Assert.InRange(room.Free, CrawlLimits.WorkerBodiesMax, 100);
@@ -69,8 +69,9 @@ public class WaitingTests
         using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", html));
         using var fetcher = new HttpFetcher(Patient);
         var plan = queue.Plan(new([]) { IgnoreRobots = true }, server.Url());
-        using BodyPermit permit = new(Limit),
-            other = new(Limit);
+        var budget = new CrawlBudget();
+        using BodyPermit permit = new(budget, Limit),
+            other = new(budget, Limit);
         var turn = plan.TurnOf(default, new(server.Url(), 0, ""));
         var decision = await new Visitor(plan, queue, fetcher, Patient).VisitAsync(turn, 1000, permit, Limit);
         Assert.Equal(((uint)Links, false), (decision.Item!.Links, other.TryHoldLarge()));
@@ -108,8 +109,9 @@ public class WaitingTests
     {
         var sent = new byte[(Limits.DownloadBytesMax / 2) + (1 << 20) + 7];
         new Random(1).NextBytes(sent);
-        using BodyPermit slow = new(default),
-            permit = new(default);
+        var budget = new CrawlBudget();
+        using BodyPermit slow = new(budget, default),
+            permit = new(budget, default);
         await slow.GrowAsync(Limits.DownloadBytesMax + 1, Limit);
         bytesMax += beyond << 16;
         var body = await Body.ReadAsync(new MemoryStream(sent), sent.Length, bytesMax, permit, Limit)
@@ -125,7 +127,7 @@ public class WaitingTests
         using var fetcher = new HttpFetcher(Patient);
         using var seats = new SemaphoreSlim(0);
         var visit = new RunningVisit(default, 0, seats, static () => { });
-        using var permit = new BodyPermit(Limit) { Visit = visit };
+        using var permit = new BodyPermit(new(), Limit) { Visit = visit };
         var fetch = fetcher.FetchAsync(new(server.Url()) { Permit = permit }, Limit).AsTask();
         while (!visit.HasAnswer || visit.IsWaiting)
         {
@@ -141,7 +143,12 @@ public class WaitingTests
     public async Task A_lookup_does_not_block_the_pool()
     {
         var isPooled = true;
-        await Network.LookUpAsync(() => (isPooled = Thread.CurrentThread.IsThreadPoolThread) ? [] : [System.Net.IPAddress.Any], Limit);
+        using var lookups = new SemaphoreSlim(1);
+        await Network.LookUpAsync(
+            lookups,
+            () => (isPooled = Thread.CurrentThread.IsThreadPoolThread) ? [] : [System.Net.IPAddress.Any],
+            Limit
+        );
         Assert.False(isPooled);
     }
 
@@ -169,7 +176,7 @@ public class WaitingTests
                 var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
                 if (lease.Messages is [var message])
                 {
-                    using var permit = new BodyPermit(default);
+                    using var permit = new BodyPermit(new(), default);
                     var visitor = new Visitor(plan, queue, fetcher, Patient) { SinceOtherLanes = () => 0 };
                     var decision = await visitor.VisitAsync(plan.TurnOf(message, new(server.Url(), 0, "")), lease.Clock, permit, Limit);
                     Assert.Equal(QueueStatus.Ok, queue.Execute(decision.Command).Status);

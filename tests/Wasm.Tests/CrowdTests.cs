@@ -43,7 +43,9 @@ public class CrowdTests
         const int Count = 16;
         var module = CompiledModule.Compile(Wat.Bytes(Guests.Descent("(call $host)")));
         var ends = new TrapKind[Count];
-        var stores = Array.ConvertAll(ends, static _ => new Store());
+        var (stacks, other) = (new GuestStacks(), new Runtime.StackShare(new(), 0, static () => Assert.Fail("evicted by strangers")));
+        other.Fit(4 << 20);
+        var stores = Array.ConvertAll(ends, _ => new Store(StoreOptions.Default with { Stacks = stacks }));
         var threads = Enumerable.Range(0, Count).Select(i => Descend(i, i is 0 or Count - 1 ? 1_000 : 15_000)).ToList();
         Array.ForEach(stores, static store => store.Interrupt());
         threads.ForEach(static thread => thread.Join());
@@ -51,7 +53,7 @@ public class CrowdTests
         Assert.InRange(ends.Count(static end => end == TrapKind.CallStackExhausted), 1, Count - 5);
 
         // They have given everything back.
-        var all = new Runtime.StackShare(0, static () => Assert.Fail("evicted"));
+        var all = new Runtime.StackShare(stacks, 0, static () => Assert.Fail("evicted"));
         all.Fit(4 << 20);
         all.Fit(0);
 

@@ -1,14 +1,10 @@
-using Wetware.Core;
-
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>
-/// A store's part of the stack that all guests of the managed engine share. Every garbage collection visits all their frames, and stops the
-/// process meanwhile. When they have too many, the deepest guest ends, so it cannot take what modest ones need.
-/// </summary>
+/// <summary>A store's part of the stack that it shares with other guests.</summary>
+/// <param name="stacks">The shared stack.</param>
 /// <param name="stackBytes">The store's own limit.</param>
 /// <param name="evict">Stops the store. Called on the thread of another guest.</param>
-internal sealed class StackShare(int stackBytes, Action evict)
+internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evict)
 {
     /// <summary>Bytes of stack that a guest has without a share. Most programs wait with less.</summary>
     public const int FreeBytes = 8 << 10;
@@ -19,14 +15,8 @@ internal sealed class StackShare(int stackBytes, Action evict)
     // All guests together have as much as so many full stacks: by default, 130,000 of the smallest frames.
     private const long Stacks = 4;
 
-    private static readonly Lock s_lock = new();
-
-    // Invariant: the sum of the values is s_total.
-    private static readonly Dictionary<StackShare, long> s_held = [];
-    private static long s_total;
-
-    private readonly long _totalBytesMax = Stacks * Math.Max(stackBytes, StoreOptions.Default.StackBytes);
-    private readonly Action _evict = evict;
+    /// <summary>What all guests together may use before this one can be evicted.</summary>
+    public long TotalBytesMax { get; } = Stacks * Math.Max(stackBytes, StoreOptions.Default.StackBytes);
 
     /// <summary>What the store may use besides <see cref="FreeBytes"/>.</summary>
     public long Bytes { get; private set; }
@@ -35,29 +25,8 @@ internal sealed class StackShare(int stackBytes, Action evict)
     public void Fit(long usedBytes)
     {
         Bytes = Math.Max(0, usedBytes - FreeBytes + StepBytes) / StepBytes * StepBytes;
-        lock (s_lock)
-        {
-            Release();
-            if (Bytes == 0)
-            {
-                return;
-            }
-
-            s_total += s_held[this] = Bytes;
-            while (
-                s_total > _totalBytesMax && s_held.MaxBy(static held => held.Value).Key is { } deepest && s_total > deepest._totalBytesMax
-            )
-            {
-                // Its guest needs the lock to leave, so the store is not disposed meanwhile.
-                deepest.Release();
-                deepest._evict();
-            }
-        }
+        stacks.Resize(this);
     }
 
-    private void Release()
-    {
-        s_total -= s_held.Remove(this, out var bytes) ? bytes : 0;
-        Invariant.Check(s_total >= s_held.Count * (long)StepBytes);
-    }
+    public void Evict() => evict();
 }

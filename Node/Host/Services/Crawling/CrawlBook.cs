@@ -21,8 +21,10 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a request that waits.</summary>
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
+    private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
     private TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _scarceAt;
+    private Crawler.Fetch.CrawlBudget? _budget;
 
     public CrawlStore Store => store;
 
@@ -39,6 +41,13 @@ internal sealed class CrawlBook(CrawlStore store)
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
 
     public CrawlLayouts Layouts { get; } = new(TimeProvider.System);
+
+    /// <summary>What the workers of this node share.</summary>
+    public Crawler.Fetch.CrawlBudget Budget => LazyInitializer.EnsureInitialized(ref _budget, static () => new());
+
+    /// <summary>Compiles patterns or a schema of a client. All such work shares one thread, which does not receive messages.</summary>
+    public Task<T> InTurnAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _turns);
 
     /// <summary>Says that a new request waits for a file descriptor.</summary>
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
@@ -103,7 +112,7 @@ internal sealed class CrawlBook(CrawlStore store)
                 results.Id,
                 CrawlNames.Keys(id),
                 request,
-                await CrawlRequests.InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
+                await InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
                 s_retry
             )
             : throw new WetwareException(FailureReason.Conflict, $"crawl {id} has ended");

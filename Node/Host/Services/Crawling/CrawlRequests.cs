@@ -10,12 +10,6 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>Checks requests for crawls.</summary>
 internal static class CrawlRequests
 {
-    private static readonly TaskScheduler s_turns = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
-
-    /// <summary>Compiles patterns or a schema of a client. All such work shares one thread, which does not receive messages.</summary>
-    public static Task<T> InTurnAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, s_turns);
-
     /// <exception cref="WetwareException">The URL cannot be crawled.</exception>
     public static UrlTask TaskOf(CrawlSeed seed) =>
         Math.Max(seed.Url.Length, seed.Referrer.Length) > Crawler.Limits.UrlCharactersMax

@@ -39,7 +39,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             RequireRights(request, roms.Count);
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
             Refuse(RejectExtraction(request, roms.Count));
-            Refuse(await CrawlRequests.InTurnAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
+            Refuse(await book.InTurnAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
             foreach (var rom in roms)
             {
                 await bytecode.LoadProgramAsync(Cid.Of(rom), rom, rights.Account, call.Cancellation).ConfigureAwait(false);

@@ -145,6 +145,9 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
                 (int)Frontier.Share(plan.Request.WorkersPerNode, plan.Request, partition),
                 SocketsMax: Descriptors.Max / 4
             )
+            {
+                Budget = book.Budget,
+            }
             select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition, Running = () => _running.Task };
         await Task.WhenAll(workers.Select(worker => WatchAsync(worker.RunAsync(drain, _abort.Token)))).ConfigureAwait(false);
         book.Layouts.Stop(id);

@@ -24,6 +24,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly Dictionary<uint, GuestProcess> _live = [];
     private readonly Dictionary<PeerId, int> _accounts = [];
     private readonly Dictionary<PeerId, GuestTurns> _turns = [];
+    private readonly GuestStacks _stacks = new();
     private readonly HashSet<Task> _ending = [];
     private readonly Quotas _quotas = new(options);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -284,7 +285,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             .And(new ProgramLimits(WallTimeMax: spec.WallTimeMax))
             .And(budget.Limits);
         var turns = _turns[budget.Account] = _turns.GetValueOrDefault(budget.Account) ?? new GuestTurns(Environment.ProcessorCount);
-        return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax) with { Turns = turns };
+        return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax) with { Turns = turns, Stacks = _stacks };
     }
 
     private void Remove(GuestProcess process)

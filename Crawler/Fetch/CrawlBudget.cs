@@ -1,0 +1,110 @@
+using System.Diagnostics.CodeAnalysis;
+using Wetware.Core;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// What all crawls of a node share: memory for downloads, room in temporary files, the turn to decode a large body, and a number of visits.
+/// Beyond the memory, one download at a time may go on, so that they cannot all wait for each other. Safe for concurrent use.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its semaphore has no wait handle.")]
+internal sealed class CrawlBudget
+{
+    // The lock guards the waiters, the holder of the overdraft and the bytes. Invariant: no waiter could be admitted.
+    private readonly Lock _lock = new();
+    private readonly List<(Download Download, int Bytes, TaskCompletionSource Admitted)> _waiting = [];
+    private Download? _overdraft;
+    private long _bytes;
+    private long _spilledBytes;
+    private int _visits;
+    private int _rooms;
+
+    /// <summary>The turn for a large body.</summary>
+    public SemaphoreSlim Decoder { get; } = new(1);
+
+    /// <summary>The number of running visits.</summary>
+    public int Visits => Volatile.Read(ref _visits);
+
+    /// <summary>The number of partitions on which the node works.</summary>
+    public int Rooms => Volatile.Read(ref _rooms);
+
+    public void AddVisits(int count) => Invariant.Check(Interlocked.Add(ref _visits, count) >= 0);
+
+    public void AddRooms(int count) => Invariant.Check(Interlocked.Add(ref _rooms, count) >= 0);
+
+    /// <summary>Counts bytes in temporary files, or with a negative number, those that are gone.</summary>
+    /// <returns>Whether all of them are within the limit.</returns>
+    public bool AddSpilled(long bytes)
+    {
+        var all = Interlocked.Add(ref _spilledBytes, bytes);
+        Invariant.Check(all >= 0);
+        return all <= Limits.SpilledBytesMax;
+    }
+
+    /// <summary>Whether a download may grow now, without taking the overdraft.</summary>
+    public bool TryGrow(Download download, int bytes)
+    {
+        lock (_lock)
+        {
+            return _overdraft == download || TryCharge(download, bytes);
+        }
+    }
+
+    /// <summary>Returns a task that completes when a download may grow. To stop waiting for it, call <see cref="Withdraw"/>.</summary>
+    public Task GrowAsync(Download download, int bytes)
+    {
+        lock (_lock)
+        {
+            if (TryAdmit(download, bytes))
+            {
+                return Task.CompletedTask;
+            }
+
+            _waiting.Add((download, bytes, new(TaskCreationOptions.RunContinuationsAsynchronously)));
+            return _waiting[^1].Admitted.Task;
+        }
+    }
+
+    public void Withdraw(Download download)
+    {
+        lock (_lock)
+        {
+            _waiting.RemoveAll(waiter => waiter.Download == download);
+        }
+    }
+
+    /// <summary>Takes back all that a download holds, and admits those that fit then.</summary>
+    public void Release(Download download)
+    {
+        lock (_lock)
+        {
+            (_bytes, download.Bytes) = (_bytes - download.Bytes, 0);
+            Invariant.Check(_bytes >= 0);
+            _overdraft = _overdraft == download ? null : _overdraft;
+            _waiting.RemoveAll(waiter => TryAdmit(waiter.Download, waiter.Bytes) && waiter.Admitted.TrySetResult());
+        }
+    }
+
+    /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
+    private bool TryAdmit(Download download, int bytes) =>
+        _overdraft == download || TryCharge(download, bytes) || (_overdraft ??= download) == download;
+
+    private bool TryCharge(Download download, int bytes)
+    {
+        // Large bodies leave half of the budget to ordinary pages.
+        if (_bytes + bytes > Limits.DownloadBytesMax / (download.Bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1))
+        {
+            return false;
+        }
+
+        (_bytes, download.Bytes) = (_bytes + bytes, download.Bytes + bytes);
+        return true;
+    }
+
+    /// <summary>The account of one visit.</summary>
+    internal sealed class Download
+    {
+        /// <summary>What it is charged. Only the budget changes it, under its lock.</summary>
+        public long Bytes { get; set; }
+    }
+}
