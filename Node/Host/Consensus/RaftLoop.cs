@@ -32,13 +32,14 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private readonly TimeSpan _tick;
     private readonly ILogger _logger;
     private readonly ClockMonitor _clock;
+    private readonly TickPace _pace;
     private ILogWriter _log = null!;
     private PeerQueues _queues = null!;
 
     public RaftLoop(ServerId process, TimeSpan tick, ILogger logger)
     {
         (_process, _tick) = (process, tick);
-        _logger = logger;
+        (_logger, _pace) = (logger, new TickPace(tick));
         _loop = new EventLoop<RaftEvent>("raft", this, tick, callerTurnsMax: Turns.Max);
         _clock = new ClockMonitor(TimeProvider.System, logger);
     }
@@ -67,6 +68,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     /// <summary>The groups. Only the loop can add or remove one after the start.</summary>
     public RaftGroups Groups => _groups;
+
+    int ILoopBody<RaftEvent>.TickSpan => _pace.Span(Now, _groups.All.AsSpan());
 
     /// <summary>Like <see cref="Status"/>, with the sizes of the states and the room on the disk.</summary>
     public IEnumerable<GroupStatus> Survey()
@@ -287,11 +290,20 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     void ILoopBody<RaftEvent>.Turn(List<RaftEvent> arrived, bool isTick)
     {
+        if (arrived.Count > 0)
+        {
+            _pace.Hear(Now);
+        }
+
         if (isTick)
         {
             _clock.Look(Now);
             _clock.Compare(TimeAtZero);
             _groups.ReportStarvation(_pool.Tick() * _tick);
+            for (var skipped = _pace.Span(Now, _groups.All.AsSpan()) - 1; skipped > 0; skipped--)
+            {
+                _ = _groups.Turn(_log, _queues, arrived, isTick, Now);
+            }
         }
 
         if (_groups.Turn(_log, _queues, arrived, isTick, Now))

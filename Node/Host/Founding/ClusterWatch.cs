@@ -48,9 +48,9 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
         var supersession = new Supersession(_group, folder, logger);
         supersession.Resume();
         Lineage? announced = null;
-        using var timer = Pulse.Every(s_interval);
-        do
+        while (true)
         {
+            var (changed, news) = (_group.Changed, table.Changed);
             var own = Own;
             if (!own.Equals(announced))
             {
@@ -71,7 +71,13 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             }
 
             Tell(evidence);
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            if (evidence.Advice.Length == 0 && table.IsAlone)
+            {
+                await Task.WhenAny(changed, news).WaitAsync(stop).ConfigureAwait(false);
+            }
+
+            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits until a member of a cluster has found this node. Members look for a machine that lost its disk.</summary>

@@ -24,9 +24,11 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
     /// <summary>Looks for them until the node stops.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = Pulse.Every(s_interval);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (true)
         {
+            var changed = group.Changed;
+            await (group.Directory.Places.Count == 0 ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
+            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
             var status = group.Status;
             if (
                 group.Directory.Places.Count > 0

@@ -9,6 +9,9 @@ internal sealed class Pulse : TimeProvider
     /// <summary>Returns a timer whose first tick can come before a whole interval has passed.</summary>
     public static PeriodicTimer Every(TimeSpan interval) => new(interval, new Pulse());
 
+    /// <summary>Waits for the next tick of such a timer. Upkeep that can rest uses it, so that nothing ticks meanwhile.</summary>
+    public static Task NextAsync(TimeSpan interval, CancellationToken stop) => Task.Delay(UntilNext(interval), stop);
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         new Aligned(System.CreateTimer(callback, state, UntilNext(period), period));
 

@@ -48,6 +48,8 @@ internal sealed class LockstepCluster
     /// <inheritdoc cref="RaftGroups.ReportStarvation"/>
     public void ReportStarvation(int node, TimeSpan starved) => _nodes[node].ReportStarvation(starved);
 
+    public ReadOnlySpan<RaftGroup> GroupsOf(int node) => _nodes[node].Groups;
+
     /// <summary>Ticks every node, and handles all resulting events.</summary>
     public void Tick()
     {
@@ -124,6 +126,8 @@ internal sealed class LockstepCluster
         public List<RawNode> Raft { get; } = [];
 
         public Queue<List<RaftEvent>> Arrived { get; } = new();
+
+        public ReadOnlySpan<RaftGroup> Groups => _groups.All.AsSpan();
 
         public void Turn(List<RaftEvent> arrived, bool isTick) => _groups.Turn(_logs, _queues, arrived, isTick, now: 0);
 

@@ -36,9 +36,21 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
     {
         var marked = marker.Read();
         var firstRestart = marked is null ? 0 : RetryRounds;
-        using var timer = Pulse.Every(s_interval);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false) && !loop.Ended.IsCompleted)
+        while (true)
         {
+            if (marked is null && IsAtRest())
+            {
+                // The signal is taken before the second look, so that no change is missed.
+                var changed = loop.Groups.Changed;
+                await (IsAtRest() ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
+            }
+
+            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            if (loop.Ended.IsCompleted)
+            {
+                return;
+            }
+
             await CompareAsync(stop).ConfigureAwait(false);
             var (group, replica) = _replicas.FirstOrDefault(static one => one.Value.Verdict.IsRepairable);
             if (group is not null && _round >= firstRestart && canReplace() && marker.Write(group.Id))
@@ -55,6 +67,13 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 
     private static IEnumerable<NodeId> OthersOf(GroupStatus status) =>
         status.Voters.Concat(status.IsLeader ? status.Learners : []).Where(member => member != status.Node);
+
+    /// <summary>Whether a round would do nothing until a group changes.</summary>
+    private bool IsAtRest() =>
+        _replicas.Count == loop.Groups.All.Length
+        && loop.Groups.All.All(group =>
+            group.Mismatch.State == DigestState.Agreed && _replicas.TryGetValue(group, out var replica) && replica.IsAtRest(group.Status)
+        );
 
     private async Task CompareAsync(CancellationToken stop)
     {
@@ -191,6 +210,8 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         /// <summary>Whether a majority has this replica's state at <see cref="DivergedAt"/> or later.</summary>
         public bool IsConfirmed(GroupStatus status) =>
             status.Voters.Count(voter => voter == status.Node || AgreesAt(DivergedAt ?? status.Commit, [voter])) > status.Voters.Length / 2;
+
+        public bool IsAtRest(GroupStatus status) => _idle == (status.Applied, 2) && AgreesAt(status.Applied, OthersOf(status));
 
         /// <summary>True once, in the second round without a new entry.</summary>
         public bool BecomesIdle(LogIndex applied)
