@@ -14,6 +14,10 @@ internal static class OrdersApp
 
     public static WebApplication Build(WebApplicationBuilder builder)
     {
+        // Without a quorum, a call waits for a minute. Its request would hold up the caller and a shutdown for as long.
+        builder.Services.AddRequestTimeouts(static all =>
+            all.DefaultPolicy = new() { Timeout = TimeSpan.FromSeconds(10), TimeoutStatusCode = 503 }
+        );
         builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
         builder.Services.AddSingleton<OrderBook>();
         var shipping = new QueueConsumerOptions { Handling = new() { Concurrency = 16 } };
@@ -22,6 +26,7 @@ internal static class OrdersApp
         var app = builder.Build();
         app.MapHealthChecks("/live", new() { Predicate = static check => check.Tags.Contains("live") });
         app.MapHealthChecks("/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
+        app.UseRequestTimeouts();
         var orders = app.MapGroup("/orders").AddEndpointFilter(AnswerOutageAsync);
         orders.MapPost("/", PlaceAsync);
         orders.MapGet("/{id:guid}", FindAsync);
