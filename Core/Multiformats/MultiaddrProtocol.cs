@@ -1,5 +1,3 @@
-using System.Collections.Frozen;
-
 namespace Wetware.Core.Multiformats;
 
 /// <summary>A protocol of multiaddrs (https://github.com/multiformats/multiaddr, protocols.csv).</summary>
@@ -87,18 +85,31 @@ public sealed record MultiaddrProtocol(int Code, string Name, int ValueBytes)
         QuicV1,
     ];
 
-    private static readonly FrozenDictionary<int, MultiaddrProtocol> s_byCode = s_all.ToFrozenDictionary(p => p.Code);
-
-    private static readonly FrozenDictionary<string, MultiaddrProtocol>.AlternateLookup<ReadOnlySpan<char>> s_byName = s_all
-        .ToFrozenDictionary(p => p.Name, StringComparer.Ordinal)
-        .GetAlternateLookup<ReadOnlySpan<char>>();
-
     /// <summary>Finds a protocol by its code. Returns null if it is unknown.</summary>
-    public static MultiaddrProtocol? Find(ulong code) => code <= int.MaxValue ? s_byCode.GetValueOrDefault((int)code) : null;
+    public static MultiaddrProtocol? Find(ulong code)
+    {
+        foreach (var protocol in s_all)
+        {
+            if ((ulong)protocol.Code == code)
+            {
+                return protocol;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Finds a protocol by its name. Returns null if it is unknown. <c>ipfs</c> is the old name of <c>p2p</c>.</summary>
-    public static MultiaddrProtocol? Find(ReadOnlySpan<char> name) =>
-        s_byName.TryGetValue(name, out var protocol) ? protocol
-        : name is "ipfs" ? P2p
-        : null;
+    public static MultiaddrProtocol? Find(ReadOnlySpan<char> name)
+    {
+        foreach (var protocol in s_all)
+        {
+            if (name.SequenceEqual(protocol.Name))
+            {
+                return protocol;
+            }
+        }
+
+        return name is "ipfs" ? P2p : null;
+    }
 }
