@@ -26,6 +26,7 @@ internal sealed partial class HostedClient(WetwareClient client, ILogger logger,
     /// <exception cref="WetwareException">A node has refused this client, which waiting does not change.</exception>
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
+        client.Owner.Log = SessionLog.For(logger);
         try
         {
             if (await client.KeepDialing().WaitAsync(s_startMax, cancellationToken).ConfigureAwait(false) is not { } failure)

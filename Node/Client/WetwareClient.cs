@@ -68,6 +68,8 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <summary>Opens further connections with the identity of this client. Borrowed.</summary>
     internal Dialer Dialer => _dialer;
 
+    internal SessionOwner Owner => _source.Owner;
+
     /// <summary>Why no write can commit through this client; empty if one can.</summary>
     internal string Trouble => _source.Trouble is { Length: > 0 } trouble ? trouble : Link.Trouble;
 
@@ -163,7 +165,10 @@ public sealed class WetwareClient : IAsyncDisposable
                 var request = SessionRequest.Own with { Grants = grants };
                 _ = await _source.WaitAsync(cancellationToken).ConfigureAwait(false)
                     ?? throw new ObjectDisposedException(null, _source.Trouble);
-                var source = new FixedSession(await Link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false));
+                var source = new FixedSession(await Link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false))
+                {
+                    Owner = Owner,
+                };
                 _parts.Add(source.Current);
                 var part = new WetwareSession(source);
                 part.Queues.Commands.Held = Session.Queues.Commands.Held;

@@ -52,7 +52,9 @@ public sealed class WetwareSession
     /// <summary>The run of the node's process.</summary>
     public ServerId Server => _source.Current.Server;
 
-    /// <summary>The version and commit of the node, and the cluster levels that it supports.</summary>
+    /// <summary>
+    /// The version and commit of the node, and the cluster levels that it supports. While there is no node, those of this library.
+    /// </summary>
     public Protocol.Release Release => IdempotentCalls.ReleaseOf(_source.Current);
 
     /// <summary>The account of the session, and its rights.</summary>
@@ -220,24 +222,16 @@ public sealed class WetwareSession
         }
     }
 
-    /// <summary>Returns a service of the application that embeds the node.</summary>
+    /// <summary>
+    /// Returns a service of the application that embeds the node. While a hosted node or client starts or restarts, the calls of the
+    /// service wait for it, and they fail if there is no such service.
+    /// </summary>
     /// <typeparam name="TClient">The generated client of its interface.</typeparam>
     /// <param name="name">Its name.</param>
     /// <returns>Borrowed from the session.</returns>
     /// <exception cref="WetwareException">The node has no such service, or does not grant it.</exception>
     public TClient GetService<TClient>(string name)
-        where TClient : struct, ICapabilityClient<TClient>
-    {
-        foreach (var extra in _source.Current.Session.Wire.Extra)
-        {
-            if (extra.Name.ToString() == name && !extra.Capability.IsNull)
-            {
-                return TClient.From(extra.Capability);
-            }
-        }
-
-        throw new WetwareException(FailureReason.NotFound, $"the node has no service '{name}', or does not grant it");
-    }
+        where TClient : struct, ICapabilityClient<TClient> => TClient.From(_source.FindExtra(name));
 
     /// <summary>Returns the state of the node's Raft groups.</summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>

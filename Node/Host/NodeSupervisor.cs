@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Raft.Log;
@@ -72,7 +73,9 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
         ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _isBegun, 1) != 0, typeof(WetwareNode));
         try
         {
+            WarmUp.Begin();
             options.Validate();
+            Session.Owner.Log = SessionLog.For(logger);
             Session.Detach("the node is still starting");
             await StartRunAsync(options, cancellationToken).ConfigureAwait(false);
         }

@@ -9,6 +9,9 @@ internal interface ILockKeys
     /// <inheritdoc cref="WetwareClientOptions.Held"/>
     HeldLeases? Held => null;
 
+    /// <inheritdoc cref="ISessionSource.Owner"/>
+    SessionOwner? Owner => null;
+
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken);
 

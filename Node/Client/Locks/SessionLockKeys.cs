@@ -8,6 +8,8 @@ internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
 {
     public HeldLeases? Held => commands.Held;
 
+    public SessionOwner? Owner => commands.Current.Session.Owner;
+
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken) =>
         commands.ExecuteAsync(command, cancellationToken);
 

@@ -93,10 +93,17 @@ internal sealed class TicketKeeper
 
     private async Task WatchDeadlineAsync()
     {
+        using var closing = (_store.Owner?.Ended ?? default).UnsafeRegister(static self => ((TicketKeeper)self!).Close(), this);
         while (IsAlive)
         {
             await DelayAsync(Left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private void Close()
+    {
+        _failure = new WetwareException(FailureReason.Closed, "its node has stopped, or its client is disposed");
+        _ = _ended.CancelAsync();
     }
 
     private async Task KeepAsync()

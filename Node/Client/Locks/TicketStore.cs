@@ -11,6 +11,8 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
 
     public HeldLeases? Held => keys.Held;
 
+    public SessionOwner? Owner => keys.Owner;
+
     /// <summary>Stores a new ticket behind all others.</summary>
     public async Task<Ticket> AddAsync(Ticket ticket) =>
         await TryWriteAsync(ticket, CancellationToken.None).ConfigureAwait(false)

@@ -28,8 +28,8 @@ public sealed record ConsumeOptions
 
     /// <summary>
     /// Called for each message that the consumer skips: with a <see cref="MessageException"/> if its payload is not a valid value, and for
-    /// a damaged one unless there is <see cref="OnDamaged"/>. By default, each is a line on standard error. If the callback throws, the
-    /// sequence ends with its exception.
+    /// a damaged one unless there is <see cref="OnDamaged"/>. By default, each goes to the logger of the node or host, or without one to
+    /// standard error. If the callback throws, the sequence ends with its exception.
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 

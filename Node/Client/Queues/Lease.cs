@@ -58,6 +58,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>The queue in the incarnation that has granted the lease.</summary>
     internal QueueBinding Binding { get; private set; } = null!;
 
+    internal SessionOwner? Owner => Binding.Commands.Session.Owner;
+
     /// <summary>Whether the lease is lost, even if no renewal has noticed it yet.</summary>
     internal bool IsLost => _isLost || Binding.Commands.Session.HasEnded;
 
@@ -137,6 +139,11 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         _isLost = true;
         Interrupt();
     }
+
+    void ILeaseHolder.OnOutlived() =>
+        Owner?.Log?.Invoke(
+            new MessageException(this, FailureReason.Failed, "it is still leased long after its loop has ended; ack or dispose each lease")
+        );
 
     /// <summary>Becomes a new lease. Nothing may use the former one any more.</summary>
     internal void Begin(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message)

@@ -353,7 +353,7 @@ public sealed class MessageQueue
         }
         finally
         {
-            await Task.WhenAll(waiting.Select(static lease => lease.ReleaseAsync().AsTask())).ConfigureAwait(false);
+            await source.EndLoopAsync(waiting).ConfigureAwait(false);
         }
     }
 

@@ -89,6 +89,6 @@ public sealed class MessageQueue<T>
             }
         }
 
-        ConsumerErrors.Report(options?.OnError, new MessageException(lease, FailureReason.Invalid, error, failure));
+        ConsumerErrors.Report(options?.OnError, lease.Owner, new MessageException(lease, FailureReason.Invalid, error, failure));
     }
 }

@@ -9,5 +9,7 @@ internal sealed class FixedSession(HeldSession held, Incarnation? incarnation = 
 {
     public GrantedServices Current { get; } = new(held, incarnation ?? new Incarnation());
 
+    public SessionOwner? Owner { get; init; }
+
     public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
 }

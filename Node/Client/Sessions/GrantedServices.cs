@@ -75,6 +75,21 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     /// <exception cref="WetwareException">It was not granted.</exception>
     public Capability Find(string service) => Require(SessionParts.Find(Session.Wire, service), service);
 
+    /// <inheritdoc cref="ISessionSource.FindExtra"/>
+    public Capability FindExtra(string name)
+    {
+        ThrowIfEnded();
+        foreach (var extra in Session.Wire.Extra)
+        {
+            if (extra.Name.ToString() == name && !extra.Capability.IsNull)
+            {
+                return extra.Capability;
+            }
+        }
+
+        throw new WetwareException(FailureReason.NotFound, $"the node has no service '{name}', or does not grant it");
+    }
+
     /// <summary>Records that the client or node is disposed. Reading a capability then throws with this message.</summary>
     public void End(string reason) => _endReason = reason;
 
@@ -83,10 +98,19 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     /// <exception cref="WetwareException">The capability was not granted.</exception>
     /// <exception cref="ObjectDisposedException">The session has ended.</exception>
-    private Capability Require(Capability? capability, string service) =>
-        _endReason is { } reason ? throw new ObjectDisposedException(null, reason)
-        : capability is null or { IsNull: true } ? throw Denied(service)
-        : capability;
+    private Capability Require(Capability? capability, string service)
+    {
+        ThrowIfEnded();
+        return capability is null or { IsNull: true } ? throw Denied(service) : capability;
+    }
+
+    private void ThrowIfEnded()
+    {
+        if (_endReason is { } reason)
+        {
+            throw new ObjectDisposedException(null, reason);
+        }
+    }
 
     private WetwareException Denied(string service)
     {

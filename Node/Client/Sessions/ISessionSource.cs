@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Rpc;
 
 namespace Wetware.Client;
 
@@ -10,6 +11,13 @@ internal interface ISessionSource
 
     /// <summary>How long a call is repeated while no node or no leader answers.</summary>
     TimeSpan OutageMax => WetwareClientOptions.Default.OutageMax;
+
+    /// <summary>The node or client; null for a session that another one has returned.</summary>
+    SessionOwner? Owner => null;
+
+    /// <summary>Returns a service of the application that embeds the node. It is borrowed.</summary>
+    /// <exception cref="WetwareException">The node has no such service, or does not grant it.</exception>
+    Capability FindExtra(string name) => Current.FindExtra(name);
 
     /// <summary>Waits until another node has replaced a lost one.</summary>
     /// <param name="lost">The capabilities of the lost node.</param>

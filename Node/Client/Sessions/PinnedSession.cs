@@ -15,6 +15,8 @@ internal sealed class PinnedSession(ISessionSource source) : ISessionSource
 
     public TimeSpan OutageMax => source.OutageMax;
 
+    public SessionOwner? Owner => source.Owner;
+
     /// <summary>Checks that the numbers of this incarnation are valid in another session, which may be that of another client.</summary>
     /// <exception cref="IncarnationException">They are not.</exception>
     public void RequireValidIn(PinnedSession other)

@@ -15,6 +15,9 @@ internal sealed class SessionSwitch : ISessionSource
     /// <summary>Has a <see cref="Waiting"/> for each service.</summary>
     private readonly HeldSession _standIn;
 
+    /// <summary>The same for the services of the application that were asked for. Guarded by the gate.</summary>
+    private readonly Dictionary<string, Capability> _extras = new(StringComparer.Ordinal);
+
     private volatile State _state;
 
     /// <param name="trouble">Why no source is attached yet.</param>
@@ -22,13 +25,19 @@ internal sealed class SessionSwitch : ISessionSource
     public SessionSwitch(string trouble, TimeSpan outageMax)
     {
         OutageMax = outageMax;
-        _standIn = HeldSession.Make(wire => SessionParts.Fill(wire, service => Capability.Serve(new Waiting(this, service))));
+        _standIn = HeldSession.Make(wire =>
+        {
+            Protocol.Release.Current.Write(wire.InitLocal().InitRelease());
+            SessionParts.Fill(wire, service => Capability.Serve(new Waiting(this, service, isExtra: false)));
+        });
         _state = new State(null, new GrantedServices(_standIn, new Incarnation()), trouble, HasEnded: false);
     }
 
     public GrantedServices Current => _state is var state && state.Target is { } target ? target.Current : state.Fallback;
 
     public TimeSpan OutageMax { get; }
+
+    public SessionOwner Owner { get; } = new();
 
     /// <summary>Why no source is attached; empty if one is.</summary>
     public string Trouble => _state.Trouble;
@@ -63,6 +72,32 @@ internal sealed class SessionSwitch : ISessionSource
         lock (_gate)
         {
             _standIn.Dispose();
+            foreach (var extra in _extras.Values)
+            {
+                extra.Dispose();
+            }
+
+            _extras.Clear();
+        }
+
+        Owner.End(reason);
+    }
+
+    public Capability FindExtra(string name)
+    {
+        lock (_gate)
+        {
+            if (_state is not { Target: null, HasEnded: false })
+            {
+                return Current.FindExtra(name);
+            }
+
+            if (!_extras.TryGetValue(name, out var waiting))
+            {
+                _extras[name] = waiting = Capability.Serve(new Waiting(this, name, isExtra: true));
+            }
+
+            return waiting;
         }
     }
 
@@ -125,13 +160,13 @@ internal sealed class SessionSwitch : ISessionSource
     }
 
     /// <summary>Holds each call to a service until a source is attached, and then passes it on.</summary>
-    private sealed class Waiting(SessionSwitch source, string service) : ICapabilityServer
+    private sealed class Waiting(SessionSwitch source, string service, bool isExtra) : ICapabilityServer
     {
         public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
         {
             var target = await source.WaitAsync(call.Cancellation).ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.Unavailable, source.Trouble);
-            var request = target.Current.Find(service).NewRequest(interfaceId, methodId);
+            var request = (isExtra ? target.FindExtra(service) : target.Current.Find(service)).NewRequest(interfaceId, methodId);
             request.Params.Set(call.Parameters);
             call.ReleaseParams();
             call.TailCall(in request);

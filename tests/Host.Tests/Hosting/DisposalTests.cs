@@ -9,6 +9,7 @@ public sealed class DisposalTests : IDisposable
 {
     /// <summary>Shorter than the outage for which calls are repeated, so that a call that ends by its timeout fails the test.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan s_long = TimeSpan.FromMinutes(10);
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-disposal-").FullName;
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -28,10 +29,27 @@ public sealed class DisposalTests : IDisposable
         using var subscription = await session.Topics.SubscribeAsync("t", cancellationToken: Limit);
         using var empty = await session.Channels.MakeAsync(cancellationToken: Limit);
         using var full = await session.Channels.MakeAsync(cancellationToken: Limit);
+        var busy = await session.Queues.OpenAsync("busy", cancellationToken: Limit);
+        await busy.PublishAsync(new byte[1], cancellationToken: Limit);
+        var handling = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var patient = new HandlerOptions
+        {
+            Prefetch = 0,
+            Visibility = s_long,
+            DrainTimeout = s_long,
+            OnError = static _ => { },
+        };
+        await using var held = await session.Locks.AcquireAsync("l", new() { TimeToLive = s_long }, Limit);
         var waits = new Dictionary<string, Task>(StringComparer.Ordinal)
         {
             ["consume"] = DrainAsync(queue.ConsumeAsync(cancellationToken: Limit)),
             ["consume partitions"] = DrainAsync(partitioned.ConsumeAsync(cancellationToken: Limit)),
+            ["handler"] = busy.ProcessAsync(
+                (_, lost) => new(Task.Delay(handling.TrySetResult() ? Timeout.Infinite : 0, lost)),
+                patient,
+                Limit
+            ),
+            ["lock"] = session.Locks.AcquireAsync("l", cancellationToken: Limit),
             ["follow"] = DrainAsync(queue.FollowAsync(cancellationToken: Limit)),
             ["watch"] = DrainAsync(session.Keys.WatchAsync(cancellationToken: Limit)),
             ["members"] = DrainAsync(session.FollowAsync(Query.All, Limit)),
@@ -39,7 +57,7 @@ public sealed class DisposalTests : IDisposable
             ["receive"] = empty.ReceiveAsync(Limit),
             ["send"] = full.SendAsync(new byte[1], Limit),
         };
-        await queue.StatsAsync(Limit);
+        await handling.Task.WaitAsync(Limit);
 
         await (isNode ? node.DisposeAsync() : client.DisposeAsync());
         foreach (var (name, wait) in waits)
@@ -51,11 +69,13 @@ public sealed class DisposalTests : IDisposable
             );
         }
 
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(s_patience, held.Lost));
         Func<Task>[] later =
         [
             () => queue.PublishAsync(new byte[1], cancellationToken: Limit).AsTask(),
             () => session.Keys.GetAsync("k", Limit),
             () => session.Topics.PublishAsync("t", new byte[1], Limit),
+            () => Task.FromResult(session.GetService<Samples.Echo.Echo.Client>("echo")),
             () => session.StatusAsync(Limit),
             () => isNode ? node.WhenReadyAsync(Limit) : client.OpenSessionAsync([], Limit),
         ];

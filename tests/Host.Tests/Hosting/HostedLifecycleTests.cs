@@ -101,10 +101,7 @@ public sealed class HostedLifecycleTests : IDisposable
         await UntilAsync(host, HealthStatus.Healthy);
 
         // Of two voters, one is no quorum.
-        while (isNode && host.Services.GetRequiredService<WetwareNode>().Groups[0].Voters.Length < 2)
-        {
-            await Task.Delay(10, Limit);
-        }
+        await (isNode ? host.Services.GetRequiredService<WetwareNode>().UntilVotersAsync(2) : Task.CompletedTask);
 
         await first.StopAsync(Limit);
         await UntilAsync(host, HealthStatus.Unhealthy);
@@ -192,13 +189,8 @@ public sealed class HostedLifecycleTests : IDisposable
         return Assert.Single(report.Entries).Value.Status;
     }
 
-    private static async Task UntilAsync(IHost host, HealthStatus readiness)
-    {
-        while (await StatusAsync(host, "ready") != readiness)
-        {
-            await Task.Delay(10, Limit);
-        }
-    }
+    private static Task UntilAsync(IHost host, HealthStatus readiness) =>
+        Processes.Dialogue.UntilAsync(async () => await StatusAsync(host, "ready") == readiness);
 
     private WetwareOptions Options(string name) =>
         WetwareOptions.Default with

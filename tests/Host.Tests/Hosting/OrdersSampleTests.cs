@@ -26,6 +26,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
         TestContext.Current.CancellationToken
     );
+    private readonly SemaphoreSlim _accepted = new(0);
     private int _numbers;
     private volatile bool _isLoaded = true;
 
@@ -40,6 +41,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         }
 
         _http.Dispose();
+        _accepted.Dispose();
         _limit.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
@@ -53,7 +55,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
             await StartAsync(copy);
         }
 
-        await UntilAsync(() => Task.FromResult(Enumerable.Range(0, 3).All(copy => NodeOf(copy).Groups[0].Voters.Length == 3)));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(copy => NodeOf(copy).UntilVotersAsync(3)));
         var load = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => OrderAsync()));
         for (var copy = 0; copy < 3; copy++)
         {
@@ -68,7 +70,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         await load;
         var queues = NodeOf(0).Session.Queues;
         var (orders, shipments) = (await queues.FindAsync(OrderBook.Orders, Limit), await queues.FindAsync(OrderBook.Shipments, Limit));
-        await UntilAsync(async () => !await orders.ScanAsync(cancellationToken: Limit).AnyAsync(Limit));
+        await Processes.Dialogue.UntilAsync(async () => !await orders.ScanAsync(cancellationToken: Limit).AnyAsync(Limit));
         var shipped = await shipments.ScanAsync(cancellationToken: Limit).ToArrayAsync(Limit);
         Assert.Equal(_placed.Order(), shipped.Select(static one => OrderBook.Serializer.Deserialize(one.Payload.Span).Id).Order());
 
@@ -94,7 +96,8 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         builder.Logging.ClearProviders();
         _copies[copy] = OrdersApp.Build(builder);
         await _copies[copy]!.StartAsync(Limit);
-        await UntilAsync(async () =>
+        await NodeOf(copy).WhenReadyAsync(Limit);
+        await Processes.Dialogue.UntilAsync(async () =>
         {
             using var answer = await _http.GetAsync(At(copy, "/ready"), Limit);
             return answer.IsSuccessStatusCode;
@@ -114,6 +117,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
             }
 
             _placed.Add(order.Id);
+            _accepted.Release();
         }
     }
 
@@ -130,17 +134,11 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         }
     }
 
-    private Task UntilMoreAsync(Task load)
+    private async Task UntilMoreAsync(Task load)
     {
-        var wanted = _placed.Count + OrdersPerPhase;
-        return UntilAsync(() => Task.FromResult(_placed.Count >= wanted || load.IsCompleted));
-    }
-
-    private async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        while (!await holds())
+        for (var wanted = _placed.Count + OrdersPerPhase; _placed.Count < wanted; )
         {
-            await Task.Delay(10, Limit);
+            await await Task.WhenAny(_accepted.WaitAsync(Limit), load);
         }
     }
 }

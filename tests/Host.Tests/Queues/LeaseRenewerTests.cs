@@ -72,6 +72,33 @@ public sealed class LeaseRenewerTests : IQueueCommands
         Assert.True(holder.IsLost);
     }
 
+    [Fact]
+    public void A_lease_that_outlives_its_loop_by_its_visibility_is_reported_once()
+    {
+        var (kept, acked) = (Add(1), Add(2));
+        Wait(100);
+        Assert.True(_renewer.Leave());
+        Wait(29);
+        _renewer.Remove(new(2, 1));
+        Assert.Equal(0, kept.Reports);
+        Wait(100);
+        Assert.Equal((1, 0, false), (kept.Reports, acked.Reports, kept.IsLost));
+    }
+
+    [Fact]
+    public void All_leases_are_lost_at_once_when_their_client_closes()
+    {
+        using var closed = new CancellationTokenSource();
+        var renewer = new LeaseRenewer(this, new QueueId(1), TimeSpan.FromSeconds(30), _time) { Closed = closed.Token };
+        var (early, late) = (new Holder(), new Holder());
+        renewer.Add(new(1, 1), early);
+        closed.Cancel();
+        renewer.Add(new(2, 1), late);
+        Assert.True(early.IsLost && late.IsLost);
+        Wait(30);
+        Assert.Empty(_extended);
+    }
+
     ValueTask<QueueReply> IQueueCommands.ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         _extended.Add(command.Operations[0].Token.Offset);
@@ -100,6 +127,10 @@ public sealed class LeaseRenewerTests : IQueueCommands
     {
         public bool IsLost { get; private set; }
 
+        public int Reports { get; private set; }
+
         public void OnLost() => IsLost = true;
+
+        public void OnOutlived() => Reports++;
     }
 }

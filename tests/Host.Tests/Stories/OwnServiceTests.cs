@@ -1,5 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 using Wetware.Samples.Echo;
@@ -50,6 +52,25 @@ public sealed class OwnServiceTests : IDisposable
         policy.Grant = SessionGrant.All.Without("echo");
         await using var denied = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
         Assert.ThrowsAny<WetwareException>(() => denied.Session.GetService<Echo.Client>("echo"));
+    }
+
+    [Fact]
+    public async Task Its_calls_wait_for_the_start_of_a_host()
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddLogging().AddWetware(options => options with { DataFolder = _folder, Services = [new EchoService()] });
+        using var host = builder.Build();
+        var session = host.Services.GetRequiredService<WetwareSession>();
+        var said = SayAsync(session, "early");
+        using var unknown = session.GetService<Echo.Client>("other").Say("early", Limit);
+        Assert.False(said.IsCompleted);
+        Assert.Equal(Protocol.Release.Current, session.Release);
+
+        await host.StartAsync(Limit);
+        Assert.Equal($"early {session.Peer}", await said);
+        var failure = await Assert.ThrowsAnyAsync<WetwareException>(async () => await unknown);
+        Assert.Equal(FailureReason.NotFound, failure.Reason);
+        await host.StopAsync(Limit);
     }
 
     [Fact]

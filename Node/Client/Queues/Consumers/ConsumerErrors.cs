@@ -6,12 +6,12 @@ namespace Wetware.Client;
 /// <summary>Describes and reports the errors after which a consumer goes on.</summary>
 internal static class ConsumerErrors
 {
-    /// <summary>Tells the callback. Without one, standard error is the last resort, so that no message fails in silence.</summary>
-    public static void Report(Action<WetwareException>? callback, WetwareException failure)
+    /// <summary>Tells the callback, or else the logger. Standard error is the last resort, so that no message fails in silence.</summary>
+    public static void Report(Action<WetwareException>? callback, SessionOwner? owner, WetwareException failure)
     {
-        if (callback is not null)
+        if ((callback ?? owner?.Log) is { } report)
         {
-            callback(failure);
+            report(failure);
             return;
         }
 

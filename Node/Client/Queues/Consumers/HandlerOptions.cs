@@ -32,7 +32,8 @@ public sealed record HandlerOptions
 
     /// <summary>
     /// Called on any thread for each error after which the consumer goes on: a <see cref="MessageException"/>, a damaged message, or an
-    /// outage. By default, each is a line on standard error. If the callback throws, the consumer drains and ends with that exception.
+    /// outage. By default, each goes to the logger of the node or host, or without one to standard error. If the callback throws, the
+    /// consumer drains and ends with that exception.
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 

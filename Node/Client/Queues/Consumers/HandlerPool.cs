@@ -21,13 +21,21 @@ internal sealed class HandlerPool : IDisposable
     private readonly Queue<HandlerSlot> _waiting = new();
     private readonly AsyncAutoResetEvent _changed = new();
     private readonly CancellationTokenSource _stop;
+    private readonly SessionOwner? _owner;
+    private readonly CancellationToken _asked;
     private ExceptionDispatchInfo? _fault;
     private int _running;
     private bool _isClosed;
 
-    public HandlerPool(Func<QueueMessage, CancellationToken, ValueTask> handler, HandlerOptions options, CancellationToken stop)
+    public HandlerPool(
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions options,
+        SessionOwner? owner,
+        CancellationToken stop
+    )
     {
-        (Handler, Options, _stop) = (handler, options, CancellationTokenSource.CreateLinkedTokenSource(stop));
+        (Handler, Options, _owner, _asked) = (handler, options, owner, stop);
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);
         Stopping = _stop.Token;
         Stopping.UnsafeRegister(static changed => ((AsyncAutoResetEvent)changed!).Set(), _changed);
     }
@@ -135,6 +143,7 @@ internal sealed class HandlerPool : IDisposable
 
     /// <summary>Releases the messages that wait, and lets the running handlers finish.</summary>
     /// <exception cref="Exception">What <see cref="HandlerOptions.OnError"/> has thrown.</exception>
+    /// <exception cref="ObjectDisposedException">The node or client has ended before the consumer was stopped.</exception>
     public async Task DrainAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
@@ -146,7 +155,8 @@ internal sealed class HandlerPool : IDisposable
             }
         }
 
-        if (!await WaitIdleAsync(Options.DrainTimeout, Options.DrainLimit).ConfigureAwait(false))
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Options.DrainLimit, _owner?.Ended ?? default);
+        if (!await WaitIdleAsync(Options.DrainTimeout, limit.Token).ConfigureAwait(false))
         {
             Leases().ForEach(static lease => lease.Interrupt());
             await WaitIdleAsync(s_interruptMax, CancellationToken.None).ConfigureAwait(false);
@@ -158,6 +168,10 @@ internal sealed class HandlerPool : IDisposable
         }
 
         _fault?.Throw();
+        if (!_asked.IsCancellationRequested)
+        {
+            _owner?.ThrowIfEnded();
+        }
     }
 
     /// <summary>Reports an error after which the consumer goes on.</summary>
@@ -165,7 +179,7 @@ internal sealed class HandlerPool : IDisposable
     {
         try
         {
-            ConsumerErrors.Report(Options.OnError, failure);
+            ConsumerErrors.Report(Options.OnError, _owner, failure);
         }
         catch (Exception thrown)
         {

@@ -21,7 +21,14 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     /// <summary>Invariant: the timer exists while this has entries. It frees the handles of those that nobody removes.</summary>
     private readonly Dictionary<LeaseToken, Entry> _leases = [];
     private ITimer? _timer;
+    private CancellationTokenRegistration _closing;
     private bool _isCompleted;
+
+    /// <summary>When the loop has ended; null before, and after the holders were told.</summary>
+    private long? _leftAt;
+
+    /// <summary>Cancelled when no lease can be extended or acked any more. All of them are then lost.</summary>
+    public CancellationToken Closed { get; init; }
 
     /// <summary>Starts to extend a lease that has just been granted.</summary>
     public void Add(LeaseToken token, ILeaseHolder holder)
@@ -32,6 +39,11 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
             if (_timer is null)
             {
                 Start();
+            }
+
+            if (Closed.IsCancellationRequested)
+            {
+                LoseAll();
             }
         }
     }
@@ -53,6 +65,17 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         {
             _isCompleted = true;
             StopIfDone(isDone: true);
+        }
+    }
+
+    /// <summary>Says that a loop has ended, and has left its leases to the program.</summary>
+    /// <returns>Whether there are any.</returns>
+    public bool Leave()
+    {
+        lock (_gate)
+        {
+            _leftAt = time.GetTimestamp();
+            return _leases.Count > 0;
         }
     }
 
@@ -84,6 +107,46 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         using var flow = ExecutionContext.SuppressFlow();
         _timer = time.CreateTimer(static self => _ = ((LeaseRenewer)self!).OnTimerAsync(), this, visibility / 3, Timeout.InfiniteTimeSpan);
         held?.Add(this);
+        _closing = Closed.UnsafeRegister(static self => ((LeaseRenewer)self!).LoseAll(), this);
+    }
+
+    private void LoseAll()
+    {
+        lock (_gate)
+        {
+            foreach (var (token, entry) in _leases)
+            {
+                Lose(token, entry);
+            }
+
+            StopIfDone(isDone: true);
+        }
+    }
+
+    private void Lose(LeaseToken token, Entry entry)
+    {
+        if (entry.Holder.TryGetTarget(out var holder))
+        {
+            holder.OnLost();
+        }
+
+        Forget(token);
+    }
+
+    /// <summary>The collector may need hours to find a forgotten lease that has reached its oldest generation.</summary>
+    private void TellOutlived()
+    {
+        ILeaseHolder?[] holders = [];
+        lock (_gate)
+        {
+            if (_leftAt is { } left && time.GetElapsedTime(left) >= visibility)
+            {
+                _leftAt = null;
+                holders = [.. _leases.Values.Select(static entry => entry.Holder.TryGetTarget(out var holder) ? holder : null)];
+            }
+        }
+
+        Array.ForEach(holders, static holder => holder?.OnOutlived());
     }
 
     private void StopIfDone(bool isDone)
@@ -92,6 +155,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         {
             _timer?.Dispose();
             _timer = null;
+            _closing.Unregister();
             held?.Remove(this);
         }
     }
@@ -118,6 +182,8 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
                 _timer.Change(age < visibility / 3 ? (visibility / 3) - age : new(untilRetry), Timeout.InfiniteTimeSpan);
             }
         }
+
+        TellOutlived();
     }
 
     private async Task RenewAsync(LeaseToken token, long since)
@@ -137,12 +203,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
             }
             else if (status is not null || time.GetElapsedTime(entry.Since) >= visibility)
             {
-                if (entry.Holder.TryGetTarget(out var holder))
-                {
-                    holder.OnLost();
-                }
-
-                Forget(token);
+                Lose(token, entry);
             }
         }
     }

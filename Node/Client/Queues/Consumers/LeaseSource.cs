@@ -23,6 +23,17 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     /// <summary>Leases that have not ended stay valid.</summary>
     public void Dispose() => Renewer?.Complete();
 
+    /// <summary>Ends a loop. Releases the leases that it has not handed out, and leaves the others to the program.</summary>
+    public async Task EndLoopAsync(IEnumerable<Lease> waiting)
+    {
+        await Task.WhenAll(waiting.Select(static lease => lease.ReleaseAsync().AsTask())).ConfigureAwait(false);
+        if (Renewer?.Leave() == true)
+        {
+            // The caller continues in a new stack frame. A dead slot of its old one would keep a forgotten lease from the collector.
+            await Task.Delay(1).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Leases the messages that are ready now, if there are some, and reports those that are damaged.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask FillAsync(Queue<Lease> waiting, CancellationToken cancellationToken)
@@ -38,7 +49,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
 
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
-            ConsumerErrors.Report(options.OnDamaged ?? options.OnError, reply.Damaged[i]);
+            ConsumerErrors.Report(options.OnDamaged ?? options.OnError, Binding.Commands.Session.Owner, reply.Damaged[i]);
         }
     }
 
@@ -95,7 +106,13 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         if (binding != Binding)
         {
             Renewer?.Complete();
-            (Binding, Renewer) = (binding, new(binding.Commands, binding.Id, options.Visibility, TimeProvider.System, queue.Commands.Held));
+            (Binding, Renewer) = (
+                binding,
+                new(binding.Commands, binding.Id, options.Visibility, TimeProvider.System, queue.Commands.Held)
+                {
+                    Closed = binding.Commands.Session.Owner?.Ended ?? default,
+                }
+            );
         }
     }
 }

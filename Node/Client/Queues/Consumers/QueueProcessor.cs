@@ -25,7 +25,7 @@ internal static class QueueProcessor
     )
     {
         Validate(handler, options);
-        return RunAsync(new(handler, options, stop), pool => FeedAsync(queue, pool));
+        return RunAsync(new(handler, options, queue.Binding.Commands.Session.Owner, stop), pool => FeedAsync(queue, pool));
     }
 
     /// <summary>Processes the messages of this consumer's share of some partitions.</summary>
@@ -40,7 +40,8 @@ internal static class QueueProcessor
         var count = Math.Min(options.Concurrency + options.Prefetch, QueueLimits.LeaseCountMax);
 
         // The prefetched messages wait with their partitions.
-        return RunAsync(new(handler, options with { Prefetch = 0 }, stop), pool => FeedAsync(queue, pool, count));
+        var owner = queue.Partitions[0].Binding.Commands.Session.Owner;
+        return RunAsync(new(handler, options with { Prefetch = 0 }, owner, stop), pool => FeedAsync(queue, pool, count));
     }
 
     /// <summary>Whether a consumer should wait for the end of a failure, however long that takes.</summary>

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Connects the consumers of a session to the logger of its node or host.</summary>
+internal static partial class SessionLog
+{
+    /// <summary>Returns a value for <see cref="SessionOwner.Log"/>.</summary>
+    public static Action<WetwareException>? For(ILogger logger) =>
+        logger is NullLogger ? null : failure => Failed(logger, (failure as MessageException)?.InnerException, failure.Message);
+
+    [LoggerMessage(3103, LogLevel.Warning, "{Reason}")]
+    private static partial void Failed(ILogger logger, Exception? failure, string reason);
+}

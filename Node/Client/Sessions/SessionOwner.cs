@@ -1,0 +1,33 @@
+using System.Diagnostics.CodeAnalysis;
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>The node or client of a session, as work in the background sees it. Safe for concurrent use.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its token is used after the end, and it has no timer or wait handle.")]
+internal sealed class SessionOwner
+{
+    private readonly CancellationTokenSource _ended = new();
+    private volatile string? _endReason;
+
+    /// <summary>Cancelled when the node has stopped for good, or the client is disposed.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
+    public Action<WetwareException>? Log { get; set; }
+
+    public void End(string reason)
+    {
+        _endReason ??= reason;
+        _ = _ended.CancelAsync();
+    }
+
+    /// <exception cref="ObjectDisposedException">It has ended.</exception>
+    public void ThrowIfEnded()
+    {
+        if (_endReason is { } reason)
+        {
+            throw new ObjectDisposedException(null, reason);
+        }
+    }
+}
