@@ -44,13 +44,13 @@ internal static class WarmUp
             typeof(ProposalBatch),
             typeof(Proposer),
             typeof(ReplicaQueues),
-            typeof(CommandSender),
+            typeof(QueueSender),
             typeof(CommandSessions),
             typeof(QueueCalls),
             typeof(QueueServer),
             typeof(QueueGate),
             typeof(PooledCommand),
-            typeof(CommandBatcher),
+            typeof(TransactionBatcher),
         ];
         Array.ForEach(path, Compile);
         return isPublished;
