@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Runtime;
 using Wetware.Bench.Start;
 using Wetware.Tooling;
 
@@ -11,6 +12,8 @@ namespace Wetware.Bench.Brokers;
 /// </summary>
 internal static class BrokerBench
 {
+    private const int WarmUpStepsMax = 8;
+
     private static readonly Load[] s_loads =
     [
         new(1, 1, 256),
@@ -108,7 +111,7 @@ internal static class BrokerBench
             // Young processes compile their code while they work.
             foreach (var broker in brokers)
             {
-                _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, (broker is WwBroker ? 8 : 2) * time, cancellationToken);
+                _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, (broker is WwBroker ? 6 : 1) * time, cancellationToken);
             }
 
             var rows = new List<(Load Load, List<Load.Measured> Medians)>();
@@ -146,16 +149,46 @@ internal static class BrokerBench
     )
     {
         var results = brokers.ConvertAll(static _ => new List<Load.Measured>());
-        for (var round = 0; round < rounds; round++)
+        var clients = brokers.ConvertAll(static broker => new Connections(broker));
+        try
         {
-            for (var i = 0; i < brokers.Count; i++)
+            foreach (var connections in clients.Where(one => load.Suits(one.Broker)))
             {
-                var isAble = (load.ReadPercent is null || brokers[i].HasKeys) && (!load.IsConsumed || brokers[i].HasLeases);
-                results[i].Add(isAble ? await load.RunAsync(brokers[i], time / 4, time, cancellationToken) : default);
+                await load.ConnectAsync(connections, cancellationToken);
+                await WarmUpAsync(load, connections, time, cancellationToken);
+            }
+
+            for (var round = 0; round < rounds; round++)
+            {
+                foreach (var (i, connections) in clients.Index())
+                {
+                    results[i].Add(load.Suits(brokers[i]) ? await load.RunAsync(connections, time / 4, time, cancellationToken) : default);
+                }
+            }
+        }
+        finally
+        {
+            foreach (var connections in clients)
+            {
+                await connections.DisposeAsync();
             }
         }
 
         return results.ConvertAll(static all => all.OrderBy(static run => run.PerSecond).ElementAt(all.Count / 2));
+    }
+
+    /// <summary>Runs a load until this process has nearly stopped compiling its client, which takes the processor from the servers.</summary>
+    private static async Task WarmUpAsync(Load load, Connections connections, TimeSpan time, CancellationToken cancellationToken)
+    {
+        for (var step = 0; step < WarmUpStepsMax; step++)
+        {
+            var before = JitInfo.GetCompilationTime();
+            _ = await load.RunAsync(connections, TimeSpan.Zero, time / 2, cancellationToken);
+            if (JitInfo.GetCompilationTime() - before < time / 20 || time < TimeSpan.FromSeconds(1))
+            {
+                return;
+            }
+        }
     }
 
     private static void Print(

@@ -19,47 +19,51 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, int? ReadPerce
             : "publish, "
         ) + $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
 
-    /// <summary>Publishes for a while.</summary>
+    /// <summary>Whether a system has what the load needs.</summary>
+    public bool Suits(IBroker broker) => (ReadPercent is null || broker.HasKeys) && (!IsConsumed || broker.HasLeases);
+
+    /// <summary>Opens the connections of the load.</summary>
+    public async Task ConnectAsync(Connections connections, CancellationToken cancellationToken)
+    {
+        for (var all = connections.Publishers; all.Count < Clients; )
+        {
+            all.Add(await connections.Broker.ConnectAsync(ReadPercent is null ? all.Count : 1 + (all.Count % 2), cancellationToken));
+        }
+    }
+
+    /// <summary>Connects, and publishes for a while.</summary>
     /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
     public async Task<Measured> RunAsync(IBroker broker, TimeSpan warmUp, TimeSpan time, CancellationToken cancellationToken)
     {
-        var publishers = new List<IPublisher>();
-        try
-        {
-            while (publishers.Count < Clients)
-            {
-                publishers.Add(
-                    await broker.ConnectAsync(ReadPercent is null ? publishers.Count : 1 + (publishers.Count % 2), cancellationToken)
-                );
-            }
+        await using var connections = new Connections(broker);
+        await ConnectAsync(connections, cancellationToken);
+        return await RunAsync(connections, warmUp, time, cancellationToken);
+    }
 
-            await using var consumers = new Consumers();
-            await consumers.StartAsync(broker, IsConsumed ? Clients : 0, cancellationToken);
-            var before = await publishers[0].CountAsync();
-            var (warm, _) = await PublishAsync(publishers, warmUp);
-            await consumers.AwaitAsync(warm);
-            var used = broker.Processor;
-            var began = Stopwatch.GetTimestamp();
-            var (count, times) = await PublishAsync(publishers, time);
-            await consumers.AwaitAsync(warm + count);
-            var took = Stopwatch.GetElapsedTime(began);
-            used = broker.Processor - used;
-            var stored = await publishers[0].CountAsync() - before;
-            if (ReadPercent is null && stored < warm + count)
-            {
-                throw new InvalidDataException($"{broker.Name} acknowledged {warm + count} messages, but stored {stored}");
-            }
-
-            times.Sort();
-            return new Measured(count / took.TotalSeconds, times[times.Count / 2], used.TotalMilliseconds / count);
-        }
-        finally
+    /// <summary>Publishes for a while.</summary>
+    /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
+    public async Task<Measured> RunAsync(Connections connections, TimeSpan warmUp, TimeSpan time, CancellationToken cancellationToken)
+    {
+        var (broker, publishers) = (connections.Broker, connections.Publishers);
+        await using var consumers = new Consumers();
+        await consumers.StartAsync(broker, IsConsumed ? Clients : 0, cancellationToken);
+        var before = await publishers[0].CountAsync();
+        var (warm, _) = await PublishAsync(publishers, warmUp);
+        await consumers.AwaitAsync(warm);
+        var used = broker.Processor;
+        var began = Stopwatch.GetTimestamp();
+        var (count, times) = await PublishAsync(publishers, time);
+        await consumers.AwaitAsync(warm + count);
+        var took = Stopwatch.GetElapsedTime(began);
+        used = broker.Processor - used;
+        var stored = await publishers[0].CountAsync() - before;
+        if (ReadPercent is null && stored < warm + count)
         {
-            foreach (var publisher in publishers)
-            {
-                await publisher.DisposeAsync();
-            }
+            throw new InvalidDataException($"{broker.Name} acknowledged {warm + count} messages, but stored {stored}");
         }
+
+        times.Sort();
+        return new Measured(count / took.TotalSeconds, times[times.Count / 2], used.TotalMilliseconds / count);
     }
 
     private async Task<(long Count, List<double> Milliseconds)> PublishAsync(List<IPublisher> publishers, TimeSpan time)
