@@ -9,6 +9,8 @@ internal static class ReportPage
     /// <summary>The share of its earlier speed below which a figure is marked. Runs on a shared machine differ by less.</summary>
     private const double SlowerBelow = 0.8;
 
+    private const int BarPixels = 140;
+
     private const string Head = """
         <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
         <title>Wetware benchmarks</title>
@@ -19,10 +21,11 @@ internal static class ReportPage
         table { width: 100%; margin: 1rem 0; border-collapse: collapse }
         th, td { padding: .4rem .7rem; border-bottom: 1px solid #8884; text-align: left; vertical-align: top }
         .bar { height: .5rem; border-radius: 2px; background: #18a394 } strong { color: light-dark(#b0231c, #ff958c) }
+        svg { max-width: 45rem; font-size: 12px; fill: currentColor } .grid { stroke: #8884 } polyline { fill: none; stroke-width: 2 }
         </style>
         <h1>Wetware benchmarks</h1>
-        <p>Bars compare the times or rates of one row. "× last" is the speed relative to the last run in the history. If a rival that ran
-        beside has changed by the same factor, the machine is the cause.</p>
+        <p>All times of a table have one scale, and so have all its rates, so bars compare a column as well as a row. "× last" is the speed
+        relative to the last run in the history. If a rival that ran beside has changed by the same factor, the machine is the cause.</p>
         """;
 
     public static string Render(List<AreaRun> runs, List<AreaRun> history)
@@ -78,16 +81,19 @@ internal static class ReportPage
     private static string Table(List<string> lines, List<string> old)
     {
         var headings = Cells(lines[0]);
-        var table = new StringBuilder("<table><tr>").AppendJoin("", headings.Select(static heading => $"<th>{HtmlEncode(heading)}"));
+        var rows = lines.Skip(1).Select(line => Figures(Cells(line))).ToList();
+        var most = rows.SelectMany(static row => row).OfType<Figure>().ToLookup(static one => one.Unit, static one => one.Value);
+        var table = new StringBuilder(LatencyCurve.Draw(headings, rows)).Append("<table><tr>");
+        table.AppendJoin("", headings.Select(static heading => $"<th>{HtmlEncode(heading)}"));
         foreach (var (row, cells) in lines.Select(Cells).Index().Skip(1))
         {
-            var figures = Figures(cells);
+            var figures = rows[row - 1];
             var before = old.Count == lines.Count && Cells(old[row])[0] == cells[0] ? Figures(Cells(old[row])) : [];
             table.Append("<tr>");
             foreach (var (i, figure) in figures.Index())
             {
                 table.Append($"<td>{HtmlEncode(cells[i])}");
-                table.Append(figure is null ? "" : Bar(figure, figures) + Change(figure, before.ElementAtOrDefault(i)));
+                table.Append(figure is null ? "" : Bar(figure, most[figure.Unit]) + Change(figure, before.ElementAtOrDefault(i)));
             }
         }
 
@@ -96,10 +102,9 @@ internal static class ReportPage
         Figure?[] Figures(string[] cells) => [.. cells.Select((cell, i) => Figure.Read(cell, headings.ElementAtOrDefault(i) ?? ""))];
     }
 
-    private static string Bar(Figure figure, Figure?[] row) =>
-        row.Where(other => other?.Unit == figure.Unit).Select(static other => other!.Value).ToArray() is { Length: > 1 } values
-            ? $"<div class=bar style='width:{1 + (100 * figure.Value / values.Max()):0}px'></div>"
-            : "";
+    /// <summary>Draws a figure in proportion to the largest of its table with the same unit, if there are several.</summary>
+    private static string Bar(Figure figure, IEnumerable<double> values) =>
+        values.Skip(1).Any() ? $"<div class=bar style='width:{1 + (BarPixels * figure.Value / values.Max()):0}px'></div>" : "";
 
     private static string Change(Figure figure, Figure? last) =>
         last?.Unit != figure.Unit || last == figure ? ""

@@ -1,0 +1,125 @@
+using System.CommandLine;
+using Wetware.Tooling;
+using static System.FormattableString;
+
+namespace Wetware.Bench.Embedding;
+
+/// <summary>
+/// <c>bench embed</c>: what an application pays for an embedded node through the public API, alone and as one of three processes. It fails
+/// if an operation allocates more than its limit.
+/// </summary>
+internal static class EmbedBench
+{
+    /// <summary>The share of the offered rate below which the node is saturated, so that higher rates are not tried.</summary>
+    private const double KeepsUp = 0.9;
+
+    private static readonly int[] s_rates = [500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000];
+    private static readonly string[] s_roles = ["single node", "leader of three", "follower of three"];
+
+    public static Command Command()
+    {
+        var chosen = new Argument<string[]>("part") { Description = "The parts to run. [default: all]", Arity = ArgumentArity.ZeroOrMore };
+        chosen.AcceptOnlyFromAmong("bytes", "latency", "suite");
+        var smoke = new SmokeOption();
+        var command = new Command("embed", "An embedded node through the public API: allocations, and latency against the offered rate.")
+        {
+            chosen,
+            smoke,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var isSmoke = parsed.GetValue(smoke);
+                string[] parts =
+                    parsed.GetValue(chosen) is [_, ..] some ? some
+                    : isSmoke ? ["bytes", "latency"]
+                    : ["bytes", "latency", "suite"];
+                var isRight = parts is ["suite"] || await RunAsync(parts, isSmoke, stop);
+                return isRight && (!parts.Contains("suite") || Suites.Suites.Run([typeof(EmbedSuite)], isSmoke, "*") == 0) ? 0 : 1;
+            }
+        );
+        return command;
+    }
+
+    private static async Task<bool> RunAsync(string[] parts, bool isSmoke, CancellationToken stop)
+    {
+        await using var host = await EmbeddedHost.StartAsync(stop);
+        var loads = await HostLoads.OpenAsync(host.Node.Session, stop);
+        var (rows, columns, isRight) = (new AllocationRows(loads, isSmoke), new List<List<double>>(), true);
+        foreach (var (i, role) in s_roles.Index())
+        {
+            await (
+                i == 0 ? Task.CompletedTask
+                : i == 1 ? host.GrowAsync(stop)
+                : host.FollowAsync(stop)
+            );
+            if (parts.Contains("bytes"))
+            {
+                columns.Add([]);
+                isRight &= await MeasureBytesAsync(rows, role, columns[^1], stop);
+            }
+
+            if (parts.Contains("latency") && i > 0)
+            {
+                await MeasureLatencyAsync(loads, role, isSmoke, stop);
+            }
+        }
+
+        if (columns.Count > 0)
+        {
+            Console.WriteLine($"| managed bytes per operation, whole process, 256 B payloads | {string.Join(" | ", s_roles)} |");
+            Console.WriteLine("| --- | --- | --- | --- |");
+            foreach (var (i, name) in rows.All.Select(static row => row.Name).Append("an idle node, per second").Index())
+            {
+                Console.WriteLine($"| {name} | {string.Join(" | ", columns.Select(column => Invariant($"{column[i]:N0}")))} |");
+            }
+
+            Console.WriteLine();
+        }
+
+        return isRight;
+    }
+
+    private static async Task<bool> MeasureBytesAsync(AllocationRows rows, string role, List<double> column, CancellationToken stop)
+    {
+        var (idle, isRight) = (await rows.MeasureIdleAsync(stop), true);
+        foreach (var row in rows.All)
+        {
+            var (bytes, isWithinLimit) = await rows.RunAsync(row, idle, stop);
+            column.Add(bytes);
+            isRight &= isWithinLimit;
+            if (!isWithinLimit)
+            {
+                await Console.Error.WriteLineAsync(
+                    Invariant($"bench: {role}: {row.Name} allocates {bytes:N1} B; the limit is {row.BytesMax}")
+                );
+            }
+        }
+
+        column.Add(idle);
+        return isRight;
+    }
+
+    private static async Task MeasureLatencyAsync(HostLoads loads, string role, bool isSmoke, CancellationToken stop)
+    {
+        var time = TimeSpan.FromSeconds(isSmoke ? 0.1 : 2);
+        await loads.PublishManyAsync((isSmoke ? 1 : 200) * HostLoads.InFlight, published: null, stop);
+        Console.WriteLine($"| offered rate of publishes, {role} | acknowledged | p50 | p99 | p99.9 |");
+        Console.WriteLine("| --- | --- | --- | --- | --- |");
+        foreach (var rate in s_rates.Take(isSmoke ? 2 : s_rates.Length))
+        {
+            await loads.PurgeAsync(stop);
+            using var load = new OpenLoop(loads, rate);
+            var reached = await load.RunAsync(time, stop);
+            var latencies = new[] { 0.5, 0.99, 0.999 }.Select(share => Invariant($"{load.Milliseconds(share):0.00} ms"));
+            Console.WriteLine(Invariant($"| {rate:N0}/s | {reached:N0}/s | {string.Join(" | ", latencies)} |"));
+            if (!isSmoke && reached < KeepsUp * rate)
+            {
+                break;
+            }
+        }
+
+        await loads.PurgeAsync(stop);
+        Console.WriteLine();
+    }
+}
