@@ -65,6 +65,9 @@ public static class Limits
     /// <summary>Milliseconds for which the thread of a full socket waits for more work. Then it ends, so idle sockets have none.</summary>
     internal const int SendThreadIdleMilliseconds = 1000;
 
+    /// <summary>Outside Linux, the milliseconds until a thread that waits for a silent peer notices that this side has closed.</summary>
+    internal const int ShutdownCheckMilliseconds = 250;
+
     /// <summary>Milliseconds in one receiver after which a poller gets a new thread. A batch of calls takes about one.</summary>
     internal const int PollerBlockedMilliseconds = 20;
 

@@ -60,6 +60,11 @@ public sealed class RpcListener : IDisposable
         {
             throw new OperationCanceledException("the listener was closed", failure);
         }
+        catch (ArgumentException) when (OperatingSystem.IsMacOS())
+        {
+            // macOS can accept a connection that was reset without its address, which the base library then fails to parse.
+            throw new SocketException((int)SocketError.ConnectionReset);
+        }
     }
 
     /// <summary>Accepts unencrypted connections and serves them with the same options, until canceled or disposed.</summary>

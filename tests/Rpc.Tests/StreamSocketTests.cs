@@ -107,8 +107,22 @@ public sealed class StreamSocketTests
         using var pair = Pair.Connect(family);
         var receiver = Make(implementation, pair.One);
         var receiving = Task.Run(() => receiver.Receive(new byte[10], []));
-        pair.One.Shutdown(SocketShutdown.Both);
+        Assert.True(receiver.TryShutDown());
         Assert.Equal(0, await receiving.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public async Task A_local_shutdown_ends_an_asynchronous_wait_for_a_silent_peer(string implementation, string family)
+    {
+        using var pair = Pair.Connect(family);
+        var receiver = Make(implementation, pair.One);
+        receiver.Waits = false;
+        var waiting = receiver.WhenReadableAsync();
+        Assert.True(receiver.TryShutDown());
+        await waiting.WaitAsync(s_patience, TestContext.Current.CancellationToken);
+        Assert.Equal(0, receiver.Receive(new byte[10], []));
+        Assert.Equal(0, pair.Other.Receive(new byte[10]));
     }
 
     [Theory]

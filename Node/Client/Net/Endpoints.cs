@@ -83,7 +83,7 @@ internal static class Endpoints
             }
             else if (protocol == MultiaddrProtocol.Unix)
             {
-                return new UnixDomainSocketEndPoint(component.Text);
+                return SocketPath.ToEndPoint(component.Text);
             }
             else if (protocol == MultiaddrProtocol.P2pCircuit || (protocol != MultiaddrProtocol.P2p && found is null))
             {
@@ -110,7 +110,7 @@ internal static class Endpoints
                 $"/ip6/{ip6.Address}/tcp/{ip6.Port}"
             ),
             IPEndPoint ip4 => string.Create(CultureInfo.InvariantCulture, $"/ip4/{ip4.Address}/tcp/{ip4.Port}"),
-            UnixDomainSocketEndPoint unix => "/unix" + unix,
+            UnixDomainSocketEndPoint unix => "/unix" + SocketPath.InAddress(unix),
             _ => throw new WetwareOptionsException($"cannot listen on {endPoint}"),
         };
         return ToPeer(Multiaddr.Parse(text), peer);
@@ -127,7 +127,8 @@ internal static class Endpoints
     public static Multiaddr WithoutPeer(Multiaddr address) => Multiaddr.Parse(address.ToString().Split("/p2p/")[0]);
 
     private static Multiaddr Parse(string text, string what, IPAddress noHost) =>
-        AddressText.TryParse(text, noHost, out var address, out var error)
-            ? address
-            : throw new WetwareOptionsException($"{what} '{text}': {error}");
+        !AddressText.TryParse(text, noHost, out var address, out var error) ? throw new WetwareOptionsException($"{what} '{text}': {error}")
+        : address.TryFind(MultiaddrProtocol.Unix, out var path) && SocketPath.ToEndPoint(path.Text) is null
+            ? throw new WetwareOptionsException($"{what} '{text}': {SocketPath.Refusal}")
+        : address;
 }

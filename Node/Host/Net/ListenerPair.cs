@@ -11,7 +11,7 @@ namespace Wetware.Host.Net;
 internal sealed class ListenerPair : IDisposable
 {
     /// <summary>The number of attempts to find a port that is free for both. After the last one, the node does not start.</summary>
-    private const int ChoicesMax = 32;
+    private const int ChoicesMax = 1_000;
 
     private Socket? _datagrams;
 
@@ -48,7 +48,10 @@ internal sealed class ListenerPair : IDisposable
             catch (SocketException failure)
             {
                 connections.Dispose();
-                var mayRetry = failure.SocketErrorCode == SocketError.AddressAlreadyInUse && endPoint is IPEndPoint { Port: 0 };
+                // Windows hands out ports in order, and denies hundreds in a row that are reserved for UDP alone.
+                var isReserved = OperatingSystem.IsWindows() && failure.SocketErrorCode == SocketError.AccessDenied;
+                var mayRetry =
+                    (isReserved || failure.SocketErrorCode == SocketError.AddressAlreadyInUse) && endPoint is IPEndPoint { Port: 0 };
                 if (!mayRetry || left == 1)
                 {
                     throw new WetwareException(

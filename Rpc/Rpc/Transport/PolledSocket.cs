@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 
 namespace Wetware.Rpc.Transport;
 
@@ -8,8 +9,24 @@ namespace Wetware.Rpc.Transport;
 /// </summary>
 internal sealed class PolledSocket : StreamSocket
 {
+    // Never disposed: it has no timer, and a shutdown can come after the end.
+    private readonly CancellationTokenSource _shutdown = new();
+
     public PolledSocket(Socket socket)
         : base(socket) => socket.Blocking = false;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<int> ReceiveNothingAsync()
+    {
+        try
+        {
+            return await Socket.ReceiveAsync(Memory<byte>.Empty, _shutdown.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            return 0;
+        }
+    }
 
     public override int Receive(Span<byte> room, Span<byte> behind)
     {
@@ -17,7 +34,7 @@ internal sealed class PolledSocket : StreamSocket
         {
             if (Waits)
             {
-                Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+                WaitFor(SelectMode.SelectRead);
             }
 
             var count = Socket.Receive(room, SocketFlags.None, out var error);
@@ -25,6 +42,8 @@ internal sealed class PolledSocket : StreamSocket
             {
                 case SocketError.Success:
                     return count;
+                case SocketError.WouldBlock when _shutdown.IsCancellationRequested:
+                    return 0;
                 case SocketError.WouldBlock when !Waits:
                     return -1;
                 case SocketError.WouldBlock or SocketError.Interrupted:
@@ -56,4 +75,21 @@ internal sealed class PolledSocket : StreamSocket
             }
         }
     }
+
+    public override void WaitForRoom() => WaitFor(SelectMode.SelectWrite);
+
+    /// <summary>
+    /// Ends the receives itself. On Windows, their shutdown wakes nobody, and resets the connection if bytes are unread.
+    /// </summary>
+    /// <inheritdoc/>
+    public override bool TryShutDown()
+    {
+        var wasOpen = TryShutDown(SocketShutdown.Send);
+        _ = _shutdown.CancelAsync();
+        return wasOpen;
+    }
+
+    /// <summary>May return early. The caller tries its operation, and waits again.</summary>
+    private void WaitFor(SelectMode mode) =>
+        Socket.Poll(TimeSpan.FromMilliseconds(_shutdown.IsCancellationRequested ? 0 : Limits.ShutdownCheckMilliseconds), mode);
 }

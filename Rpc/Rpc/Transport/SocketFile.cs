@@ -5,8 +5,11 @@ namespace Wetware.Rpc.Transport;
 /// <summary>The file of a Unix socket, which stays when its process is killed.</summary>
 internal static class SocketFile
 {
-    // The error of opening a socket as a file: ENXIO on Linux, EOPNOTSUPP on macOS.
-    private static readonly int s_isSocket = OperatingSystem.IsLinux() ? 6 : 102;
+    // The error of opening a socket as a file: ENXIO on Linux, EOPNOTSUPP on macOS, ERROR_CANT_ACCESS_FILE on Windows.
+    private static readonly int s_isSocket =
+        OperatingSystem.IsLinux() ? 6
+        : OperatingSystem.IsWindows() ? unchecked((int)0x80070780)
+        : 102;
 
     /// <summary>Deletes the file if it is a socket on which no process listens. In all other cases, binding reports the error.</summary>
     public static void DeleteIfStale(UnixDomainSocketEndPoint endPoint)
@@ -27,7 +30,11 @@ internal static class SocketFile
 
     private static bool IsRefused(UnixDomainSocketEndPoint endPoint)
     {
-        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        // A full backlog would block on Linux. Windows reports a refusal only to a call that waits.
+        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+        {
+            Blocking = OperatingSystem.IsWindows(),
+        };
         try
         {
             probe.Connect(endPoint);

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Wetware.Core;
 
 namespace Wetware.Rpc.Transport;
@@ -132,7 +131,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
                 }
                 else
                 {
-                    _ = await stream.Socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None).ConfigureAwait(false);
+                    _ = await stream.ReceiveNothingAsync().ConfigureAwait(false);
                 }
 
                 reason = ReceiveBatch(frames);

@@ -31,9 +31,7 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
     {
         var readable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var poller = NextPoller();
-        return poller is not null && poller.TryAdd(socket, Ready, isDue: false)
-            ? readable.Task
-            : socket.ReceiveAsync(Memory<byte>.Empty).AsTask();
+        return poller is not null && poller.TryAdd(socket, Ready, isDue: false) ? readable.Task : ReceiveNothingAsync().AsTask();
 
         void Ready()
         {
@@ -41,6 +39,9 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
             readable.SetResult();
         }
     }
+
+    /// <summary>Like <see cref="WhenReadableAsync"/>, without a poller.</summary>
+    public virtual ValueTask<int> ReceiveNothingAsync() => socket.ReceiveAsync(Memory<byte>.Empty);
 
     /// <summary>Receives bytes.</summary>
     /// <param name="room">Filled first; not empty.</param>
@@ -62,18 +63,23 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public virtual bool TryFlush() => true;
 
-    /// <summary>Waits until the socket can accept more bytes.</summary>
+    /// <summary>Waits until the socket can accept more bytes. May return earlier.</summary>
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
-    public void WaitForRoom() => socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectWrite);
+    public virtual void WaitForRoom() => socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectWrite);
 
     /// <summary>Ends both directions, and with them all waits.</summary>
     /// <returns>False if the connection has ended before.</returns>
-    public bool TryShutDown()
+    public virtual bool TryShutDown() => TryShutDown(SocketShutdown.Both);
+
+    /// <summary>Closes the socket. No other method must run.</summary>
+    public virtual void Dispose() => socket.Dispose();
+
+    protected bool TryShutDown(SocketShutdown directions)
     {
         try
         {
-            socket.Shutdown(SocketShutdown.Both);
+            socket.Shutdown(directions);
             return true;
         }
         catch (Exception failure) when (IsLoss(failure))
@@ -81,7 +87,4 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
             return false;
         }
     }
-
-    /// <summary>Closes the socket. No other method must run.</summary>
-    public virtual void Dispose() => socket.Dispose();
 }

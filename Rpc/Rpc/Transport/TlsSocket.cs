@@ -101,6 +101,12 @@ internal sealed class TlsSocket : StreamSocket
 
     public override bool TryFlush() => _records.TrySend();
 
+    public override ValueTask<int> ReceiveNothingAsync() => _socket.ReceiveNothingAsync();
+
+    public override void WaitForRoom() => _socket.WaitForRoom();
+
+    public override bool TryShutDown() => _socket.TryShutDown();
+
     // Buffers are left to the garbage collector, because a late sender may still use one.
     public override void Dispose()
     {

@@ -136,7 +136,11 @@ public static class Transports
         );
 
     /// <summary>Performs a handshake with any implementation of TLS. Disposes the socket if it fails.</summary>
-    internal static async Task<FrameTransport> SecureAsync(TlsSocket secured, Func<Stream, Task> authenticate, CancellationToken cancellationToken)
+    internal static async Task<FrameTransport> SecureAsync(
+        TlsSocket secured,
+        Func<Stream, Task> authenticate,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -160,12 +164,19 @@ public static class Transports
 
     private static void Prepare(Socket socket)
     {
-        if (socket.ProtocolType == ProtocolType.Tcp)
+        try
         {
-            socket.NoDelay = true;
-        }
+            if (socket.ProtocolType == ProtocolType.Tcp)
+            {
+                socket.NoDelay = true;
+            }
 
-        Liveness.Watch(socket);
+            Liveness.Watch(socket);
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode is SocketError.InvalidArgument or SocketError.ProtocolOption)
+        {
+            // macOS refuses options after a reset, which the first receive reports. Early builds of Windows 10 lack some of keep-alive.
+        }
     }
 
     /// <summary>Connects on an extra thread. After one asynchronous call, each packet would wake a thread of the base library.</summary>

@@ -41,7 +41,7 @@ internal sealed class BootSocket : IDisposable
                 return new BootSocket(socket, endPoint);
             }
 
-            var any = endPoint.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+            var any = AnyAddress(socket);
             if (!answers || target.Kind != BootKind.Crawl || !TryBind(socket, new IPEndPoint(any, endPoint.Port)))
             {
                 // Another node of this machine uses the port, or this node does not answer.
@@ -86,7 +86,7 @@ internal sealed class BootSocket : IDisposable
     public async Task ReceiveAsync(Action<BootDatagram> deliver, CancellationToken cancellationToken)
     {
         var buffer = new byte[BufferBytes];
-        var any = new IPEndPoint(_socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
+        var any = new IPEndPoint(AnyAddress(_socket), 0);
         while (!cancellationToken.IsCancellationRequested)
         {
             try
@@ -107,13 +107,16 @@ internal sealed class BootSocket : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
+    private static IPAddress AnyAddress(Socket socket) =>
+        socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+
     private static void JoinGroup(Socket socket, IPEndPoint group, string name)
     {
         var index = InterfaceIndex(name, group.AddressFamily);
         // Every node of a machine is in the group, each with its own socket on the same port. A socket that is bound to the group receives
         // only its datagrams.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
-        socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(IPAddress.Any, group.Port) : group);
+        socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(AnyAddress(socket), group.Port) : group);
         if (group.AddressFamily == AddressFamily.InterNetwork)
         {
             socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(group.Address, index));
