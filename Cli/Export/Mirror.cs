@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Wetware.Core.Files;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
@@ -87,14 +88,6 @@ internal sealed class Mirror(string folder)
 
         name = safe.ToString();
         name = name is [] or [.., '.' or ' '] ? name + "_" : name;
-        var isDevice =
-            name.Split('.')[0].TrimEnd().ToUpperInvariant()
-            is "CON"
-                or "PRN"
-                or "AUX"
-                or "NUL"
-                or ['C', 'O', 'M', >= '0' and <= '9']
-                or ['L', 'P', 'T', >= '0' and <= '9'];
-        return isDevice ? "_" + name : name;
+        return WindowsNames.IsDevice(name) ? "_" + name : name;
     }
 }

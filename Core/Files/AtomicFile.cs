@@ -25,7 +25,7 @@ internal static class AtomicFile
                 DiskSync.Sync(file);
             }
 
-            File.Move(temporary, path, overwrite: true);
+            DiskSync.Replace(temporary, path);
         }
         catch (ArgumentOutOfRangeException failure)
         {

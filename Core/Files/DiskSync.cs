@@ -90,8 +90,23 @@ internal static unsafe partial class DiskSync
     /// <summary>Renames a file or folder within its folder, durably. The new name must be free.</summary>
     public static void Rename(string from, string to)
     {
-        Directory.Move(from, to);
+        BusyFile.Change(() => Directory.Move(from, to));
         SyncParent(to);
+    }
+
+    /// <summary>Renames a file, in place of any that has the name. That is durable after <see cref="SyncFolder"/>.</summary>
+    public static void Replace(string from, string to)
+    {
+        BusyFile.Change(() => File.Move(from, to, overwrite: true));
+        if (OperatingSystem.IsWindows())
+        {
+            // Folders are not synced there. The sync of a file includes its metadata.
+            BusyFile.Change(() =>
+            {
+                using var file = File.OpenHandle(to, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+                Sync(file, to);
+            });
+        }
     }
 
     /// <summary>Returns the error number of the system; 0 for success.</summary>

@@ -25,6 +25,26 @@ public sealed class DurableFileTests : IDisposable
         Assert.Throws<IOException>(() => DiskSync.SyncFolder(Path.Combine(_folder, "absent")));
     }
 
+    [Theory]
+    [InlineData(0x80070005, 2, 3, true)]
+    [InlineData(0x80070020, 2, 3, true)]
+    [InlineData(0x80070020, 9, 3, false)]
+    [InlineData(0x80070070, 1, 1, false)]
+    public void Only_a_file_in_use_is_waited_for_and_not_for_ever(uint error, int refusals, int calls, bool succeeds)
+    {
+        var (made, pauses) = (0, 0);
+        var failure = Record.Exception(() => BusyFile.Change(Rename, attempts: 3, () => pauses++));
+        Assert.Equal((calls, calls - 1, succeeds), (made, pauses, failure is null));
+
+        void Rename()
+        {
+            if (++made <= refusals)
+            {
+                throw new IOException("refused", unchecked((int)error));
+            }
+        }
+    }
+
     [Fact]
     public void A_failed_write_leaves_the_old_content_and_nothing_else()
     {

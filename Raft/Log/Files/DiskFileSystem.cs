@@ -83,10 +83,10 @@ public sealed class DiskFileSystem : IFileSystem
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => Change(from, path => File.Move(path, PathOf(to), overwrite: true));
+    public void Rename(string from, string to) => Change(from, path => DiskSync.Replace(path, PathOf(to)));
 
     /// <inheritdoc/>
-    public void Delete(string name) => Change(name, File.Delete);
+    public void Delete(string name) => Change(name, static path => BusyFile.Change(() => File.Delete(path)));
 
     /// <inheritdoc/>
     public void SyncFolder() => DiskSync.SyncFolder(_folder);

@@ -9,12 +9,18 @@ internal static unsafe partial class HostThread
     private const int ThreadClockLinux = 3;
     private const int ThreadClockMac = 16;
     private const int DontNeed = 4;
+    private const int CurrentThreadWindows = -2;
 
-    /// <summary>How long the thread has used a processor. On Windows, this is the wall clock.</summary>
+    /// <summary>How long the thread has used a processor.</summary>
     public static TimeSpan ProcessorTime
     {
         get
         {
+            if (OperatingSystem.IsWindows() && GetThreadTimes(CurrentThreadWindows, out _, out _, out var kernel, out var user) != 0)
+            {
+                return new TimeSpan(kernel + user);
+            }
+
             var time = stackalloc nint[2];
             return !OperatingSystem.IsWindows() && ClockTime(OperatingSystem.IsMacOS() ? ThreadClockMac : ThreadClockLinux, time) == 0
                 ? new TimeSpan((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick))
@@ -53,6 +59,10 @@ internal static unsafe partial class HostThread
             && Control(FutexHash, GetSlots, 0, 0, 0) is > 0 and < Slots
             && Control(FutexHash, SetSlots, Slots, 0, 0) == 0;
     }
+
+    [LibraryImport("kernel32")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static partial int GetThreadTimes(nint thread, out long created, out long ended, out long kernel, out long user);
 
     [LibraryImport("libc", EntryPoint = "prctl")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -5,8 +5,8 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// A range of addresses. Its first bytes are usable, and initially zero. On Unix, it is an anonymous mapping that is reserved without
-/// access and made accessible as it grows. On other systems, the largest size is allocated but not touched.
+/// A range of addresses. Its first bytes are usable, and initially zero. It is reserved without access, and made accessible as
+/// it grows.
 /// </summary>
 internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDisposable
 {
@@ -18,6 +18,10 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
     private const int MapAnonymousMac = 0x1000;
     private const int MapNoReserveLinux = 0x4000;
     private const int MapNoReserveMac = 0x40;
+    private const int MemCommit = 0x1000;
+    private const int MemReserve = 0x2000;
+    private const int MemRelease = 0x8000;
+    private const int PageReadWrite = 4;
 
     private readonly nuint _reserved;
     private byte* _base;
@@ -32,18 +36,14 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
             return;
         }
 
-        if (OperatingSystem.IsWindows())
-        {
-            _base = (byte*)NativeMemory.AllocZeroed(reserved);
-            return;
-        }
-
         var flags = OperatingSystem.IsMacOS()
             ? MapPrivate | MapAnonymousMac | MapNoReserveMac
             : MapPrivate | MapAnonymousLinux | MapNoReserveLinux;
         MappingBudget.Process.Take(MappingBudget.PerMemory);
-        var mapped = Map(0, reserved, ProtNone, flags, -1, 0);
-        if (mapped == -1)
+        var mapped = OperatingSystem.IsWindows()
+            ? VirtualAlloc(0, reserved, MemReserve, PageReadWrite)
+            : Map(0, reserved, ProtNone, flags, -1, 0);
+        if (mapped is 0 or -1)
         {
             MappingBudget.Process.Add(-MappingBudget.PerMemory);
             throw new LinkException("the machine has no address range left for a guest's memory");
@@ -69,11 +69,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
     public bool TryCommit(nuint bytes)
     {
         Core.Invariant.Check(bytes <= _reserved);
-        if (
-            bytes > _committed
-            && !OperatingSystem.IsWindows()
-            && Protect((nint)_base + (nint)_committed, bytes - _committed, ProtReadWrite) != 0
-        )
+        if (bytes > _committed && !TryAllow((nint)_base + (nint)_committed, bytes - _committed))
         {
             return false;
         }
@@ -103,6 +99,11 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         GC.SuppressFinalize(this);
     }
 
+    private static bool TryAllow(nint address, nuint bytes) =>
+        OperatingSystem.IsWindows()
+            ? VirtualAlloc(address, bytes, MemCommit, PageReadWrite) != 0
+            : Protect(address, bytes, ProtReadWrite) == 0;
+
     private void Release()
     {
         if (_base == null)
@@ -110,19 +111,19 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
             return;
         }
 
-        if (OperatingSystem.IsWindows())
-        {
-            NativeMemory.Free(_base);
-        }
-        else
-        {
-            // Unmapping an own mapping cannot fail.
-            _ = Unmap((nint)_base, _reserved);
-            MappingBudget.Process.Add(-_mappings);
-        }
-
+        // Releasing an own range cannot fail.
+        _ = OperatingSystem.IsWindows() ? VirtualFree((nint)_base, 0, MemRelease) : Unmap((nint)_base, _reserved);
+        MappingBudget.Process.Add(-_mappings);
         _base = null;
     }
+
+    [LibraryImport("kernel32")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static partial nint VirtualAlloc(nint address, nuint length, int kind, int protection);
+
+    [LibraryImport("kernel32")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static partial int VirtualFree(nint address, nuint length, int kind);
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

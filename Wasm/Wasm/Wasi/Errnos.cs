@@ -3,6 +3,9 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>Converts exceptions about files to error numbers.</summary>
 internal static class Errnos
 {
+    /// <summary>The upper half of an HRESULT whose lower half is an error number of Windows.</summary>
+    private const int WindowsFacility = 0x8007;
+
     /// <summary>Null for an exception that is not about files.</summary>
     public static Errno? Of(Exception fault) =>
         fault switch
@@ -10,10 +13,29 @@ internal static class Errnos
             FileNotFoundException or DirectoryNotFoundException => Errno.NoEnt,
             PathTooLongException => Errno.NameTooLong,
             UnauthorizedAccessException => Errno.Access,
+            IOException io when io.HResult >>> 16 == WindowsFacility => OfWindows(io.HResult & 0xffff),
             IOException io => OfUnix(io.HResult),
             PlatformNotSupportedException => Errno.NotSup,
             ArgumentException or NotSupportedException => Errno.Inval,
             _ => null,
+        };
+
+    private static Errno OfWindows(int number) =>
+        number switch
+        {
+            4 => Errno.MFile,
+            5 => Errno.Access,
+            17 => Errno.XDev,
+            19 => Errno.RoFs,
+            32 or 33 => Errno.Busy,
+            39 or 112 => Errno.NoSpc,
+            80 or 183 => Errno.Exist,
+            87 or 123 => Errno.Inval,
+            109 or 232 => Errno.Pipe,
+            145 => Errno.NotEmpty,
+            267 => Errno.NotDir,
+            1314 => Errno.Perm,
+            _ => Errno.Io,
         };
 
     private static Errno OfUnix(int number) =>

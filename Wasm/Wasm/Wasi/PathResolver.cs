@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Core.Files;
 using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
@@ -90,8 +91,7 @@ internal static class PathResolver
         var components = path.Split('/');
         for (var i = components.Length - 1; i >= 0; i--)
         {
-            // On Windows, a backslash or a colon would split a component, or select another stream.
-            if (OperatingSystem.IsWindows() && components[i].AsSpan().IndexOfAny('\\', ':') >= 0)
+            if (OperatingSystem.IsWindows() && !WindowsNames.IsLiteral(components[i]))
             {
                 return false;
             }

@@ -21,7 +21,7 @@ internal static class ProcessorShares
     private static bool s_isSampling;
 
     /// <summary>The processors of the process. Under a quota, a plan uses only some, so each process starts at another one.</summary>
-    private static int[] All { get; } = Rotated(LinuxThreads.Processors(Environment.ProcessId));
+    private static int[] All { get; } = OperatingSystem.IsLinux() ? Rotated(LinuxThreads.Processors(Environment.ProcessId)) : [];
 
     /// <summary>Makes the current thread one of a program. Returns null on other systems.</summary>
     public static ProgramThread? Enter(PeerId account, int reserved)
