@@ -1,5 +1,11 @@
 using Wetware.Cli;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Programs;
+
+if (OperatingSystem.IsWindows())
+{
+    WindowsConsole.Prepare();
+}
 
 if (args is ["run", ..])
 {

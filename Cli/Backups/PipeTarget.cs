@@ -1,5 +1,5 @@
 using System.Globalization;
-using Microsoft.Win32.SafeHandles;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 
 namespace Wetware.Cli.Backups;
@@ -7,7 +7,6 @@ namespace Wetware.Cli.Backups;
 /// <summary>Writes to standard output. Only the user knows how much of it has arrived.</summary>
 internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
 {
-    private readonly Stream _output = OpenOutput();
     private long _written = written;
 
     public ulong Id { get; private set; } = id;
@@ -38,26 +37,17 @@ internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
         return _written <= backup.Bytes ? _written : throw new CommandException($"--resume: the backup has only {backup.Bytes} bytes");
     }
 
-    public async ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken)
+    public ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken)
     {
-        await _output.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
-        _written += piece.Length;
+        cancellationToken.ThrowIfCancellationRequested();
+        _written += ProgramOutput.TryWriteRaw(piece) ? piece.Length : throw new IOException("the output was closed");
+        return ValueTask.CompletedTask;
     }
 
     public bool End(RemoteBackup backup) => false;
 
-    public void Dispose() => _output.Dispose();
-
-    /// <summary>The stream of the console ignores a closed pipe. A backup that was not delivered must fail.</summary>
-    private static Stream OpenOutput()
+    public void Dispose()
     {
-        var pipe = OperatingSystem.IsWindows() ? null : new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, 0);
-        if (pipe is { CanSeek: false })
-        {
-            return pipe;
-        }
-
-        pipe?.Dispose();
-        return Console.OpenStandardOutput();
+        // Standard output stays open.
     }
 }

@@ -66,13 +66,17 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
+    private static bool IsBrokenPipe(int error) => OperatingSystem.IsWindows() ? WindowsConsole.IsBrokenPipe(error) : error == BrokenPipe;
+
     private bool TryWrite(ReadOnlySpan<byte> buffer)
     {
         using var blocking = Interruption.Blocking();
         while (!buffer.IsEmpty)
         {
-            var written = OperatingSystem.IsWindows() ? 0 : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);
-            if (written < 0 && Marshal.GetLastPInvokeError() == BrokenPipe)
+            var written = OperatingSystem.IsWindows()
+                ? WindowsConsole.Write(isError, buffer)
+                : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);
+            if (written < 0 && IsBrokenPipe(Marshal.GetLastPInvokeError()))
             {
                 return false;
             }
