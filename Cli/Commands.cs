@@ -102,8 +102,8 @@ internal static class Commands
 
     private static async Task<int> InvokeAsync(ParseResult parsed)
     {
-        var runsNodes = parsed.CommandResult.Command is { Name: "start" or "demo" };
-        using var interruption = new Interruption(runsNodes);
+        var stopsSlowly = parsed.CommandResult.Command is { Name: "start" or "demo" or "lock" };
+        using var interruption = new Interruption(stopsSlowly);
         var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
         InputFiles.Require(parsed.CommandResult);
         if (ConnectOptions.Of(parsed.CommandResult.Command) is not null)

@@ -22,13 +22,13 @@ internal sealed class Interruption : IDisposable
 
     private readonly CancellationTokenSource _cancellation = new();
     private readonly PosixSignalRegistration[] _registrations;
-    private readonly bool _runsNodes;
+    private readonly bool _stopsSlowly;
     private Timer? _late;
 
-    /// <param name="runsNodes">Whether the command must stop nodes in order.</param>
-    public Interruption(bool runsNodes)
+    /// <param name="stopsSlowly">Whether the command must stop nodes or a child process in order.</param>
+    public Interruption(bool stopsSlowly)
     {
-        _runsNodes = runsNodes;
+        _stopsSlowly = stopsSlowly;
         _registrations =
         [
             PosixSignalRegistration.Create(PosixSignal.SIGINT, Hear),
@@ -72,12 +72,12 @@ internal sealed class Interruption : IDisposable
         void Check()
         {
             var isStuck = Interlocked.Exchange(ref ended, Volatile.Read(ref s_ended)) == ended && Volatile.Read(ref s_blocked) > 0;
-            if (isStuck && !_runsNodes)
+            if (isStuck && !_stopsSlowly)
             {
                 Environment.Exit(ExitCode.Interrupted);
             }
 
-            if (Interlocked.Increment(ref seconds) >= (_runsNodes ? NodeSecondsMax : ClientSecondsMax))
+            if (Interlocked.Increment(ref seconds) >= (_stopsSlowly ? NodeSecondsMax : ClientSecondsMax))
             {
                 Environment.Exit(code);
             }
