@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using Wetware.Cli.Connections;
+using Wetware.Cli.Parsing;
+using Wetware.Cli.Programs;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -32,6 +35,8 @@ internal sealed class LockCommand
 
     private readonly Option<ulong> _group = SharedOptions.PlacementGroup("The placement group. Each has its own locks.");
 
+    private readonly JsonFlag _json = new() { Description = "Print each line of the command's output as JSON, and then its exit code." };
+
     public static Command Create()
     {
         var self = new LockCommand();
@@ -46,6 +51,7 @@ internal sealed class LockCommand
             self._wait,
             self._permits,
             self._group,
+            self._json,
         };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction((parsed, stop) => self.RunAsync(parsed, connect.Read(parsed), stop));
@@ -81,6 +87,18 @@ internal sealed class LockCommand
             return Commands.Complain($"lock '{name}' is held by {owners}", ExitCode.Failure);
         }
 
-        return await GuardedProcess.RunAsync(program, held, stop).ConfigureAwait(false);
+        if (!parsed.GetValue(_json))
+        {
+            return await GuardedProcess.RunAsync(program, held, output: null, stop).ConfigureAwait(false);
+        }
+
+        int exitCode;
+        await using (var lines = new PrefixedLineWriter(Console.Out, static output => JsonSerializer.Serialize(new { output })))
+        {
+            exitCode = await GuardedProcess.RunAsync(program, held, lines, stop).ConfigureAwait(false);
+        }
+
+        Console.WriteLine(JsonSerializer.Serialize(new { fencingToken = held.FencingToken, exitCode }));
+        return exitCode;
     }
 }

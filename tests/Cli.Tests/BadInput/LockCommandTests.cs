@@ -24,6 +24,24 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task Json_has_each_line_and_then_the_outcome()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");
+        var ran = await Ww.RunAsync([
+            "lock",
+            "json",
+            "--json",
+            .. Join,
+            "--",
+            "sh",
+            "-c",
+            "echo $WETWARE_FENCING_TOKEN; printf end; exit 7",
+        ]);
+        Assert.Matches("""^{"output":"([0-9]+)"}\n{"output":"end"}\n{"fencingToken":\1,"exitCode":7}$""", ran.Output);
+        Assert.Equal(7, ran.Code);
+    }
+
+    [Fact]
     public async Task A_command_is_stopped_when_its_lock_is_lost()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");

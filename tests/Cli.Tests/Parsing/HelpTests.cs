@@ -19,6 +19,12 @@ public sealed partial class HelpTests
         Assert.Empty(Runnable.Where(static page => !page.Examples.Any()).Select(static page => page.Path));
 
     [Fact]
+    public void Every_command_takes_json() =>
+        Assert.Empty(
+            Runnable.Where(static page => page.Command.Options.All(static one => one.Name != "--json")).Select(static page => page.Path)
+        );
+
+    [Fact]
     public void Every_example_is_a_valid_command_line()
     {
         var calls = ExampleLines.All.SelectMany(static example => Call().Matches(example.Line.Replace('\'', '"')));
