@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Wetware.Core.Text;
 
 namespace Wetware.Protocol.Routing;
 
@@ -34,6 +35,8 @@ public sealed class Condition
         (Key, Scope) = (IndexKey.Create(kind, key, isPrefix), IndexKey.Create(kind, label, prefix: true));
         IsNodeName = name == NodeNameKey;
         Number = IsLabelName(name) ? ParseNumber(_value) : null;
+        var isOrder = relation is Relation.Below or Relation.AtMost or Relation.Above or Relation.AtLeast;
+        SpelledNumber = isOrder && Number is null && IsLabelName(name) ? ParseSpelled(value) : null;
     }
 
     /// <summary>What is compared.</summary>
@@ -53,6 +56,9 @@ public sealed class Condition
 
     /// <summary>The operand, if it is a number for a label.</summary>
     internal decimal? Number { get; }
+
+    /// <summary>The operand of an inequality, if it is a number such as 1,000 or 1k. It stays text for labels that are no numbers.</summary>
+    internal decimal? SpelledNumber { get; }
 
     /// <summary>Whether the short name of a node is compared. It is in no index.</summary>
     internal bool IsNodeName { get; }
@@ -78,7 +84,10 @@ public sealed class Condition
         }
 
         var value = key[Scope.Bytes.Length..];
-        var order = Number is { } number ? ParseNumber(value)?.CompareTo(number) : value.SequenceCompareTo(_value);
+        var order =
+            Number is { } number ? ParseNumber(value)?.CompareTo(number)
+            : SpelledNumber is { } spelled && ParseNumber(value) is { } label ? label.CompareTo(spelled)
+            : value.SequenceCompareTo(_value);
         return Relation switch
         {
             Relation.Like => Number is not null && order is not null ? order == 0 : value.StartsWith(_value),
@@ -99,6 +108,18 @@ public sealed class Condition
             "META" => (IndexKind.Meta, ""),
             _ => (IndexKind.Meta, name + "="),
         };
+
+    private static decimal? ParseSpelled(string text)
+    {
+        try
+        {
+            return text is [(>= '0' and <= '9') or '-' or '+', ..] ? NumberText.Whole(text) : null;
+        }
+        catch (ValueException)
+        {
+            return null;
+        }
+    }
 
     private static decimal? ParseNumber(ReadOnlySpan<byte> text) =>
         text is [.., not (byte)'.']

@@ -85,10 +85,17 @@ internal sealed class QueryScanner(string text)
             SkipSpace();
         }
 
-        var value = ReadWord();
+        var (valueAt, value) = (_at, ReadWord());
         try
         {
-            return Error is null ? new Condition(name, (Relation)relation, value) : null;
+            var condition = Error is null ? new Condition(name, (Relation)relation, value) : null;
+            var isOrder = keyword is "FROM" or "TO" || sign is ['<' or '>', ..];
+            if (isOrder && condition is { SpelledNumber: null } && IsNumberWithComma(text[valueAt.._at]))
+            {
+                Fail(valueAt, $"the comma in '{value}' is ambiguous: write a number as 1.5 or 1500, and text in quotes");
+            }
+
+            return Error is null ? condition : null;
         }
         catch (ArgumentException failure)
         {
@@ -96,4 +103,8 @@ internal sealed class QueryScanner(string text)
             return null;
         }
     }
+
+    private static bool IsNumberWithComma(string word) =>
+        word.Contains(',', StringComparison.Ordinal)
+        && word.TrimStart('-', '+').Split(',', '.').All(static digits => digits.Length > 0 && digits.All(char.IsAsciiDigit));
 }

@@ -40,6 +40,9 @@ public class QueryParserTests
     [InlineData("FROM a=1 TO b=2", 12)]
     [InlineData("FROM a>1", 5)]
     [InlineData("FROM name=85", 5)]
+    [InlineData("WHERE n >= 1,5", 11)]
+    [InlineData("WHERE n<-1.000,5", 8)]
+    [InlineData("FROM n=1,000", 7)]
     [InlineData("LIMIT", 5)]
     [InlineData("LIMIT x", 6)]
     [InlineData("LIMIT 0", 6)]
@@ -79,6 +82,10 @@ public class QueryParserTests
             "a=b",
             "AND",
             "n>1",
+            "n<=",
+            ",5",
+            ",000",
+            "e99",
             "!=",
             "'",
             "host=",
