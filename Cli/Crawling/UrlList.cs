@@ -116,7 +116,7 @@ internal sealed partial class UrlList(string name, Action<string> note)
             if (
                 open is { } start
                 && start.Text.Length < LineCharactersMax
-                && !CsvCells.Split(line, UrlListLayout.Separators).Exists(UrlListLayout.HasScheme)
+                && !CsvCells.Split(RestOfCell(line), UrlListLayout.Separators).Exists(UrlListLayout.HasScheme)
             )
             {
                 record = (start.Number, $"{start.Text}\n{line}");
@@ -140,6 +140,13 @@ internal sealed partial class UrlList(string name, Action<string> note)
             yield return last;
         }
     }
+
+    /// <summary>The part of a line that would belong to an open quote: up to a quote before a separator, or else all.</summary>
+    private static string RestOfCell(string line) =>
+        line.Replace("\"\"", "", StringComparison.Ordinal).Split('"', 2) is [var inside, [var next, ..]]
+        && UrlListLayout.Separators.Contains(next, StringComparison.Ordinal)
+            ? inside
+            : line;
 
     private static string? Parse(string line, UrlListLayout layout, out string reason)
     {

@@ -28,9 +28,16 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
     /// <exception cref="WetwareOptionsException">The list is ambiguous, or has no such column.</exception>
     public static UrlListLayout Of(IReadOnlyList<string> sample, string name, string? column)
     {
-        var head = sample.TakeWhile(static line => !HasUrl(line) && !line.Contains(":/", StringComparison.Ordinal)).ToArray();
+        var head = sample
+            .TakeWhile(static line => !HasUrl(WithoutComment(line)) && !line.Contains(":/", StringComparison.Ordinal))
+            .ToArray();
         head = head.Length <= HeadLinesMax && head.Length < sample.Count ? head : [];
-        var rows = sample.Skip(head.Length).Where(HasUrl).Select(WithoutComment).ToArray();
+        // Before the URL, as in "Item #1,https://example.org", a # starts no comment.
+        var rows = sample
+            .Skip(head.Length)
+            .Select(static line => WithoutComment(line) is var bare && HasUrl(bare) ? bare : line)
+            .Where(HasUrl)
+            .ToArray();
         if (rows.Length == 0 || column == WholeLine)
         {
             return new("", 0, head.Length, int.MaxValue);
@@ -58,7 +65,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
 
     private static bool HasUrl(string line) =>
         CsvCells
-            .Split(WithoutComment(line), Separators)
+            .Split(line, Separators)
             .Exists(static cell =>
                 LooksLikeUrl(cell.TrimStart('\'', '<')) || (cell.Split(' ').Any(HasScheme) && cell.Split(' ').Length == 2)
             );
