@@ -47,13 +47,10 @@ internal sealed class CheckCommand
         return command;
     }
 
-    /// <summary>A byte that is no UTF-8 becomes the noncharacter U+FFFF, which the reader refuses with its line.</summary>
-    private static StreamReader Open(string path) =>
-        new(
-            path == "-" ? Console.OpenStandardInput() : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite),
-            Encoding.GetEncoding("utf-8", EncoderFallback.ExceptionFallback, new DecoderReplacementFallback("\uffff")),
-            detectEncodingFromByteOrderMarks: true
-        );
+    private static DecodingReader Open(string path) =>
+        path == "-"
+            ? new(Console.OpenStandardInput(), "standard input")
+            : new(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), path);
 
     private int Run(ParseResult parsed, ResultLine line, CancellationToken cancellationToken)
     {
