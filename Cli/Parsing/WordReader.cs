@@ -106,6 +106,11 @@ internal sealed class WordReader
 
         letters[..^1].ForEach(flag => Line.Add(flag, null));
         var rest = word[(letters.Count + 1)..];
+        if (rest.Length > 0 && rest.All(static one => char.IsLetter(one) || one == ' '))
+        {
+            NoteIfData(word, $"{letters[^1].Name} '{rest}'", CountArguments(_next));
+        }
+
         Add(
             letters[^1],
             rest is "" ? null
@@ -158,17 +163,32 @@ internal sealed class WordReader
             return true;
         }
 
-        if (!bool.TryParse(next, out _) || count < command.Arguments.Sum(static argument => argument.Arity.MinimumNumberOfValues))
+        if (count < command.Arguments.Sum(static argument => argument.Arity.MinimumNumberOfValues))
         {
             return false;
         }
 
-        if (later == 0 && Line.NextArgument is { Name: "value" or "message" } data)
+        if (bool.TryParse(next, out _))
         {
-            Line.Notes.Add($"'{next}' is read as the value of {flag.Name}; for the <{data.Name}>, put '--' before it");
+            NoteIfData(next, $"the value of {flag.Name}", later);
+            return true;
         }
 
-        return true;
+        if (Line.NextArgument is { } data && data.ValueType == typeof(string))
+        {
+            Line.Notes.Add($"'{next}' is read as the <{data.Name}>; for the value of {flag.Name}, write {flag.Name}={next}");
+        }
+
+        return false;
+    }
+
+    /// <summary>Says how a word was read, if it can also be the data that would otherwise come from standard input.</summary>
+    private void NoteIfData(string word, string reading, int laterArguments)
+    {
+        if (laterArguments == 0 && Line.NextArgument is { Name: "value" or "message" } data)
+        {
+            Line.Notes.Add($"'{word}' is read as {reading}; for the <{data.Name}>, put '--' before it");
+        }
     }
 
     /// <summary>The words from an index on that are neither options nor their values.</summary>

@@ -39,6 +39,11 @@ internal static class DateText
             return now;
         }
 
+        if (age is ['2', '0', ..] && DateOnly.TryParseExact(age, "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
+        {
+            throw new ValueException(AMoment, text, $"it is ambiguous: write {age[..4]}-{age[4..6]}-{age[6..]} or {age}s");
+        }
+
         try
         {
             age = age.EndsWith(" ago", StringComparison.OrdinalIgnoreCase) ? age[..^4] : age;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Wetware.Core.Text;
 
 namespace Wetware.Host.Settings;
@@ -34,6 +35,7 @@ internal static class SettingText
             : type == typeof(bool) ? BooleanText.Parse(text)
             : type == typeof(TimeSpan) ? DurationText.Parse(text)
             : type == typeof(double) ? NumberText.Real<double>(text)
+            : type == typeof(LogLevel) ? ReadLogLevel(text)
             : type.IsEnum ? ReadName(type, text)
             : ReadWhole(type, text, isSize);
     }
@@ -50,6 +52,17 @@ internal static class SettingText
             int or long or ulong when isSize => SizeText.Format(Convert.ToDecimal(value, CultureInfo.InvariantCulture)),
             IFormattable other => other.ToString(null, CultureInfo.InvariantCulture),
             _ => value.ToString() ?? "",
+        };
+
+    /// <summary>Also takes the short names that logs and other tools use.</summary>
+    private static LogLevel ReadLogLevel(string text) =>
+        text.Trim().ToUpperInvariant() switch
+        {
+            "INFO" => LogLevel.Information,
+            "WARN" => LogLevel.Warning,
+            "CRIT" or "FATAL" => LogLevel.Critical,
+            "OFF" => LogLevel.None,
+            _ => (LogLevel)ReadName(typeof(LogLevel), text),
         };
 
     /// <summary>The framework would combine several names into a value that is none of them.</summary>

@@ -37,6 +37,8 @@ public sealed class WordReaderTests
     [InlineData("channel make /a --bytes 1MB", "ww channel make </a> --bytes=1000000")]
     [InlineData("blob put --hash SHA256", "ww blob put --hash=sha256")]
     [InlineData("start --log warning --votes no", "ww start --log=Warning --votes=false")]
+    [InlineData("start --log WARN", "ww start --log=Warning")]
+    [InlineData("start --log info", "ww start --log=Information")]
     public void A_line_has_one_reading(string line, string reading) => Assert.Equal(reading, Describe(Read(line)));
 
     [Theory]
@@ -69,18 +71,23 @@ public sealed class WordReaderTests
     [InlineData("group split --cancel --replicas 5", "--cancel and --replicas exclude each other")]
     [InlineData("queue drop q 1,234", "without commas")]
     [InlineData("queue peek q --since 01/02/2026", "write 2026-01-02 or 2026-02-01")]
+    [InlineData("queue peek q --since 20261224", "write 2026-12-24 or 20261224s")]
     [InlineData("start --log warning,error", "--log must be one of trace,")]
     [InlineData("start --namespace=", "--namespace must have 1 to")]
     public void An_error_says_what_to_type(string line, string advice) =>
         Assert.Contains(advice, Assert.Throws<UsageException>(() => Read(line)).Message, StringComparison.Ordinal);
 
-    [Fact]
-    public void A_truth_value_that_can_be_data_gets_a_note() =>
-        Assert.Contains(
-            "'true' is read as the value of --json",
-            Assert.Single(Line("kv put k --json true").Notes),
-            StringComparison.Ordinal
-        );
+    [Theory]
+    [InlineData("kv put k --json true", "'true' is read as the value of --json; for the <value>, put '--' before it")]
+    [InlineData("kv put k --insecure off", "'off' is read as the <value>; for the value of --insecure, write --insecure=off")]
+    [InlineData("kv ls --stale 0", "'0' is read as the <prefix>; for the value of --stale, write --stale=0")]
+    [InlineData("queue pub q -kind", "'-kind' is read as --key 'ind'; for the <message>, put '--' before it")]
+    [InlineData("queue pub q -kind m", null)]
+    [InlineData("queue pub q -p7", null)]
+    [InlineData("kv get --json no", null)]
+    [InlineData("results --json 1", null)]
+    public void Only_a_word_with_two_readings_gets_a_note(string line, string? note) =>
+        Assert.Equal(note, Line(line).Notes.SingleOrDefault());
 
     [Fact]
     public void Discovery_without_a_value_searches_the_default_group() =>
