@@ -50,6 +50,17 @@ public sealed class MachineTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_partitioned_queue_gets_the_messages_in_its_first_partition()
+    {
+        await StartAsync(Options.Hosting());
+        var queue = await Session.Queues.OpenPartitionedAsync("events", 2, cancellationToken: Limit);
+        await Session.DoAsync("publish events one");
+        await Session.DoAsync("publish events two");
+        Assert.Equal(["one", "two"], await Session.MessagesAsync(queue.Partitions[0].Name, 2));
+        Assert.DoesNotContain(await Session.Queues.ListAsync(Limit), static one => one.Name == "events");
+    }
+
+    [Fact]
     public async Task Bad_input_gets_a_clear_error_and_changes_nothing()
     {
         await StartAsync(Options.Hosting() with { SessionPolicy = new Grants("machines.read=sum", "machines.write=other", "queues") });

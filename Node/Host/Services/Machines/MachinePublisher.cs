@@ -79,6 +79,13 @@ internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands comma
     {
         if (await homes.FindAsync(name, stop).ConfigureAwait(false) is not { } home)
         {
+            var all = await homes.ListAllAsync(stop).ConfigureAwait(false);
+            if (PartitionNames.Count(name, all.Select(static one => one.Name)) is > 1 and var count)
+            {
+                // Only one partition can keep the order.
+                return await OpenAsync(PartitionNames.Of(name, count)[0], stop).ConfigureAwait(false);
+            }
+
             var created = await groups.ExecuteAsync(QueueCommand.CreateQueue(name, QueueOptions.Default), stop).ConfigureAwait(false);
             QueueFailures.ThrowUnlessOk(created.Status, name);
             home = Protocol.Members.GroupInfo.First;
