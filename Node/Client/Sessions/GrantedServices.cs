@@ -63,7 +63,8 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     public BlobStore.Client Blobs => Require(_blobs, ServiceNames.Blobs);
 
     public MachineService.Client Machines =>
-        _machines.Capability is null or { IsNull: true }
+        _endReason is null
+        && _machines.Capability is null or { IsNull: true }
         && IdempotentCalls.ReleaseOf(this) is var release
         && release == Protocol.Release.First
             ? throw new WetwareException(FailureReason.Unsupported, $"the node runs Wetware {release}, which has no state machines")

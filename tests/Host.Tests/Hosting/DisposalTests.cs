@@ -77,6 +77,14 @@ public sealed class DisposalTests : IDisposable
             () => session.Topics.PublishAsync("t", new byte[1], Limit),
             () => Task.FromResult(session.GetService<Samples.Echo.Echo.Client>("echo")),
             () => session.StatusAsync(Limit),
+            () => session.Machines.Get("m").ExecuteAsync([], Limit).AsTask(),
+            () => session.Machines.Get("m").QueryAsync([], Limit),
+            () => session.Machines.ListAsync(Limit),
+            () => session.Locks.AcquireAsync("l", cancellationToken: Limit),
+            () => session.Groups.ListAsync(Limit),
+            () => session.Anchors.ListAsync(cancellationToken: Limit),
+            () => session.Processes.ListAsync(Limit),
+            () => session.OpenBackupAsync(cancellationToken: Limit),
             () => isNode ? node.WhenReadyAsync(Limit) : client.OpenSessionAsync([], Limit),
         ];
         foreach (var call in later)
