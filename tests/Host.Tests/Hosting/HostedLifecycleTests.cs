@@ -189,8 +189,15 @@ public sealed class HostedLifecycleTests : IDisposable
         return Assert.Single(report.Entries).Value.Status;
     }
 
-    private static Task UntilAsync(IHost host, HealthStatus readiness) =>
-        Processes.Dialogue.UntilAsync(async () => await StatusAsync(host, "ready") == readiness);
+    /// <summary>A client has no signal for the state of its connection.</summary>
+    private static Task UntilAsync(IHost host, HealthStatus readiness)
+    {
+        return host.Services.GetService<WetwareNode>() is { } node
+            ? node.UntilGroupsAsync(HoldsAsync)
+            : Processes.Dialogue.UntilAsync(HoldsAsync);
+
+        async Task<bool> HoldsAsync() => await StatusAsync(host, "ready") == readiness;
+    }
 
     private WetwareOptions Options(string name) =>
         WetwareOptions.Default with

@@ -70,7 +70,8 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         await load;
         var queues = NodeOf(0).Session.Queues;
         var (orders, shipments) = (await queues.FindAsync(OrderBook.Orders, Limit), await queues.FindAsync(OrderBook.Shipments, Limit));
-        await Processes.Dialogue.UntilAsync(async () => !await orders.ScanAsync(cancellationToken: Limit).AnyAsync(Limit));
+        await shipments.FollowAsync(cancellationToken: Limit).Take(_placed.Count).CountAsync(Limit);
+        Assert.Empty(await orders.ScanAsync(cancellationToken: Limit).ToArrayAsync(Limit));
         var shipped = await shipments.ScanAsync(cancellationToken: Limit).ToArrayAsync(Limit);
         Assert.Equal(_placed.Order(), shipped.Select(static one => OrderBook.Serializer.Deserialize(one.Payload.Span).Id).Order());
 
@@ -97,11 +98,12 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         _copies[copy] = OrdersApp.Build(builder);
         await _copies[copy]!.StartAsync(Limit);
         await NodeOf(copy).WhenReadyAsync(Limit);
-        await Processes.Dialogue.UntilAsync(async () =>
-        {
-            using var answer = await _http.GetAsync(At(copy, "/ready"), Limit);
-            return answer.IsSuccessStatusCode;
-        });
+        await NodeOf(copy)
+            .UntilGroupsAsync(async () =>
+            {
+                using var answer = await _http.GetAsync(At(copy, "/ready"), Limit);
+                return answer.IsSuccessStatusCode;
+            });
     }
 
     /// <summary>Places orders one after another, and repeats each at the next copy until one accepts it.</summary>
