@@ -1,6 +1,4 @@
-using System.Net;
 using Microsoft.Extensions.Logging;
-using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -21,9 +19,6 @@ internal static partial class Log
 
     [LoggerMessage(93, LogLevel.Error, "the node restarts to repair its log from its peers: {Reason}")]
     public static partial void Repairing(ILogger logger, string reason);
-
-    [LoggerMessage(1800, LogLevel.Information, "{Done}, as {Account} asked over HTTP from {Address}")]
-    public static partial void HttpAction(ILogger logger, string done, PeerId account, IPAddress? address);
 
     [LoggerMessage(1801, LogLevel.Warning, "every process on this machine has all rights at {Url}; --http-login applies the policy there")]
     public static partial void HttpWithoutLogin(ILogger logger, string url);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -205,7 +206,7 @@ internal static class GroupCommand
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var all = await RequestTimeout.WithinAsync(timeout, client.Session.Members.ListAsync, stop).ConfigureAwait(false);
-            NodeId[] wanted = [.. (parsed.GetValue(members) ?? []).Select(name => MemberText.Find(all, name).Node)];
+            NodeId[] wanted = [.. (parsed.GetValue(members) ?? []).Select(name => MemberDisplay.Find(all, name).Node)];
             await client.Session.Groups.MoveAsync(new GroupId(parsed.GetValue(group)), wanted, timeout, stop).ConfigureAwait(false);
             line.Print(
                 parsed,

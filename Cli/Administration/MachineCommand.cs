@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
@@ -11,28 +12,6 @@ namespace Wetware.Cli.Administration;
 internal static class MachineCommand
 {
     public static Command Create() => new("machine", "Show the replicated state machines that applications have registered.") { List() };
-
-    /// <summary>A machine as an object for JSON.</summary>
-    public static object Row(MachineInfo machine) =>
-        new
-        {
-            machine = machine.Name,
-            placementGroup = machine.Group.Value,
-            version = machine.Version,
-            commands = Commands(machine),
-            state = State(machine),
-            replicas = machine.Replicas.Select(static replica => new
-            {
-                name = replica.Node.ToString(),
-                node = replica.Node.ToFullString(),
-                leader = replica.IsLeader,
-                version = replica.Version,
-                applied = replica.Applied.Value,
-                commands = replica.Commands,
-                snapshotBytes = replica.Bytes,
-                trouble = replica.Trouble.Length > 0 ? replica.Trouble : null,
-            }),
-        };
 
     /// <summary>The lines of the list, with a header.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<MachineInfo> machines)
@@ -46,9 +25,9 @@ internal static class MachineCommand
                         Printable.Of(machine.Name),
                         $"{machine.Group}",
                         $"{machine.Version}",
-                        $"{Commands(machine)}",
+                        $"{MachineDisplay.Commands(machine)}",
                         string.Join(' ', machine.Replicas.Select(static replica => $"{replica.Node}{(replica.IsLeader ? "*" : "")}")),
-                        Printable.Of(State(machine)),
+                        Printable.Of(MachineDisplay.State(machine)),
                     ]
             ),
         ];
@@ -70,7 +49,9 @@ internal static class MachineCommand
         {
             var machines = await RequestTimeout.WithinAsync(timeout, client.Session.Machines.ListAsync, stop).ConfigureAwait(false);
             foreach (
-                var line in parsed.GetValue(json) ? machines.Select(static one => JsonSerializer.Serialize(Row(one))) : Table(machines)
+                var line in parsed.GetValue(json)
+                    ? machines.Select(static one => JsonSerializer.Serialize(MachineDisplay.Row(one)))
+                    : Table(machines)
             )
             {
                 Console.WriteLine(line);
@@ -87,29 +68,5 @@ internal static class MachineCommand
                 );
             }
         });
-    }
-
-    private static ulong Commands(MachineInfo machine) =>
-        machine.Replicas.Select(static replica => replica.Commands).DefaultIfEmpty().Max();
-
-    private static string State(MachineInfo machine)
-    {
-        if (machine.Version == 0)
-        {
-            return "starting";
-        }
-
-        var newest = machine.Replicas.Select(static replica => replica.Version).DefaultIfEmpty().Max();
-        var older = machine.Replicas.Where(replica => replica.Version < newest).Select(static replica => replica.Node).ToArray();
-        string?[] troubles =
-        [
-            machine.Replicas.Any(static replica => replica.IsLeader) ? null : "no leader",
-            newest > machine.Version && older.Length > 0 ? $"version {newest} waits for {string.Join(' ', older)}" : null,
-            .. from replica in machine.Replicas
-            where replica.Trouble.Length > 0
-            group replica.Node by replica.Trouble into same
-            select $"{string.Join(' ', same)}: {same.Key}",
-        ];
-        return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok"));
     }
 }

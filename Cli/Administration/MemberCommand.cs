@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -114,13 +115,13 @@ internal static class MemberCommand
                 return;
             }
 
-            var replaced = MemberText.Find(members, parsed.GetValue(member)!);
+            var replaced = MemberDisplay.Find(members, parsed.GetValue(member)!);
             if (replaced.Role == MemberRole.Learner)
             {
                 throw new CommandException($"member {replaced.Node} does not vote, so it cannot be replaced");
             }
 
-            var substitute = parsed.GetValue(with) is { } named ? MemberText.Find(members, named).Node : NodeId.None;
+            var substitute = parsed.GetValue(with) is { } named ? MemberDisplay.Find(members, named).Node : NodeId.None;
             await client.ReplaceAsync(replaced.Node, substitute, timeout, stop).ConfigureAwait(false);
             line.Print(parsed, MemberText.Ids(replaced));
         });
@@ -134,7 +135,7 @@ internal static class MemberCommand
         return WithClient(command, async (parsed, client, timeout, stop) =>
         {
             var members = await client.ListAsync(stop).ConfigureAwait(false);
-            var found = MemberText.Find(members, parsed.GetValue(member)!);
+            var found = MemberDisplay.Find(members, parsed.GetValue(member)!);
             await order(client, found.Node, timeout, stop).ConfigureAwait(false);
             result.Print(parsed, MemberText.Ids(found));
         });

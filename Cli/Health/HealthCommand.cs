@@ -86,7 +86,7 @@ internal static class HealthCommand
         }
 
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
-        (http.Timeout, http.MaxResponseContentBufferSize) = (timeout, HttpLimits.RequestBytesMax);
+        (http.Timeout, http.MaxResponseContentBufferSize) = (timeout, PortLimits.InputBytesMax);
         try
         {
             using var response = await http.GetAsync(new Uri(root, "readyz"), stop);

@@ -2,28 +2,30 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Wetware.AspNetCore.Requests;
 using Wetware.Host.Net;
 
 namespace Wetware.Cli.Http;
 
 /// <summary>
-/// Accepts connections by the rules of the node's own port. A connection is a stranger unless it serves an admitted request. New ones push
+/// Accepts connections by the rules of the node's own port. A connection is a stranger until it serves an admitted request. New ones push
 /// out the oldest strangers, and wait while file descriptors are scarce.
 /// </summary>
 internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnectionListenerFactory
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
-    private readonly Strangers _strangers = new(HttpLimits.StrangersPerAddressMax, Math.Min(HttpLimits.StrangersMax, Descriptors.Max / 16));
+    private readonly Strangers _strangers = new(PortLimits.StrangersPerAddressMax, Math.Min(PortLimits.StrangersMax, Descriptors.Max / 16));
+    private readonly Strangers _idle = new(int.MaxValue, Math.Min(PortLimits.IdleMax, Descriptors.Max / 8));
 
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(await sockets.BindAsync(endpoint, cancellationToken), _strangers);
+        new Listener(await sockets.BindAsync(endpoint, cancellationToken), this);
 
     /// <summary>Serves a connection until it ends or is pushed out.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         using var stranger = new Stranger(((IPEndPoint)connection.RemoteEndPoint!).Address, TimeProvider.System, CancellationToken.None);
         await using var dismissal = stranger.Token.Register(connection.Abort);
-        connection.Features.Set(stranger);
+        connection.Features.Set<IAdmissionFeature>(new Admission(this, stranger));
         _strangers.Add(stranger);
         try
         {
@@ -32,22 +34,27 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
         finally
         {
             _strangers.Remove(stranger);
+            _idle.Remove(stranger);
         }
     }
 
-    /// <summary>Keeps the connection of an admitted request until its response is complete.</summary>
-    public void Keep(HttpContext context)
+    private sealed class Admission(HttpConnections all, Stranger connection) : IAdmissionFeature
     {
-        var stranger = context.Features.Get<Stranger>()!;
-        _strangers.Remove(stranger);
-        context.Response.OnCompleted(() =>
+        public void Keep(HttpResponse response)
         {
-            _strangers.Add(stranger);
+            all._strangers.Remove(connection);
+            all._idle.Remove(connection);
+            response.OnCompleted(static self => ((Admission)self).RestAsync(), this);
+        }
+
+        private Task RestAsync()
+        {
+            all._idle.Add(connection);
             return Task.CompletedTask;
-        });
+        }
     }
 
-    private sealed class Listener(IConnectionListener inner, Strangers strangers) : IConnectionListener
+    private sealed class Listener(IConnectionListener inner, HttpConnections all) : IConnectionListener
     {
         private volatile bool _isUnbound;
 
@@ -57,7 +64,9 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
         {
             while (!_isUnbound && Descriptors.AreScarce(Descriptors.Reserve * 3 / 4))
             {
-                strangers.DismissOlderThan(TimeSpan.FromSeconds(Host.Net.Limits.StrangerSecondsScarce));
+                var age = TimeSpan.FromSeconds(Host.Net.Limits.StrangerSecondsScarce);
+                all._strangers.DismissOlderThan(age);
+                all._idle.DismissOlderThan(age);
                 await Task.Delay(s_pause, cancellationToken);
             }
 

@@ -16,8 +16,8 @@ internal sealed class HttpOptions
     private readonly Option<string?> _url = new("--http")
     {
         Description =
-            "Serve the dashboard, /healthz, /readyz and /metrics there, such as http://127.0.0.1:8823. With :8823 alone, other machines "
-            + "can connect only if they can reach --listen too. Port 0 takes a free one.",
+            "Serve the API /v1, the dashboard, /healthz, /readyz and /metrics there, such as http://127.0.0.1:8823. With :8823 alone, "
+            + "other machines can connect only if they can reach --listen too. Port 0 takes a free one.",
         HelpName = "url",
     };
     private readonly Option<bool> _login = new("--http-login")
@@ -81,7 +81,7 @@ internal sealed class HttpOptions
                 + "or use --open if the network itself is protected"
         );
         var needsLogin = login || (isClosed && !isLocal);
-        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key), node.Namespace);
+        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key));
     }
 
     private static (IPEndPoint EndPoint, bool IsSecure) Parse(string text, IPAddress noHost) =>

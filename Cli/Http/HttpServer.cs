@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -9,7 +10,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Wetware.AspNetCore;
+using Wetware.AspNetCore.Requests;
+using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Http;
 
@@ -34,16 +39,8 @@ internal sealed class HttpServer : IAsyncDisposable
     public static async Task<HttpServer> StartAsync(HttpSettings settings, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         var https = settings.Certificate is { } file ? new HttpsCertificate(file, settings.Key) : null;
-        var (app, tenure, recent) = (Build(settings, https, logs), new NodeTenure(), new RecentLog(TimeProvider.System));
-        logs.AddProvider(recent);
-        PublicRoutes.Map(app, tenure);
-        var api = new HttpApi(app, new HttpGate(settings, () => tenure.Node), tenure, logs.CreateLogger("Wetware"));
-        NodeRoutes.Map(api, settings, app.Services.GetRequiredService<PrometheusMetrics>(), recent);
-        ClusterRoutes.Map(api);
-        QueueRoutes.Map(api);
-        CrawlRoutes.Map(api);
-        ProgramRoutes.Map(api);
-        RegistryRoutes.Map(api);
+        var (app, tenure) = (Build(settings, https, logs), new NodeTenure());
+        Map(app, settings, tenure, logs);
         try
         {
             await app.StartAsync(cancellationToken);
@@ -77,6 +74,30 @@ internal sealed class HttpServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _stop();
 
+    private static void Map(WebApplication app, HttpSettings settings, NodeTenure tenure, ILoggerFactory logs)
+    {
+        var options = new WetwareEndpointOptions
+        {
+            Dashboard = true,
+            Probes = true,
+            AllowAnonymous = !settings.NeedsLogin,
+            Hosts = settings.Hosts,
+        };
+        var metrics = app.Services.GetRequiredService<PrometheusMetrics>();
+        var (_, dashboard) = WetwareEndpoints.Map(
+            app,
+            options,
+            () => tenure.Node is { } node ? new ServedNode(node, tenure.Ended) : null,
+            logs,
+            logCategories: ""
+        );
+        dashboard.Map(HttpMethods.Get, "/metrics", async (call, stop) =>
+        {
+            call.Require(ServiceNames.MemberAdmin, GrantText.Read);
+            return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
+        });
+    }
+
     private static WebApplication Build(HttpSettings settings, HttpsCertificate? https, ILoggerFactory logs)
     {
         // The empty builder reads no files and no variables, which could open other ports.
@@ -84,15 +105,15 @@ internal sealed class HttpServer : IAsyncDisposable
         builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, NoSignals>().AddSingleton<PrometheusMetrics>();
         // Only bugs are logged: a stranger can cause any number of the other messages.
         builder.Logging.AddProvider(new Forwarded(logs)).SetMinimumLevel(LogLevel.None).AddFilter("Microsoft.AspNetCore", LogLevel.Error);
-        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = HttpLimits.RequestBytesMax);
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = PortLimits.InputBytesMax);
         builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton<SocketTransportFactory>().AddSingleton<HttpConnections>();
         builder.Services.AddSingleton<IConnectionListenerFactory>(static services => services.GetRequiredService<HttpConnections>());
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestBodySize = HttpLimits.RequestBytesMax;
-            kestrel.Limits.RequestHeadersTimeout = HttpLimits.HeadersTimeout;
-            kestrel.Limits.KeepAliveTimeout = HttpLimits.IdleTimeout;
+            kestrel.Limits.MaxRequestBodySize = PortLimits.InputBytesMax;
+            kestrel.Limits.RequestHeadersTimeout = PortLimits.HeadersTimeout;
+            kestrel.Limits.KeepAliveTimeout = PortLimits.IdleTimeout;
             kestrel.Listen(settings.EndPoint, listen =>
             {
                 // With one request at a time, the limit on connections also limits requests.

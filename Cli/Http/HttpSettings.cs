@@ -8,12 +8,4 @@ namespace Wetware.Cli.Http;
 /// <param name="Hosts">The names under which it serves requests without a token, besides IP addresses and localhost.</param>
 /// <param name="Certificate">The PEM file for HTTPS; null for HTTP.</param>
 /// <param name="Key">The PEM file with the private key; null if it is in the certificate's file.</param>
-/// <param name="Namespace">The name of the cluster.</param>
-internal sealed record HttpSettings(
-    IPEndPoint EndPoint,
-    bool NeedsLogin,
-    IReadOnlyList<string> Hosts,
-    string? Certificate,
-    string? Key,
-    string Namespace
-);
+internal sealed record HttpSettings(IPEndPoint EndPoint, bool NeedsLogin, IReadOnlyList<string> Hosts, string? Certificate, string? Key);

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -30,23 +30,6 @@ internal static class RegistryCommand
         };
     }
 
-    /// <summary>An entry as JSON. The node is also there as text, because JavaScript rounds large numbers.</summary>
-    public static object Describe(string name, ProcessAddress process) =>
-        new
-        {
-            name,
-            node_id = process.Node.Value,
-            process_id = process.Process,
-            server = process.Node.ToString(),
-            pid = process.Process,
-        };
-
-    /// <summary>Reads a server id as <c>ww ls --json</c> prints it.</summary>
-    public static ServerId ParseNode(string text) =>
-        ulong.TryParse(text.TrimStart('/'), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
-            ? new ServerId(id)
-            : throw new CommandException($"'{text}' is not a server id of up to 16 hex digits; 'ww ls --json' lists them");
-
     private static Command Put(Option<string> environment)
     {
         var (name, pid) = (Name(), new Argument<ulong>("pid") { Description = "The process, as 'ww ps' lists it." });
@@ -60,11 +43,11 @@ internal static class RegistryCommand
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var server = parsed.GetValue(node) is { } text
-                ? (await NodeNames.ReadAsync(client.Session, timeout, stop)).Find(text)?.Server ?? ParseNode(text)
+                ? (await NodeNames.ReadAsync(client.Session, timeout, stop)).Find(text)?.Server ?? ProcessDisplay.ParseNode(text)
                 : client.Session.Server;
             var process = new ProcessAddress(server, parsed.GetValue(pid));
             await client.Session.Names.PutAsync(parsed.GetValue(name)!, process, parsed.GetValue(environment)!, stop);
-            result.Print(parsed, Describe(parsed.GetValue(name)!, process));
+            result.Print(parsed, ProcessDisplay.Describe(parsed.GetValue(name)!, process));
         });
     }
 
@@ -113,6 +96,8 @@ internal static class RegistryCommand
 
     private static void Print(string name, ProcessAddress process, NodeNames nodes, bool json) =>
         Console.WriteLine(
-            json ? JsonSerializer.Serialize(Describe(name, process)) : $"{name}  /{nodes.NameOf(process.Node)}  {process.Process}"
+            json
+                ? JsonSerializer.Serialize(ProcessDisplay.Describe(name, process))
+                : $"{name}  /{nodes.NameOf(process.Node)}  {process.Process}"
         );
 }

@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text.Json;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Queues;
 
@@ -18,7 +18,7 @@ internal static class QueueText
             keys          {Keys(options)}
             attempts      {Limit(options.AttemptsMax)}
             dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{Printable.Of(options.DeadLetters)}'")}
-            retention     {(options.RetentionMilliseconds == 0 ? "no limit" : $"{Time(options.RetentionMilliseconds)}")}
+            retention     {(options.RetentionMilliseconds == 0 ? "no limit" : $"{AgeDisplay.Time(options.RetentionMilliseconds)}")}
             when full     {(options.DropsOldest ? "the oldest messages are dropped" : "new messages are refused")}
             accepted      {stats.Accepted}, limit: {Limit(options.AcceptedMax)}
             bytes         {stats.Bytes}, limit: {Limit(options.BytesMax)}
@@ -28,7 +28,7 @@ internal static class QueueText
               leased      {stats.Leased}
               waiting     {stats.Waiting}
               dead        {stats.Dead}
-            oldest        {Oldest(stats)}
+            oldest        {AgeDisplay.Oldest(stats)}
             acked         {stats.Acked}
             dropped       {stats.Dropped}
             duplicates    {stats.Duplicates}
@@ -75,26 +75,7 @@ internal static class QueueText
     private static string Keys(in QueueOptions options) =>
         !options.Dedupe ? "none"
         : options.DedupeMilliseconds == 0 ? "every message has a key, and each key is accepted once"
-        : $"every message has a key, and each key is accepted once in {Time(options.DedupeMilliseconds)}";
-
-    /// <summary>How long ago the oldest message was published.</summary>
-    public static string Oldest(in QueueStats stats)
-    {
-        var now = (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        return stats.Oldest == 0 ? "-" : $"{Time(now > stats.Oldest ? now - stats.Oldest : 0)}";
-    }
-
-    /// <summary>A time with its largest unit, such as "3 h".</summary>
-    private static string Time(ulong milliseconds)
-    {
-        var time = TimeSpan.FromMilliseconds(milliseconds);
-        var (count, unit) =
-            time.TotalDays >= 2 ? (time.TotalDays, "d")
-            : time.TotalHours >= 2 ? (time.TotalHours, "h")
-            : time.TotalMinutes >= 2 ? (time.TotalMinutes, "min")
-            : (time.TotalSeconds, "s");
-        return string.Create(CultureInfo.InvariantCulture, $"{count:0.#} {unit}");
-    }
+        : $"every message has a key, and each key is accepted once in {AgeDisplay.Time(options.DedupeMilliseconds)}";
 
     private static string Limit(ulong limit) => limit == 0 ? "none" : $"{limit}";
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -155,7 +156,7 @@ internal static class QueuesCommand
                 var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
                 Console.WriteLine(
                     $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
-                        + $"{QueueText.Oldest(stats), 9}  {name}"
+                        + $"{AgeDisplay.Oldest(stats), 9}  {name}"
                 );
             }
 

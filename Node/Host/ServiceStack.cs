@@ -80,6 +80,12 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>Receives the messages of topics from gossip.</summary>
     public Action<Wetware.Membership.Gossip.TopicMessage> Deliver => _topics.Deliver;
 
+    /// <inheritdoc cref="ClusterAdmission.IsOpen"/>
+    public bool IsOpen => _admission.IsOpen;
+
+    /// <summary>Canceled when the node stops serving calls. Valid once the services are open.</summary>
+    public CancellationToken Stopped => _ownLife!.Over;
+
     /// <summary>How many programs run.</summary>
     public int Programs => _processes.Count;
 
@@ -280,6 +286,14 @@ internal sealed class ServiceStack : IAsyncDisposable
         var rights = (await AdmitAsync(account, certificate).ConfigureAwait(false)).Restrict(part);
         using var session = _services.Open(rights);
         return (HeldSession.Make(session.Write), rights);
+    }
+
+    /// <inheritdoc cref="NodeServices.OpenForHttp"/>
+    public HeldSession OpenForHttp(SessionRights rights)
+    {
+        Invariant.Check(_services is not null);
+        using var session = _services.OpenForHttp(rights);
+        return HeldSession.Make(session.Write);
     }
 
     /// <summary>Returns the rights of an account whose identity is proved.</summary>

@@ -27,6 +27,7 @@ internal static class Layers
         ["Wetware.Protocol"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc"],
         ["Wetware.Client"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc", "Wetware.Protocol"],
         ["Wetware.Client.Hosting"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
+        ["Wetware.AspNetCore"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client", "Wetware.Host"],
         ["Wetware.Extensions"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
         ["Wetware.Membership"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Raft"] = ["Wetware.Core"],

@@ -20,7 +20,8 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     /// <summary>The reply without its status. Valid until <see cref="Return"/>.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    public override bool IsIdempotent => _header.Kind != MachineRequestKind.Execute;
+    /// <summary>A command whose caller has chosen its session and number can be repeated too.</summary>
+    public override bool IsIdempotent => _header.Kind != MachineRequestKind.Execute || _header.Session != 0;
 
     /// <summary>A request with a copy of a body.</summary>
     public static MachineCall Of(in MachineRequest header, ReadOnlySpan<byte> body = default)

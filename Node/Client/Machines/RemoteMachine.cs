@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
@@ -55,6 +56,36 @@ public sealed class RemoteMachine
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no replica answered.</exception>
     public Task<byte[]> QueryStaleAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
         AskAsync(_staleLink, Encode(query), cancellationToken);
+
+    /// <summary>Opens a command session for <see cref="ExecuteAtAsync"/>, and returns its number.</summary>
+    internal async Task<ulong> OpenSessionAsync(ulong secret, CancellationToken cancellationToken)
+    {
+        var call = MachineCall.Of(new(MachineRequestKind.OpenSession, Number: secret));
+        return BinaryPrimitives.ReadUInt64LittleEndian(await AskAsync(_link, call, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Executes a command under a given session and number. Whoever repeats that gets the first reply.</summary>
+    internal async Task<(MachineStatus Status, byte[] Reply)> ExecuteAtAsync(
+        ulong session,
+        ulong number,
+        ReadOnlyMemory<byte> command,
+        CancellationToken cancellationToken
+    )
+    {
+        var (item, batch) = (
+            Begin(command.Span, cancellationToken),
+            MachineCall.Of(new(MachineRequestKind.Execute, Session: session, Number: number))
+        );
+        batch.Add(item);
+        item.Return();
+        var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
+        var results = batch.Reply.Span;
+        (MachineStatus, byte[]) result = MachineRequest.TryReadItem(ref results, out var reply, out var own)
+            ? (own, reply.ToArray())
+            : (status, []);
+        batch.Return();
+        return result;
+    }
 
     private static MachineCall Begin(ReadOnlySpan<byte> command, CancellationToken cancellationToken)
     {

@@ -6,9 +6,6 @@ namespace Wetware.Host.Sessions;
 /// <summary>The reserved keys in which the HTTP API records requests. They count towards the quota of their account.</summary>
 internal static class IdempotencyKeys
 {
-    /// <summary>The start of those of all accounts.</summary>
-    public static string All { get; } = Encoding.UTF8.GetString(QueueLimits.IdempotencyKeys);
-
     /// <summary>The start of those of an account.</summary>
-    public static string Of(SessionRights rights) => $"{All}{rights.Number:x8}/";
+    public static string Of(SessionRights rights) => $"{Encoding.UTF8.GetString(QueueLimits.IdempotencyKeys)}{rights.Number:x8}/";
 }

@@ -67,7 +67,7 @@ internal sealed class SessionRights
     public long? QueueBytesMax => new[] { _grant.QueueBytesMax, _part.QueueBytesMax }.Min();
 
     /// <summary>The patterns of the keys that count towards the quota. A session cannot leave keys out by restricting itself.</summary>
-    public IReadOnlyList<string> PaidKeys => _grant.PatternsOf(ServiceNames.Queues, GrantText.Write);
+    public IReadOnlyList<string> PaidKeys => [.. _grant.PatternsOf(ServiceNames.Queues, GrantText.Write), IdempotencyKeys.Of(this) + "*"];
 
     /// <summary>How long the rights are valid. Their parts share it.</summary>
     public RightsLife Life { get; }

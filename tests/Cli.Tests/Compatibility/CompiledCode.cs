@@ -59,7 +59,11 @@ internal static class CompiledCode
         var waiting = new Queue<MethodBase>(Captured(handler).OfType<Delegate>().Select(static function => function.Method));
         while (waiting.TryDequeue(out var method))
         {
-            if (method.Module.Assembly == Program && !skip(method.DeclaringType!) && found.Add(method))
+            if (
+                (method.Module.Assembly == Program || method.Module.Assembly == typeof(AspNetCore.WetwareEndpoints).Assembly)
+                && !skip(method.DeclaringType!)
+                && found.Add(method)
+            )
             {
                 foreach (var next in Successors(method))
                 {

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Cli.Http;
+using Wetware.AspNetCore.Dashboard;
 
 namespace Wetware.Cli.Tests.Compatibility;
 
@@ -39,6 +39,11 @@ internal static class JsonFields
             select new SurfaceItem($"json {owner} {word}");
         return typed.Concat(untyped);
     }
+
+    /// <summary>The fields of a declared body.</summary>
+    public static IEnumerable<SurfaceItem> Of(string owner, Type? body) =>
+        from field in body is null || body == typeof(Stream) ? [] : Fields(body, "", JsonSerializerOptions.Web)
+        select new SurfaceItem($"json {owner} {field.Path}", Kind(JsonSerializerOptions.Web.GetTypeInfo(field.Type)));
 
     private static bool IsDocument(Type type) =>
         type == typeof(Rows) || (type.Name.Contains("AnonymousType", StringComparison.Ordinal) && !type.ContainsGenericParameters);

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
+using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Cli.Http;
 
 namespace Wetware.Cli.Tests.Compatibility;
@@ -48,20 +49,27 @@ internal static partial class Surface
     private static async Task<SurfaceItem[]> RoutesAsync()
     {
         using var logs = new LoggerFactory();
-        var settings = new HttpSettings(new IPEndPoint(IPAddress.Loopback, 0), NeedsLogin: true, [], null, null, "ww");
+        var settings = new HttpSettings(new IPEndPoint(IPAddress.Loopback, 0), NeedsLogin: true, [], null, null);
         await using var server = await HttpServer.StartAsync(settings, logs, CancellationToken.None);
         return
         [
             .. from source in CompiledCode.Captured(server).OfType<IEndpointRouteBuilder>().Single().DataSources
             from endpoint in source.Endpoints.OfType<RouteEndpoint>()
             where !Path.HasExtension(endpoint.RoutePattern.RawText)
-            from method in endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
+            from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? []
             let route = $"{method} {endpoint.RoutePattern.RawText}"
-            let code = CompiledCode.Reachable(endpoint.RequestDelegate!, static _ => false)
-            from item in JsonFields.Of(route, code, JsonSerializerOptions.Web).Append(new($"route {route}"))
+            from item in FieldsOf(route, endpoint).Append(new($"route {route}"))
             select item,
         ];
     }
+
+    private static IEnumerable<SurfaceItem> FieldsOf(string route, RouteEndpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<Operation>() is { } operation
+            ? operation
+                .Parameters.Select(parameter => new SurfaceItem($"parameter {route} {parameter.Name}"))
+                .Concat(JsonFields.Of($"{route} request", operation.Takes))
+                .Concat(JsonFields.Of(route, operation.Returns))
+            : JsonFields.Of(route, CompiledCode.Reachable(endpoint.RequestDelegate!, static _ => false), JsonSerializerOptions.Web);
 
     /// <summary>Each instrument under its name in OpenTelemetry and in Prometheus.</summary>
     private static IEnumerable<SurfaceItem> Metrics(Assembly[] packages)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Wetware.AspNetCore.Requests;
 using Wetware.Cli.Http;
 using Wetware.Cli.Tests.Programs;
 using static Wetware.Cli.Tests.Http.ServedNode;
@@ -31,6 +32,23 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
     [InlineData(400, "GET /api/logs?level=loud")]
     public Task A_request_gets_its_status(int status, string line, params string[] headers) =>
         ExpectAsync(status, served.Node, line, headers);
+
+    [Fact]
+    public async Task A_crawl_under_another_name_reads_nothing_from_the_port()
+    {
+        await served.Session.Keys.PutAsync("private", "secret"u8.ToArray());
+        Assert.Equal("secret", await ExpectAsync(200, served.Node, "GET /v1/keys/private"));
+        var crawl = await Ww.RunAsync(
+            "crawl",
+            served.Node.Http + "/v1/keys/private",
+            "--user-agent",
+            "Mozilla/5.0",
+            "--json",
+            "--join",
+            served.Node.Address
+        );
+        Assert.True(crawl.Output.Contains("status 403", StringComparison.Ordinal), crawl.ToString());
+    }
 
     [Fact]
     public async Task A_name_of_a_process_is_registered_found_defended_and_removed()
@@ -109,7 +127,7 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs more loopback addresses");
         var flood = new List<TcpClient>();
-        while (flood.Count < HttpLimits.StrangersMax + 10)
+        while (flood.Count < PortLimits.StrangersMax + 10)
         {
             flood.Add(new TcpClient(IPEndPoint.Parse($"127.0.0.{9 + (flood.Count % addresses)}:0")));
             await flood[^1].ConnectAsync(IPAddress.Loopback, new Uri(served.Node.Http!).Port);

@@ -11,4 +11,13 @@ internal static class Tools
         Assert.SkipWhen(path is null, $"needs {name}");
         return path;
     }
+
+    /// <summary>Skips the test without a program, except in CI, where its start then fails.</summary>
+    public static void RequireInCi(string name)
+    {
+        if (Environment.GetEnvironmentVariable("CI") != "true")
+        {
+            Require(name);
+        }
+    }
 }

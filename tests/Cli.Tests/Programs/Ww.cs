@@ -50,9 +50,11 @@ internal static class Ww
         }
     }
 
-    private static async Task<Ended> RunAsync(ProcessStartInfo start, string[] arguments)
+    private static Task<Ended> RunAsync(ProcessStartInfo start, string[] arguments) => RunAsync(start, "ww " + string.Join(' ', arguments));
+
+    /// <summary>Runs any program to its end.</summary>
+    public static async Task<Ended> RunAsync(ProcessStartInfo start, string command)
     {
-        var command = "ww " + string.Join(' ', arguments);
         using var process = Start(start);
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var error = process.StandardError.ReadToEndAsync(CancellationToken.None);

@@ -51,6 +51,23 @@ internal sealed class PinnedCommands : IQueueCommands
         }
     }
 
+    /// <summary>Directs a command to the groups that have its queues, as far as this client knows.</summary>
+    public ValueTask<QueueCommand> RouteAsync(QueueCommand given, CancellationToken cancellationToken) =>
+        Moves.Follow(given) is { IsAcross: false } command ? new(command) : Moves.GatherAsync(given, cancellationToken);
+
+    /// <summary>Sends a routed command. Returns null if it had no effect because a queue has moved, and must be routed again.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="since">The time of its first attempt.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<QueueReply?> TrySendAsync(QueueCommand command, long since, CancellationToken cancellationToken)
+    {
+        var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        return await IsRedirectedAsync(reply.Status, command, since, cancellationToken).ConfigureAwait(false) ? null
+            : command.IsAcross ? reply with { Across = command }
+            : reply;
+    }
+
     /// <inheritdoc cref="QueueCommands.QueryAsync"/>
     public async Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
     {
@@ -239,12 +256,10 @@ internal sealed class PinnedCommands : IQueueCommands
     {
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
-            var command = Moves.Follow(given);
-            command = command.IsAcross ? await Moves.GatherAsync(given, cancellationToken).ConfigureAwait(false) : command;
-            var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-            if (!await IsRedirectedAsync(reply.Status, command, since, cancellationToken).ConfigureAwait(false))
+            var command = await RouteAsync(given, cancellationToken).ConfigureAwait(false);
+            if (await TrySendAsync(command, since, cancellationToken).ConfigureAwait(false) is { } reply)
             {
-                return command.IsAcross ? reply with { Across = command } : reply;
+                return reply;
             }
         }
     }

@@ -51,7 +51,7 @@ internal sealed class QueuesService(
                 quota
             )
             : queues;
-        var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory);
+        var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory) { ReservedKeys = session.ReservedKeys };
         var server = new QueueServer(
             guarded,
             homes,

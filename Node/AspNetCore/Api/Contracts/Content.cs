@@ -1,0 +1,32 @@
+using System.ComponentModel;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Wetware.AspNetCore.Api.Contracts;
+
+/// <summary>A JSON object with a payload or a value, in one of two fields.</summary>
+internal abstract record Content
+{
+    [Description("The content as text. Exactly one of text and base64 is present.")]
+    public string? Text { get; init; }
+
+    [Description("The content in base64. Responses use it for what is not text in UTF-8.")]
+    public byte[]? Base64 { get; init; }
+
+    /// <summary>The content of either field. Being internal, it is not a field itself.</summary>
+    internal ReadOnlyMemory<byte> Bytes
+    {
+        get =>
+            (Text, Base64) switch
+            {
+                ({ } text, null) => Encoding.UTF8.GetBytes(text),
+                (null, { } bytes) => bytes,
+                _ => throw Values.Invalid("each message and value needs exactly one of 'text' and 'base64'"),
+            };
+        init
+        {
+            var isText = Utf8.IsValid(value.Span) && !value.Span.ContainsAnyInRange((byte)0, (byte)8);
+            (Text, Base64) = (isText ? Encoding.UTF8.GetString(value.Span) : null, isText ? null : value.ToArray());
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.ComponentModel;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Contracts;
+
+/// <summary>The options of a queue, with the names of <c>ww queue create</c>.</summary>
+internal sealed record QueueSettings
+{
+    [Description("Whether each message has a key, and each key is accepted once.")]
+    public bool? Dedupe { get; init; }
+
+    [Description("Like dedupe, but each key is forgotten after this time.")]
+    public TimeSpan? DedupeFor { get; init; }
+
+    [Description("The deliveries without an ack after which a message is dead.")]
+    public uint? Attempts { get; init; }
+
+    [Description("The queue to which dead messages move.")]
+    public string? DeadLetters { get; init; }
+
+    [Description("The number of messages that the queue accepts in its life.")]
+    public ulong? Accepted { get; init; }
+
+    [Description("The number of messages at which the queue is full.")]
+    public ulong? Messages { get; init; }
+
+    [Description("The size at which the queue is full, such as 64MiB.")]
+    public ByteSize? Bytes { get; init; }
+
+    [Description("Whether a full queue drops its oldest messages instead of refusing new ones.")]
+    public bool? DropOldest { get; init; }
+
+    [Description("The time after which messages are removed, whatever their state.")]
+    public TimeSpan? Retention { get; init; }
+
+    [Description("1 to 128. Several are spread over the placement groups.")]
+    public byte? Partitions { get; init; }
+
+    public static QueueSettings Of(QueueOptions options, int partitions) =>
+        new()
+        {
+            Dedupe = options.Dedupe,
+            DedupeFor = options.DedupeMilliseconds > 0 ? TimeSpan.FromMilliseconds(options.DedupeMilliseconds) : null,
+            Attempts = options.AttemptsMax > 0 ? options.AttemptsMax : null,
+            DeadLetters = options.DeadLetters.Length > 0 ? options.DeadLetters : null,
+            Accepted = options.AcceptedMax > 0 ? options.AcceptedMax : null,
+            Messages = options.MessagesMax > 0 ? options.MessagesMax : null,
+            Bytes = options.BytesMax > 0 ? new ByteSize(options.BytesMax) : null,
+            DropOldest = options.DropsOldest,
+            Retention = options.RetentionMilliseconds > 0 ? TimeSpan.FromMilliseconds(options.RetentionMilliseconds) : null,
+            Partitions = (byte)partitions,
+        };
+
+    public QueueOptions ToOptions() =>
+        this switch
+        {
+            { Partitions: 0 or > PartitionedQueue.PartitionsMax } => throw Values.Invalid(
+                $"'partitions' must be from 1 to {PartitionedQueue.PartitionsMax}"
+            ),
+            { Dedupe: false, DedupeFor: not null } => throw Values.Invalid("'dedupeFor' needs deduplication"),
+            { DropOldest: true, Messages: null, Bytes: null } => throw Values.Invalid(
+                "'dropOldest' needs 'messages' or 'bytes', which say when the queue is full"
+            ),
+            _ => new(
+                Dedupe ?? (DedupeFor is not null),
+                Values.Limit(Accepted, "accepted"),
+                (uint)Values.Limit(Attempts, "attempts"),
+                Values.Limit(Messages, "messages")
+            )
+            {
+                BytesMax = Values.Limit(Bytes?.Bytes, "bytes"),
+                DropsOldest = DropOldest ?? false,
+                DeadLetters = DeadLetters ?? "",
+                DedupeMilliseconds = QueueFailures.LongMilliseconds(Values.Limit(DedupeFor, "dedupeFor"), "the time for deduplication"),
+                RetentionMilliseconds = QueueFailures.LongMilliseconds(Values.Limit(Retention, "retention"), "the retention"),
+            },
+        };
+}
+
+/// <summary>A queue with the counts of all its partitions.</summary>
+internal sealed record QueueSummary(
+    string Name,
+    QueueSettings Settings,
+    IReadOnlyList<ulong> PlacementGroups,
+    long Ready,
+    long Delayed,
+    long Leased,
+    long Waiting,
+    long Dead,
+    long Accepted,
+    long Acked,
+    long Bytes
+)
+{
+    [Description("After a creation: why dead letters cannot move.")]
+    public IReadOnlyList<string>? Warnings { get; init; }
+
+    public static QueueSummary Of(string name, IReadOnlyList<QueueInfo> partitions)
+    {
+        return new(
+            name,
+            QueueSettings.Of(partitions[0].Options, partitions.Count),
+            [.. partitions.Select(static one => one.Id.Group.Value).Distinct()],
+            Sum(static stats => stats.Ready),
+            Sum(static stats => stats.Delayed),
+            Sum(static stats => stats.Leased),
+            Sum(static stats => stats.Waiting),
+            Sum(static stats => stats.Dead),
+            Sum(static stats => stats.Accepted),
+            Sum(static stats => stats.Acked),
+            Sum(static stats => stats.Bytes)
+        );
+
+        long Sum(Func<QueueStats, ulong> count) => partitions.Sum(one => (long)count(one.Stats));
+    }
+}
+
+internal sealed record QueueList(IReadOnlyList<QueueSummary> Queues);

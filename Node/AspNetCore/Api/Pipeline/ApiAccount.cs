@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using Wetware.AspNetCore.Requests;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>
+/// The session that all requests of an account share, so that their commands are batched. It ends when the rights change or the node stops.
+/// Safe for concurrent use.
+/// </summary>
+internal sealed class ApiAccount
+{
+    /// <summary>The age at which a queue is looked up again, for its options.</summary>
+    private static readonly TimeSpan s_queueAgeMax = TimeSpan.FromSeconds(30);
+
+    private readonly NodeRun _run;
+    private readonly FixedSession _source;
+    private readonly Lock _lock = new();
+    private readonly LruCache<string, (PartitionedQueue Queue, long Found)> _queues = new(HttpLimits.HandlesMax);
+    private readonly LruCache<QueueId, GroupId[]> _formerGroups = new(HttpLimits.HandlesMax);
+    private readonly LruCache<string, MachineHandle> _machines = new(HttpLimits.HandlesMax);
+
+    public ApiAccount(NodeRun run, SessionRights rights)
+    {
+        var held = run.Services.OpenForHttp(rights);
+        var life = CancellationTokenSource.CreateLinkedTokenSource(rights.Changed, run.Services.Stopped);
+        (_run, _source, Rights, Ended) = (run, new(held), rights, life.Token);
+        Session = new WetwareSession(_source);
+        Ended.UnsafeRegister(
+            _ =>
+            {
+                held.Dispose();
+                life.Dispose();
+            },
+            null
+        );
+    }
+
+    public WetwareSession Session { get; }
+
+    public SessionRights Rights { get; }
+
+    public CancellationToken Ended { get; }
+
+    /// <summary>Identifies the cluster since its last restore. Offsets and revisions are valid only with it.</summary>
+    /// <exception cref="WetwareException">The node does not know it yet.</exception>
+    public ulong Incarnation =>
+        _run.Consensus.Group.Directory.History is > 0 and var id
+            ? id
+            : throw new WetwareException(FailureReason.Unavailable, "this node has not joined its cluster yet");
+
+    /// <summary>Returns a queue that was found a moment ago, and may have been deleted since; null if there is none.</summary>
+    public PartitionedQueue? RecallQueue(string name)
+    {
+        lock (_lock)
+        {
+            return _queues.TryGet(name, out var known) && Stopwatch.GetElapsedTime(known.Found) < s_queueAgeMax ? known.Queue : null;
+        }
+    }
+
+    public async Task<PartitionedQueue> FindQueueAsync(string name, CancellationToken stop)
+    {
+        var queue = await Session.Queues.FindPartitionedAsync(name, stop);
+        lock (_lock)
+        {
+            _queues.Set(name, (queue, Stopwatch.GetTimestamp()), queue.Partitions.Count);
+        }
+
+        return queue;
+    }
+
+    /// <summary>The placement groups from which splits have moved a queue to its present one.</summary>
+    public async ValueTask<GroupId[]> FormerGroupsAsync(QueueId queue, CancellationToken stop)
+    {
+        lock (_lock)
+        {
+            if (_formerGroups.TryGet(queue, out var known))
+            {
+                return known;
+            }
+        }
+
+        var (moves, groups) = (await QueueMove.ListAsync(_run.Services.Router, stop), new List<GroupId>());
+        for (var place = queue; moves.Find(move => move.To == place) is { } last; place = last.From)
+        {
+            groups.Add(last.From.Group);
+        }
+
+        lock (_lock)
+        {
+            _formerGroups.Set(queue, [.. groups], 1);
+        }
+
+        return [.. groups];
+    }
+
+    /// <summary>Returns a machine, if the account has a right to it. The session's own client would remember every name.</summary>
+    public MachineHandle Machine(string name, string action)
+    {
+        Rights.Require(ServiceNames.Machines, action, name);
+        lock (_lock)
+        {
+            if (!_machines.TryGet(name, out var machine))
+            {
+                _machines.Set(name, machine = new(new MachineClient(_source).Get(name)), 1);
+            }
+
+            return machine;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>An admitted request to the API. Not safe for concurrent use.</summary>
+internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccount account)
+{
+    private Dictionary<string, PartitionedQueue>? _fresh;
+    private bool _hasRecalled;
+
+    public HttpContext Context => context;
+
+    public Operation Operation => operation;
+
+    public ApiAccount Account => account;
+
+    public WetwareSession Session => account.Session;
+
+    public PinnedCommands Commands => account.Session.Queues.Commands.Current;
+
+    public required ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>The deadline. A client that leaves does not cancel it, so that a write is recorded and a lease can be given back.</summary>
+    public required CancellationToken Stop { get; init; }
+
+    /// <summary>Canceled when the host begins to stop.</summary>
+    public required CancellationToken Draining { get; init; }
+
+    /// <summary>The placement group of its keys and locks.</summary>
+    public GroupId Group => new((ulong)(Get(Parameter.PlacementGroup) ?? 1));
+
+    public T? Get<T>(Parameter<T> parameter) => parameter.In(context.Request);
+
+    /// <summary>A parameter of the path.</summary>
+    public string Name(string name = "name") => PathNames.Read(context, operation.Pattern, name);
+
+    public T Json<T>() => ApiJson.Read<T>(Body.Span);
+
+    /// <summary>Returns a source that is canceled when waiting has become pointless. The caller must dispose it.</summary>
+    public CancellationTokenSource BeginWaiting() =>
+        CancellationTokenSource.CreateLinkedTokenSource(Stop, Draining, context.RequestAborted);
+
+    /// <exception cref="WetwareException">The account has no right of the service.</exception>
+    public void Require(string service)
+    {
+        if (!account.Rights.Includes(service))
+        {
+            throw account.Rights.Denied(service);
+        }
+    }
+
+    public async ValueTask<PartitionedQueue> QueueAsync(string name)
+    {
+        if ((_fresh is null ? account.RecallQueue(name) : _fresh.GetValueOrDefault(name)) is { } known)
+        {
+            _hasRecalled = true;
+            return known;
+        }
+
+        var queue = await account.FindQueueAsync(name, Stop);
+        _fresh?.Add(name, queue);
+        return queue;
+    }
+
+    public async Task<Reply> RunAsync()
+    {
+        try
+        {
+            return await operation.Serve(this);
+        }
+        catch (WetwareException failure) when (_hasRecalled && failure.Reason is FailureReason.NotFound or FailureReason.Invalid)
+        {
+            // It had no effect. The name may belong to a new queue, or the queue may have new options.
+            _fresh = [];
+            return await operation.Serve(this);
+        }
+    }
+}

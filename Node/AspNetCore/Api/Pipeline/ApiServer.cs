@@ -1,0 +1,165 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Requests;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Net;
+using Wetware.Host.Sessions;
+
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>Takes a request through its login, limits and deadline, and explains its failure. Safe for concurrent use.</summary>
+internal sealed class ApiServer(HttpGate gate)
+{
+    /// <summary>The account of requests without a token. It is the same on all nodes, and no key has it.</summary>
+    private static readonly PeerId s_anonymous = PeerId.FromPublicKey(SHA512.HashData("anonymous HTTP client"u8));
+
+    // By the life of their rights; the anonymous one by the run of the node.
+    private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
+    private readonly Allowance _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
+
+    // In the order of OperationTime.
+    private readonly Allowance[] _places =
+    [
+        Places(ExceededLimit.Of(HttpLimits.CallsMax), "HTTP requests in progress"),
+        Places(ExceededLimit.Of(HttpLimits.CallsMax), "HTTP requests that wait"),
+        Places(ExceededLimit.Of(HttpLimits.WatchesMax), "HTTP watches"),
+    ];
+
+    public async Task ServeAsync(HttpContext context, Operation operation)
+    {
+        try
+        {
+            var (served, run, token) = gate.Admit(context, isApi: true);
+            var account = await LogInAsync(run, token);
+            var (places, payer) = (_places[(int)operation.Time], token?.Account ?? PeerId.None);
+            places.Take(payer, 1);
+            try
+            {
+                HttpGate.Begin(context, bodyBytesMax: null);
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(account.Ended);
+                using var body = new RequestBody(_memory, payer);
+                deadline.CancelAfter(HttpLimits.TransferTimeout);
+                await body.ReadAsync(context.Request, operation.BodyLimit, deadline.Token);
+                var call = new ApiCall(context, operation, account)
+                {
+                    Body = body.Bytes,
+                    Stop = deadline.Token,
+                    Draining = served.Ended,
+                };
+                var reply = await AnswerAsync(call, token, deadline);
+                await SendAsync(call, payer, reply);
+            }
+            finally
+            {
+                places.Return(payer, 1);
+            }
+        }
+        catch (Exception failure) when (Problem.Of(failure) is { } problem)
+        {
+            if (context.Response.HasStarted)
+            {
+                // A part of a list must not look like the whole.
+                context.Abort();
+                return;
+            }
+
+            await Reply.Of(problem).WriteAsync(context.Response, CancellationToken.None);
+        }
+    }
+
+    /// <summary>Each request takes a file descriptor, and the node needs most of them for its peers and files.</summary>
+    private static Allowance Places(ExceededLimit limit, string units) =>
+        new(limit with { Value = Math.Min(limit.Value, Descriptors.Max / 8) }, units);
+
+    private async ValueTask<ApiAccount> LogInAsync(NodeRun run, LoginToken? token)
+    {
+        if (token is null && _accounts.TryGetValue(run, out var anonymous))
+        {
+            return anonymous.Value;
+        }
+
+        var rights = await HttpGate.LogInAsync(run.Services.AdmitAsync(token?.Account ?? s_anonymous, token?.Certificate ?? default));
+        return _accounts.GetValue(token is null ? run : rights.Life, _ => new(() => new ApiAccount(run, rights))).Value;
+    }
+
+    private static async ValueTask<Reply> AnswerAsync(ApiCall call, LoginToken? token, CancellationTokenSource deadline)
+    {
+        RefuseUnknown(call);
+        var timeout =
+            call.Operation.Time == OperationTime.Streaming
+                ? TimeSpan.FromTicks(
+                    Math.Clamp((token?.End - DateTimeOffset.UtcNow)?.Ticks ?? long.MaxValue, 0, HttpLimits.StreamTimeMax.Ticks)
+                )
+                : HttpLimits.ActionTimeout + (call.Get(Parameter.Wait) ?? default);
+        deadline.CancelAfter(timeout);
+        try
+        {
+            return await call.RunAsync();
+        }
+        catch (Exception failure)
+            when (failure is OperationCanceledException or TimeoutException
+                || (call.Stop.IsCancellationRequested && failure is WetwareException or ObjectDisposedException)
+            )
+        {
+            var isEnded = call.Account.Ended.IsCancellationRequested || call.Draining.IsCancellationRequested;
+            throw new WetwareException(
+                call.Operation.IsRead ? FailureReason.Unavailable : FailureReason.OutcomeUnknown,
+                isEnded ? "the node stops, or your rights have changed" : HttpLimits.Late(timeout),
+                failure
+            );
+        }
+    }
+
+    /// <summary>A misspelled or misplaced option must not be ignored.</summary>
+    private static void RefuseUnknown(ApiCall call)
+    {
+        var known = call.Operation.Parameters.Where(static one => !one.IsHeader).Select(static one => one.Name);
+        foreach (var (name, _) in call.Context.Request.Query)
+        {
+            if (!known.Contains(name, StringComparer.OrdinalIgnoreCase))
+            {
+                throw Values.Invalid($"there is no parameter '{name}'; this route has {string.Join(", ", known.DefaultIfEmpty("none"))}");
+            }
+        }
+
+        if (call.Operation.Takes is null && !call.Body.IsEmpty && !call.Body.Span.SequenceEqual("{}"u8))
+        {
+            throw Values.Invalid("this route takes no body; its options are query parameters");
+        }
+    }
+
+    private async ValueTask SendAsync(ApiCall call, PeerId payer, Reply reply)
+    {
+        var context = call.Context;
+        if (context.Response.HasStarted)
+        {
+            return;
+        }
+
+        // A stored reply belongs to the next attempt. One for a write that has taken effect cannot be refused, and is small.
+        var canDiscard = call.Operation.IsRead || reply.Undo is not null;
+        var charge = canDiscard ? reply.Body.Length : 0;
+        if (canDiscard && (context.RequestAborted.IsCancellationRequested || !_memory.TryTake(payer, charge)))
+        {
+            await reply.DiscardAsync();
+            throw _memory.Refusal(payer, charge);
+        }
+
+        try
+        {
+            using var slow = new CancellationTokenSource(HttpLimits.TransferTimeout);
+            await reply.WriteAsync(context.Response, slow.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            context.Abort();
+        }
+        finally
+        {
+            _memory.Return(payer, charge);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.Core;
+
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>A server-sent event. A client that connects again sends the last id that it has seen.</summary>
+internal readonly record struct ServerEvent(string Name, object Data, string? Id = null);
+
+/// <summary>Sends server-sent events. The framework's writer has no comments, which keep a quiet stream open through proxies.</summary>
+internal static class EventStream
+{
+    public const string MediaType = "text/event-stream";
+
+    /// <summary>How long the response is held back for a first event, so that an early failure still has a status.</summary>
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(15);
+
+    public static async Task<Reply> SendAsync(ApiCall call, IAsyncEnumerable<ServerEvent> events)
+    {
+        var response = call.Context.Response;
+        response.ContentType = MediaType;
+        // Without these, nginx and the compression of an embedding application hold events back.
+        response.Headers["X-Accel-Buffering"] = "no";
+        call.Context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
+        using var life = call.BeginWaiting();
+        await using var items = events.GetAsyncEnumerator(life.Token);
+        var next = items.MoveNextAsync().AsTask();
+        try
+        {
+            for (; await KeepOpenAsync(next, response, life.Token); next = items.MoveNextAsync().AsTask())
+            {
+                await WriteAsync(response, items.Current, life.Token);
+            }
+        }
+        catch (Exception failure)
+            when (response.HasStarted && failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+        {
+            // After a cancellation the stream just ends. Its client connects again, and then gets the reason if it still applies.
+            if (!life.IsCancellationRequested && Problem.Of(failure) is { } problem)
+            {
+                await WriteAsync(response, new("problem", problem), life.Token);
+            }
+        }
+        finally
+        {
+            // A running enumerator cannot be disposed.
+            await life.CancelAsync();
+            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return Reply.None;
+    }
+
+    private static async Task<bool> KeepOpenAsync(Task<bool> next, HttpResponse response, CancellationToken stop)
+    {
+        while (true)
+        {
+            await ((Task)next.WaitAsync(response.HasStarted ? s_pause : s_firstPause, stop)).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+            );
+            stop.ThrowIfCancellationRequested();
+            if (next.IsCompleted)
+            {
+                return await next;
+            }
+
+            await response.WriteAsync(":\n\n", stop);
+        }
+    }
+
+    private static Task WriteAsync(HttpResponse response, ServerEvent item, CancellationToken stop)
+    {
+        var id = item.Id is null ? "" : $"id: {item.Id}\n";
+        return response.WriteAsync($"event: {item.Name}\n{id}data: {JsonSerializer.Serialize(item.Data, ApiJson.Options)}\n\n", stop);
+    }
+}

@@ -1,0 +1,66 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Http;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>The body of a request in memory. It is charged to its account as it arrives, until this object is disposed.</summary>
+internal sealed class RequestBody(Allowance memory, PeerId account) : IDisposable
+{
+    private byte[] _buffer = [];
+    private int _length;
+
+    /// <summary>Not pooled: a command whose caller has stopped waiting can still read it.</summary>
+    public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
+
+    /// <exception cref="WetwareException">It is too large, or the node has no room for it.</exception>
+    /// <exception cref="BadHttpRequestException">It is compressed, incomplete or late.</exception>
+    public async ValueTask ReadAsync(HttpRequest request, ExceededLimit limit, CancellationToken stop)
+    {
+        if (request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
+        {
+            throw new BadHttpRequestException("the body must have no Content-Encoding", StatusCodes.Status415UnsupportedMediaType);
+        }
+
+        PeerText.Require("the body", request.ContentLength ?? 0, limit);
+        try
+        {
+            for (var isComplete = false; !isComplete; )
+            {
+                var read = await request.BodyReader.ReadAsync(stop);
+                try
+                {
+                    PeerText.Require("the body", _length + read.Buffer.Length, limit);
+                    Append(read.Buffer, request.ContentLength ?? limit.Value);
+                    isComplete = read.IsCompleted;
+                }
+                finally
+                {
+                    request.BodyReader.AdvanceTo(read.Buffer.End);
+                }
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or (IOException and not BadHttpRequestException))
+        {
+            throw new BadHttpRequestException("the body has not arrived", StatusCodes.Status408RequestTimeout, failure);
+        }
+    }
+
+    public void Dispose() => memory.Return(account, _buffer.Length);
+
+    private void Append(in ReadOnlySequence<byte> part, long expected)
+    {
+        var length = _length + (int)part.Length;
+        if (length > _buffer.Length)
+        {
+            var room = (int)Math.Max(length, Math.Min(4L * _buffer.Length, expected));
+            memory.Take(account, room - _buffer.Length);
+            Array.Resize(ref _buffer, room);
+        }
+
+        part.CopyTo(_buffer.AsSpan(_length));
+        _length = length;
+    }
+}

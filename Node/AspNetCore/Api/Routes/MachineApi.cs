@@ -1,0 +1,48 @@
+using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Writes;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.AspNetCore.Api.Routes;
+
+/// <summary>Calls the state machines of applications, with raw bytes.</summary>
+internal static class MachineApi
+{
+    private static readonly Parameter<bool> s_stale = Parameter.Flag("stale", "Whether one replica answers, without a quorum.");
+
+    public static Operation[] Operations =>
+        [
+            new("executeCommand", HttpMethods.Post, "/v1/machines/{name}/commands", "Execute the body as a command.", ExecuteAsync)
+            {
+                Takes = typeof(Stream),
+                BodyLimit = ExceededLimit.Of(MachineLimits.CommandBytesMax),
+                Returns = typeof(Stream),
+            },
+            new("queryMachine", HttpMethods.Post, "/v1/machines/{name}/queries", "Answer the body as a query.", QueryAsync)
+            {
+                Parameters = [s_stale],
+                Takes = typeof(Stream),
+                BodyLimit = ExceededLimit.Of(MachineLimits.CommandBytesMax),
+                Returns = typeof(Stream),
+                IsRead = true,
+            },
+        ];
+
+    private static async Task<Reply> ExecuteAsync(ApiCall call)
+    {
+        var handle = call.Account.Machine(call.Name(), GrantText.Write);
+        return IdempotencyRecord.Of(call) is { } record
+            ? await Idempotency.ExecuteAsync(call, record, handle)
+            : Reply.Raw(await handle.Machine.ExecuteAsync(call.Body.Span, call.Stop));
+    }
+
+    private static async Task<Reply> QueryAsync(ApiCall call)
+    {
+        var machine = call.Account.Machine(call.Name(), GrantText.Read).Machine;
+        return Reply.Raw(
+            await (call.Get(s_stale) ? machine.QueryStaleAsync(call.Body.Span, call.Stop) : machine.QueryAsync(call.Body.Span, call.Stop))
+        );
+    }
+}

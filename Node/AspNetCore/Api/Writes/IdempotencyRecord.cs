@@ -1,0 +1,148 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Requests;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Writes;
+
+/// <summary>What the cluster knows about a request with an idempotency key.</summary>
+/// <param name="Revision">The revision of the record.</param>
+/// <param name="Reply">The response; null until it is stored.</param>
+/// <param name="Place">Until then, for a command of a state machine: where that executes it.</param>
+internal sealed record Recorded(ulong Revision, Reply? Reply, CommandPlace Place);
+
+/// <summary>
+/// The reserved key that remembers a request. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
+/// request and a status. The response follows, or for status 0 a command place. Nodes of all releases share this format.
+/// </summary>
+internal sealed class IdempotencyRecord
+{
+    private const int HashBytes = 16;
+    private readonly ApiCall _call;
+    private readonly byte[] _name;
+    private readonly byte[] _request;
+
+    private IdempotencyRecord(ApiCall call, string key)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(key)).AsSpan(0, HashBytes);
+        (_call, _request) = (call, HashOf(call));
+        _name = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(call.Account.Rights) + Base64Url.EncodeToString(hash));
+    }
+
+    /// <summary>Returns null if the request has no idempotency key.</summary>
+    public static IdempotencyRecord? Of(ApiCall call) => call.Get(Parameter.IdempotencyKey) is { } key ? new(call, key) : null;
+
+    /// <summary>The operations that create the record. The first fails if it exists.</summary>
+    public QueueOperation[] Claim(GroupId group, CommandPlace place = default) =>
+        [QueueOperation.Expect(_name, 0).In(group), Put(null, place).In(group)];
+
+    /// <summary>The operations that forget a request without an effect.</summary>
+    public QueueOperation[] Forget(ulong revision) => [QueueOperation.Expect(_name, revision), QueueOperation.Delete(_name)];
+
+    /// <summary>Returns null if a placement group has no record.</summary>
+    /// <exception cref="BadHttpRequestException">The record is that of another request.</exception>
+    public async Task<Recorded?> ReadAsync(GroupId group)
+    {
+        var answer = await _call.Commands.QueryAsync(QueueQuery.Get(_name).In(group), _call.Stop);
+        QueueFailures.ThrowUnlessOk(answer.Status, "");
+        if (answer.Keys is not [var found])
+        {
+            return null;
+        }
+
+        if (!found.Value.Span.StartsWith(_request))
+        {
+            throw new BadHttpRequestException("the Idempotency-Key was used for another request", StatusCodes.Status422UnprocessableEntity);
+        }
+
+        using var input = new BinaryReader(new MemoryStream(found.Value[HashBytes..].ToArray()));
+        if (input.ReadUInt16() is not (> 0 and var status))
+        {
+            return new(found.Revision, null, new(input.ReadUInt64(), input.ReadUInt64()));
+        }
+
+        var (revision, type) = (input.ReadUInt64(), input.ReadString());
+        return new(
+            found.Revision,
+            new(status, type, input.ReadBytes(found.Value.Length)) { Revision = revision, IsReplayed = true },
+            default
+        );
+    }
+
+    /// <summary>Stores the response. The request has taken effect, so it must not fail because of that.</summary>
+    /// <param name="group">The placement group of the record.</param>
+    /// <param name="reply">The response.</param>
+    /// <param name="isNew">Whether there must be no record yet.</param>
+    /// <returns>The status; null if it is unknown.</returns>
+    public async Task<QueueStatus?> StoreAsync(GroupId group, Reply reply, bool isNew = false)
+    {
+        if (reply.Body.Length > QueueLimits.ValueBytesMax)
+        {
+            return QueueStatus.Full;
+        }
+
+        try
+        {
+            var put = Put(reply, default).In(group);
+            var command = isNew ? QueueCommand.Transact(Claim(group)[0], put) : QueueCommand.Transact(put);
+            return (await _call.Commands.ExecuteAsync(command, _call.Stop)).Status;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>It leaves out what can differ between attempts: the prefix of the path, the token, the order of parameters.</summary>
+    private static byte[] HashOf(ApiCall call)
+    {
+        var (request, operation) = (call.Context.Request, call.Operation);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Add(operation.Id);
+        foreach (var name in operation.Names)
+        {
+            Add(call.Name(name));
+        }
+
+        foreach (var parameter in operation.Parameters.OrderBy(static one => one.Name, StringComparer.Ordinal))
+        {
+            foreach (var value in parameter.IsHeader ? request.Headers[parameter.Name] : request.Query[parameter.Name])
+            {
+                Add($"{parameter.Name}={value}");
+            }
+        }
+
+        Add("");
+        hash.AppendData(call.Body.Span);
+        return hash.GetHashAndReset()[..HashBytes];
+
+        void Add(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
+    }
+
+    private QueueOperation Put(Reply? reply, CommandPlace place)
+    {
+        using var value = new MemoryStream();
+        using var output = new BinaryWriter(value);
+        output.Write(_request);
+        output.Write((ushort)(reply?.Status ?? 0));
+        if (reply is null)
+        {
+            output.Write(place.Session);
+            output.Write(place.Number);
+        }
+        else
+        {
+            output.Write(reply.Revision);
+            output.Write(reply.MediaType);
+            output.Write(reply.Body.Span);
+        }
+
+        return QueueOperation.Put(_name, value.ToArray(), (ulong)(reply?.Lifetime ?? HttpLimits.IdempotencyTime).TotalMilliseconds);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Writes;
+
+/// <summary>
+/// A lease as text, so that nodes store nothing for it. It is no secret: the policy decides who can use it. Its checksum keeps a damaged
+/// one from acking another message.
+/// </summary>
+internal readonly record struct Receipt(QueueId Queue, LeaseToken Token)
+{
+    // The incarnation, the offset, and 32 bits each for the lease, the queue and the group. The checksum follows.
+    private const int FieldBytes = 28;
+    private const int Bytes = FieldBytes + sizeof(uint);
+
+    /// <exception cref="WetwareException">It is malformed, or from another incarnation.</exception>
+    public static Receipt Parse(string text, ulong incarnation)
+    {
+        Span<byte> bytes = stackalloc byte[Bytes];
+        if (
+            Base64Url.DecodeFromChars(text, bytes, out _, out var length) != OperationStatus.Done
+            || length != Bytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[FieldBytes..]) != Crc32C.Of(bytes[..FieldBytes])
+        )
+        {
+            throw Values.Invalid("the receipt is damaged; send it as it was received");
+        }
+
+        var token = new LeaseToken(
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]),
+            BinaryPrimitives.ReadUInt32LittleEndian(bytes[16..])
+        );
+        var queue = new QueueId(BinaryPrimitives.ReadUInt32LittleEndian(bytes[20..]))
+        {
+            Group = new(BinaryPrimitives.ReadUInt32LittleEndian(bytes[24..])),
+        };
+        return BinaryPrimitives.ReadUInt64LittleEndian(bytes) == incarnation
+            ? new(queue, token)
+            : throw new WetwareException(FailureReason.Conflict, "the receipt is from another cluster, or from before a restore");
+    }
+
+    public string Format(ulong incarnation)
+    {
+        Span<byte> bytes = stackalloc byte[Bytes];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, incarnation);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], Token.Offset);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[16..], Token.Lease);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[20..], Queue.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[24..], (uint)Queue.Group.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[FieldBytes..], Crc32C.Of(bytes[..FieldBytes]));
+        return Base64Url.EncodeToString(bytes);
+    }
+}

@@ -1,0 +1,90 @@
+using Wetware.AspNetCore.Display;
+using Wetware.AspNetCore.Requests;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Admission;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.AspNetCore.Dashboard;
+
+/// <summary>Nodes, Raft groups and state machines. The first two can be read without a quorum, when an operator needs them most.</summary>
+internal static class ClusterRoutes
+{
+    public static void Map(HttpApi api)
+    {
+        api.View("/api/cluster", ReadAsync);
+        api.View("/api/machines", async (call, stop) => Rows.Of((await call.Session.Machines.ListAsync(stop)).Select(MachineDisplay.Row)));
+        api.Action("/api/members/{member}/transfer", async (call, stop) =>
+        {
+            var member = await FindAsync(call, stop);
+            await call.Session.Members.TransferAsync(member, HttpLimits.ActionTimeout / 2, stop);
+            return $"{member} is the leader";
+        });
+        api.Action("/api/members/{member}/remove", async (call, stop) =>
+        {
+            var member = await FindAsync(call, stop);
+            await call.Session.Members.RemoveAsync(member, HttpLimits.ActionTimeout / 2, stop);
+            return $"{member} is no longer a member";
+        });
+    }
+
+    private static async Task<NodeId> FindAsync(HttpCall call, CancellationToken stop) =>
+        MemberDisplay.Find(await call.Session.Members.ListAsync(stop), call.Text("member")).Node;
+
+    private static async Task<object> ReadAsync(HttpCall call, CancellationToken stop)
+    {
+        var (session, mayRead) = (call.Session, call.May(ServiceNames.MemberAdmin, GrantText.Read));
+        var peers = await session.QueryAsync(Query.All, stop).ToDictionaryAsync(static peer => peer.Peer, cancellationToken: stop);
+        var members = mayRead ? await session.Members.ListAsync(stop) : [];
+        var groups = mayRead ? await session.StatusAsync(stop) : [];
+        var others = peers.Keys.Except(members.Select(static member => member.Peer)).ToArray();
+        var nodes = members
+            .OrderBy(static member => (member.Role == MemberRole.Learner, member.Node))
+            .Select(member => Describe(member, peers.GetValueOrDefault(member.Peer)))
+            .Concat(others.Select(peer => Describe(null, peers[peer])));
+        return new
+        {
+            problem = Readiness.WhyNot(call.Node.Groups),
+            exposure = Exposure.FindPublic(call.Node.Options) is { } address ? Exposure.Describe(address) : null,
+            mayChange = call.May(ServiceNames.MemberAdmin, GrantText.Change),
+            up = members.Count(static member => member.IsLive) + others.Length,
+            count = members.Count + others.Length,
+            nodes = Rows.Of(nodes),
+            groups = Rows.Of(groups.Select(Describe)),
+        };
+    }
+
+    private static object Describe(MemberStatus? member, ClusterRecord? record) =>
+        new
+        {
+            name = member is null ? NodeName.Of(record!.Peer) : member.Node.ToString(),
+            peer = (member?.Peer ?? record!.Peer).ToString(),
+            member = member?.Node.ToFullString(),
+            role = member is null ? "peer" : MemberDisplay.Role(member),
+            live = member?.IsLive ?? true,
+            state = member is null ? "up" : MemberDisplay.State(member with { Behind = 0 }),
+            member?.Behind,
+            member?.Zone,
+            record?.Host,
+            record?.Version,
+            labels = record?.Meta ?? [],
+            addresses = record?.Addresses.Select(static address => address.ToString()) ?? [],
+        };
+
+    private static object Describe(GroupStatus group) =>
+        new
+        {
+            group = group.Group.Value,
+            leader = group.Leader == NodeId.None ? null : group.Leader.ToString(),
+            term = group.Term.Value,
+            commit = group.Commit.Value,
+            applied = group.Applied.Value,
+            voters = group.Voters.Length,
+            learners = group.Learners.Length,
+            group.Note,
+        };
+}

@@ -1,0 +1,124 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.AspNetCore.Requests;
+
+/// <summary>
+/// Decides who has sent a request. There are no cookies, so a browser never sends a token by itself. A request without a token has its
+/// rights only from its place in the network, so the gate refuses those that a foreign web page has caused. Safe for concurrent use.
+/// </summary>
+/// <param name="allowsAnonymous">Whether requests without a token are served.</param>
+/// <param name="hosts">The DNS names under which they are.</param>
+/// <param name="current">Returns the node; null while there is none.</param>
+internal sealed class HttpGate(bool allowsAnonymous, string[] hosts, Func<ServedNode?> current)
+{
+    // A signature takes longer to check than a message to publish. Admission and policy are still asked at each request.
+    private readonly LruCache<string, LoginToken> _verified = new(HttpLimits.TokenCharsMax);
+    private readonly Lock _lock = new();
+
+    public static bool IsCrawl(HttpRequest request) =>
+        request.Headers.ContainsKey(CrawlMark.Header)
+        || request.Headers.UserAgent.ToString().StartsWith("wetware/", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Waits for a login. An account that the cluster refuses is as good as no token.</summary>
+    public static async ValueTask<T> LogInAsync<T>(Task<T> login)
+    {
+        try
+        {
+            return await login;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
+        {
+            throw Unauthorized(failure.Message);
+        }
+    }
+
+    /// <summary>Tells the web server that a request is admitted, and how large its body can be; null if the caller checks that.</summary>
+    public static void Begin(HttpContext context, long? bodyBytesMax)
+    {
+        context.Features.Get<IAdmissionFeature>()?.Keep(context.Response);
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
+        {
+            body.MaxRequestBodySize = bodyBytesMax;
+        }
+    }
+
+    /// <summary>Returns the node for a request, and its token; null for an anonymous request.</summary>
+    /// <exception cref="BadHttpRequestException">It is refused.</exception>
+    /// <exception cref="WetwareException">The node does not run.</exception>
+    public (ServedNode Served, NodeRun Run, LoginToken? Token) Admit(HttpContext context, bool isApi)
+    {
+        if (IsCrawl(context.Request))
+        {
+            throw Forbidden("a crawl cannot read the data of a node");
+        }
+
+        if (current() is not { Node.Running: { } run } served)
+        {
+            throw new WetwareException(FailureReason.Unavailable, "the node is starting or stopping");
+        }
+
+        if (allowsAnonymous && (run.Services.IsOpen || !isApi))
+        {
+            RefuseOtherSites(context.Request);
+            return (served, run, null);
+        }
+
+        return run.Services.IsOpen
+            ? throw Unauthorized("an open cluster accepts every key, so a token proves nothing; close the cluster, or set AllowAnonymous")
+            : (served, run, ReadToken(context.Request.Headers.Authorization.ToString(), run.Options.Namespace));
+    }
+
+    private LoginToken ReadToken(string header, string ns)
+    {
+        lock (_lock)
+        {
+            if (_verified.TryGet(header, out var known) && known.End > DateTimeOffset.UtcNow)
+            {
+                return known;
+            }
+        }
+
+        try
+        {
+            var token = LoginToken.Read(header, ns);
+            lock (_lock)
+            {
+                _verified.Set(header, token, header.Length);
+            }
+
+            return token;
+        }
+        catch (WetwareException invalid)
+        {
+            throw Unauthorized(invalid.Message);
+        }
+    }
+
+    private void RefuseOtherSites(HttpRequest request)
+    {
+        // DNS rebinding: an attacker's name can resolve to this address, and then the attacker's page has the same origin.
+        var host = request.Host.Host;
+        if (!IPAddress.TryParse(host, out _) && !hosts.Contains(host, StringComparer.OrdinalIgnoreCase))
+        {
+            throw Forbidden($"this node does not serve the name '{host}'; use its IP address, or add the name with --http-host or Hosts");
+        }
+
+        // Request forgery: browsers send Origin with everything but GET and HEAD, which change nothing.
+        var origin = request.Headers.Origin.ToString();
+        var isOwn = origin.Length == 0 || origin == $"http://{request.Host}" || origin == $"https://{request.Host}";
+        if (!isOwn || request.Headers["Sec-Fetch-Site"].ToString() is not ("" or "same-origin" or "none"))
+        {
+            throw Forbidden("requests from other web sites are refused");
+        }
+    }
+
+    private static BadHttpRequestException Unauthorized(string why) => new(why, StatusCodes.Status401Unauthorized);
+
+    private static BadHttpRequestException Forbidden(string why) => new(why, StatusCodes.Status403Forbidden);
+}

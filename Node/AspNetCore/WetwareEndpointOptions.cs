@@ -1,0 +1,26 @@
+namespace Wetware.AspNetCore;
+
+/// <summary>What <see cref="WetwareEndpoints.MapWetware"/> serves, and to whom.</summary>
+public sealed record WetwareEndpointOptions
+{
+    /// <summary>The defaults: only the API, and only with tokens.</summary>
+    public static WetwareEndpointOptions Default { get; } = new();
+
+    /// <summary>Whether to map the API under <c>/v1</c>.</summary>
+    public bool Api { get; init; } = true;
+
+    /// <summary>Whether to map the dashboard: its page at <c>/</c>, and its data under <c>/api</c>.</summary>
+    public bool Dashboard { get; init; }
+
+    /// <summary>Whether to map <c>/healthz</c> and <c>/readyz</c>, which need no token.</summary>
+    public bool Probes { get; init; }
+
+    /// <summary>
+    /// Whether to serve requests without a token, from every address. They have all rights in the dashboard, and those of any client in the
+    /// API of an open cluster. The API of a closed cluster always needs a token.
+    /// </summary>
+    public bool AllowAnonymous { get; init; }
+
+    /// <summary>The DNS names under which anonymous requests are served, besides IP addresses and localhost.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+}

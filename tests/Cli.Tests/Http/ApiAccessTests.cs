@@ -1,0 +1,139 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.AspNetCore;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Core.Identity;
+using Wetware.Host;
+using Wetware.Host.Hosting;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Cli.Tests.Http;
+
+/// <summary>Who can use the endpoints of an embedding application.</summary>
+[Long]
+public sealed class ApiAccessTests
+{
+    [Fact]
+    public async Task An_open_cluster_is_served_only_on_request()
+    {
+        using var folder = new Folder();
+        using var anybody = PeerKey.Create();
+        await using var web = await ApiApp.StartAsync(
+            services => services.AddWetware(_ => Options(folder)),
+            static app =>
+            {
+                app.MapWetware();
+                app.MapGroup("/ops")
+                    .MapWetware(
+                        new()
+                        {
+                            Api = false,
+                            Dashboard = true,
+                            Probes = true,
+                        }
+                    );
+                app.MapGroup("/all").MapWetware(new() { Dashboard = true, AllowAnonymous = true });
+                app.MapGet("/v1/own", static () => "own");
+            },
+            prefix: ""
+        );
+        await web.Host.Services.GetRequiredService<WetwareNode>().WhenReadyAsync();
+        await web.ExpectAsync(401, "GET /v1/keys");
+        await web.ExpectAsync(401, "GET /v1/keys", Login(anybody));
+        await web.ExpectAsync(401, "GET /ops/api/keys");
+        await web.ExpectAsync(404, "GET /ops/v1/keys");
+        await web.ExpectAsync(404, "GET /healthz");
+        await web.ExpectAsync(200, "GET /ops/readyz");
+        await web.ExpectAsync(200, "GET /all/api/keys");
+        Assert.True((await web.ExpectAsync(200, "GET /ops")).Headers.Contains("Content-Security-Policy"));
+        Assert.False((await web.ExpectAsync(200, "GET /v1/own")).Headers.Contains("Content-Security-Policy"));
+
+        using var watch = await web.BeginAsync("GET /all/v1/watch/keys");
+        web.Host.Lifetime.StopApplication();
+        Assert.Contains("reset", await Patience.For(watch.Content.ReadAsStringAsync(), "the end of the watch"), StringComparison.Ordinal);
+        await web.ExpectAsync(503, "GET /ops/readyz");
+    }
+
+    [Fact]
+    public async Task A_closed_cluster_applies_tokens_policy_and_quotas()
+    {
+        using var folder = new Folder();
+        using PeerKey shop = PeerKey.Create(),
+            clerk = PeerKey.Create(),
+            stranger = PeerKey.Create();
+        var policy = folder.File("policy.toml");
+        await File.WriteAllTextAsync(
+            policy,
+            $$"""
+            [peer.{{shop.Peer}}]
+            queues = { publish = "shop", manage = "shop", read = "shop/*", bytes-max = "4KiB" }
+            [peer.{{clerk.Peer}}]
+            machines = true
+            """
+        );
+        var options = Options(folder) with
+        {
+            Allow = [$"{shop.Peer}", $"{clerk.Peer}"],
+            PolicyFile = policy,
+            Machines = [ApiCluster.Machine],
+        };
+        await using var web = await ApiApp.StartAsync(
+            services => services.AddWetware(_ => options),
+            static app => app.MapWetware(new() { AllowAnonymous = true })
+        );
+        var node = web.Host.Services.GetRequiredService<WetwareNode>();
+        await node.WhenReadyAsync();
+        var login = Login(shop);
+        Assert.Equal("Bearer", $"{(await web.ExpectAsync(401, "GET /queues")).Headers.WwwAuthenticate}");
+        await web.ExpectAsync(401, "GET /queues", Login(stranger));
+        await web.ExpectAsync(200, "PUT /queues/shop", login);
+        var record = $"/keys/ww/http/{SessionRights.NumberOf(shop.Peer):x8}/a";
+        string[] denied =
+        [
+            "PUT /queues/other",
+            "POST /queues/other/messages x",
+            "POST /queues/shop/receive",
+            "PUT /keys/shop/a x",
+            "GET /keys",
+            "GET /watch/keys",
+            "GET /peers",
+            "GET /watch/peers",
+            "POST /locks/a",
+            "POST /machines/length/queries",
+            $"PUT {record} x",
+            $"GET {record}",
+        ];
+        await Task.WhenAll(denied.Select(line => web.ExpectAsync(403, line, login)));
+        await web.ExpectAsync(403, "GET /queues", Login(clerk));
+        await web.ExpectAsync(403, "PUT /keys/a x", Login(clerk));
+
+        // Neither account may write keys, and each has idempotency keys of its own.
+        var publish = "POST /queues/shop/messages " + new string('x', 3_000);
+        await web.ExpectAsync(201, publish, login, "Idempotency-Key: k");
+        await web.ExpectAsync(429, publish, login, "Idempotency-Key: l");
+        await web.ExpectAsync(201, publish, login, "Idempotency-Key: k");
+        await Patience.Until(
+            () => web.SendAsync("POST /machines/length/commands x", Login(clerk), "Idempotency-Key: k"),
+            static answer => answer.Text == "1",
+            "the machine"
+        );
+
+        using var watch = (await web.BeginAsync("GET /watch/keys?prefix=shop/", login)).EnsureSuccessStatusCode();
+        await File.WriteAllTextAsync(policy + ".new", $"[peer.{shop.Peer}]\nview = true");
+        File.Move(policy + ".new", policy, overwrite: true);
+        node.Reload();
+        await Patience.For(watch.Content.ReadAsStringAsync(), "the end of the watch");
+        await web.ExpectAsync(403, "POST /queues/shop/messages x", login);
+        await web.ExpectAsync(200, "GET /peers", login);
+    }
+
+    private static WetwareOptions Options(Folder folder) =>
+        WetwareOptions.Default with
+        {
+            DataFolder = folder.File("data"),
+            Listen = ["/ip4/127.0.0.1/tcp/0"],
+            FoundAfter = TimeSpan.Zero,
+        };
+
+    private static string Login(PeerKey key) => "Authorization: Bearer " + LoginToken.Sign(key, "ww", DateTimeOffset.UtcNow.AddDays(1));
+}
