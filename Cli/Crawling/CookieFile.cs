@@ -33,6 +33,7 @@ internal static class CookieFile
                 || !bool.TryParse(fields[1], out var isWide)
                 || !bool.TryParse(fields[3], out var isSecure)
                 || !double.TryParse(fields[4] is "" ? "0" : fields[4], NumberStyles.Float, CultureInfo.InvariantCulture, out var expires)
+                || !double.IsFinite(expires)
             )
             {
                 throw new WetwareOptionsException(

@@ -82,6 +82,11 @@ internal sealed class CrawlCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var (fingerprint, json) = (FingerprintOf(parsed, request), parsed.GetValue(_json));
         var unfinished = node?.FindUnfinished(fingerprint);
+        if (node is not null && unfinished is null)
+        {
+            await node.PrepareAsync(client.Session.Crawls, cancellationToken).ConfigureAwait(false);
+        }
+
         var id = unfinished
             ?? await _sources
                 .StartAsync(parsed, request, client.Session.Crawls, connector.Timeout, cancellationToken)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -35,6 +36,10 @@ internal sealed class CrawlGaps
 
     private readonly Dictionary<(string Reason, string Option), ulong> _counts = [];
 
+    /// <summary>The fields that had no value in any item, which suggests a wrong selector; null before the first item.</summary>
+    private List<string>? _emptyFields;
+    private ulong _items;
+
     public ulong Results { get; private set; }
 
     /// <summary>The counts, the largest first.</summary>
@@ -60,12 +65,25 @@ internal sealed class CrawlGaps
 
         Add(status.Results - Math.Min(Results, status.Results), "further results that this summary has not read", "");
         Add(status.OverBudget, "links over the limit of pages", "--pages, --host-pages");
+        Add(status.Fields.Count > 0 && _items == 0 ? status.Pages : 0, "pages, and none has an item", "--each");
+        foreach (var name in status.Fields.Intersect(_emptyFields ?? [], StringComparer.Ordinal))
+        {
+            Add(_items, $"items, and none has a value for '{name}'", "--extract, --with");
+        }
     }
 
     /// <summary>Takes the next result.</summary>
     public void Take(PageItem item)
     {
         Results++;
+        _items += (ulong)item.Items.Count;
+        for (var i = 0; i < item.Items.Count && _emptyFields is not []; i++)
+        {
+            var fields = JsonNode.Parse(item.Items[i]) as JsonObject ?? [];
+            _emptyFields ??= [.. fields.Select(static one => one.Key)];
+            _emptyFields.RemoveAll(name => fields[name] is not (null or JsonArray { Count: 0 }));
+        }
+
         Add(item.Error.Length > 0 ? 1u : 0, item.Outcome == PageOutcome.Failed ? "URLs failed" : "URLs refused", item.Error, item);
         Add(item.ExtractError.Length > 0 ? 1u : 0, "pages with an item error", item.ExtractError, item);
         Add(item.NoFollow ? 1u : 0, "pages say nofollow, so their links were not followed", "--ignore-robots");

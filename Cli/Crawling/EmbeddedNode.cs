@@ -18,6 +18,9 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     /// <summary>Bytes of a socket's path that all systems accept.</summary>
     private const int SocketPathMax = 100;
 
+    /// <summary>Takes the place of the fingerprint until a crawl has its number. The number is then that of the crawl before it.</summary>
+    private const string Starting = "starting";
+
     private readonly List<DirectoryInfo> _temporary = [Directory.CreateTempSubdirectory("ww-crawl-")];
     private readonly string? _data;
     private WetwareNode? _node;
@@ -65,7 +68,15 @@ internal sealed class EmbeddedNode : IAsyncDisposable
             };
             self._node = await WetwareNode.StartAsync(options, null, cancellationToken).ConfigureAwait(false);
             await self._node.WhenReadyAsync(cancellationToken).WaitAsync(options.JoinTimeout, cancellationToken).ConfigureAwait(false);
-            self.Connector = new Connector([address], [], WetwareClientOptions.Default with { Timeout = asked.Timeout, Crypto = asked.Crypto });
+            self.Connector = new Connector(
+                [address],
+                [],
+                WetwareClientOptions.Default with
+                {
+                    Timeout = asked.Timeout,
+                    Crypto = asked.Crypto,
+                }
+            );
             return self;
         }
         catch (Exception failure)
@@ -83,14 +94,34 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     /// <summary>The crawl that an earlier run has left unfinished; null if there is none.</summary>
     /// <exception cref="WetwareOptionsException">It has other options.</exception>
     public ulong? FindUnfinished(string fingerprint) =>
-        !File.Exists(Marker) ? null
-        : TextFile.Read(Marker, 1 << 10).Split(' ') is [var number, var known]
-        && known == fingerprint
-        && ulong.TryParse(number, null, out var id)
-            ? id
+        ReadMarker() is not { Fingerprint: not Starting } known ? null
+        : known.Fingerprint == fingerprint ? known.Id
         : throw new WetwareOptionsException(
             $"{_data} has an unfinished crawl with other options; repeat its command, or use another folder"
         );
+
+    /// <summary>
+    /// Notes that a crawl is about to start. If the last run was interrupted at that point, its crawl is cancelled: nobody would read its
+    /// results, and the site would be fetched twice.
+    /// </summary>
+    public async Task PrepareAsync(CrawlClient crawls, CancellationToken cancellationToken)
+    {
+        if (Marker is null)
+        {
+            return;
+        }
+
+        var all = await crawls.ListAsync(cancellationToken).ConfigureAwait(false);
+        if (
+            ReadMarker() is (var before, Starting)
+            && all.Where(one => one.Id > before).MinBy(static one => one.Id) is { HasEnded: false } orphan
+        )
+        {
+            await crawls.CancelAsync(orphan.Id, cancellationToken).ConfigureAwait(false);
+        }
+
+        Begin(all.Select(static one => one.Id).DefaultIfEmpty().Max(), Starting);
+    }
 
     public void Begin(ulong id, string fingerprint)
     {
@@ -122,6 +153,11 @@ internal sealed class EmbeddedNode : IAsyncDisposable
             _temporary.ForEach(static folder => folder.Delete(recursive: true));
         }
     }
+
+    private (ulong Id, string Fingerprint)? ReadMarker() =>
+        !File.Exists(Marker) ? null
+        : TextFile.Read(Marker, 1 << 10).Split(' ') is [var number, var known] && ulong.TryParse(number, null, out var id) ? (id, known)
+        : (0UL, "");
 
     private string SocketPath()
     {

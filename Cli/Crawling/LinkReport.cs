@@ -13,12 +13,15 @@ internal sealed class LinkReport(UrlNormalization normalization)
 {
     public const string CsvHeader = "url,status,reason,referrer\r\n";
 
+    /// <summary>Stands for all links that are no URLs. A result has only their number.</summary>
+    private const string Invalid = "(invalid)";
+
     /// <summary>The URLs that have failed, or that leave their result to another one.</summary>
     private readonly Dictionary<string, PageItem> _suspects = new(StringComparer.Ordinal);
 
     private Dictionary<string, Target> Broken => field ??= Resolve();
 
-    /// <summary>The broken targets by their URLs. Valid after the first pass.</summary>
+    /// <summary>The broken targets by their URLs. Valid after both passes.</summary>
     public IEnumerable<Target> Targets => Broken.Values.OrderBy(static one => one.Url, StringComparer.Ordinal);
 
     /// <summary>The first pass. A site needs no robots.txt.</summary>
@@ -33,6 +36,12 @@ internal sealed class LinkReport(UrlNormalization normalization)
     /// <summary>The second pass.</summary>
     public void TakeLinks(PageItem item)
     {
+        if (item.Skipped.Invalid > 0)
+        {
+            Broken.TryAdd(Invalid, new(Invalid, 0, "not a valid URL, or too long", new(StringComparer.Ordinal)));
+            Broken[Invalid].Referrers.Add(item.FinalUrl);
+        }
+
         foreach (var url in item.Targets)
         {
             Broken.GetValueOrDefault(KeyOf(url))?.Referrers.Add(item.FinalUrl);

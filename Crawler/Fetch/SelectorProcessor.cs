@@ -27,7 +27,8 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         try
         {
             using var deadline = new FetchDeadline(timeout, time, cancellationToken);
-            return scraper.Read(visit.ReadText(), visit.FinalUrl, deadline.Token);
+            var html = visit.MediaType == "text/html" ? visit.ReadText() : XhtmlText.AsHtml(visit.ReadText());
+            return scraper.Read(html, visit.FinalUrl, deadline.Token);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

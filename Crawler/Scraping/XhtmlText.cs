@@ -1,0 +1,13 @@
+using System.Text.RegularExpressions;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Prepares XHTML for the HTML parser, for which an empty-element tag of a script would swallow the rest of the page.</summary>
+internal static partial class XhtmlText
+{
+    public static string AsHtml(string xhtml) => EmptyElement().Replace(xhtml, "<${name}${attributes}></${name}>");
+
+    /// <summary>HTML reads the end tag of a line break as another one. No attempt passes an angle bracket, so the time is linear.</summary>
+    [GeneratedRegex(@"<(?!br[\s/])(?<name>(?>[A-Za-z][^\s/<>]*))(?<attributes>[^<>]*)/>", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex EmptyElement();
+}
