@@ -17,6 +17,7 @@ Area[] areas =
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
+    new(Wetware.Bench.Crawls.ScrapeBench.Command(), "--pages 50"),
     new(Wetware.Bench.Crawls.FrontierBench.Command(), "--urls 20000 --hosts 100 --cancel"),
     new(Wetware.Bench.Crawls.LargeCrawlBench.Command()),
     new(Wetware.Bench.Crawls.FirstPageBench.Command(), "--delayed 1 --silent 1 --runs 1"),

@@ -100,7 +100,7 @@ internal static class CrawlBench
     }
 
     /// <summary>The interpreter in the first line of the script <c>scrapy</c>.</summary>
-    private static string? ScrapyPython() =>
+    public static string? ScrapyPython() =>
         Servers.Find("scrapy") is { } script && File.ReadLines(script).FirstOrDefault() is ['#', '!', .. var python] && File.Exists(python)
             ? python
             : null;

@@ -41,6 +41,9 @@ internal sealed class GeneratedHost : IDisposable
     /// <summary>Writes the links of each page instead of the usual ones. Safe for concurrent use.</summary>
     public Func<string>? OwnLinks { get; init; }
 
+    /// <summary>Whether each page has a heading, a price and mostly an author.</summary>
+    public bool HasProducts { get; init; }
+
     public int Pages { get; }
 
     public TimeSpan Delay { get; }
@@ -49,6 +52,9 @@ internal sealed class GeneratedHost : IDisposable
     public int Requests { get; private set; }
 
     public int RobotsRequests { get; private set; }
+
+    /// <summary>The timestamp of the last request for robots.txt, with which a crawl begins.</summary>
+    public long RobotsAt { get; private set; }
 
     /// <summary>The shortest time between a request for a page and the request before it.</summary>
     public TimeSpan GapMin { get; private set; } = TimeSpan.MaxValue;
@@ -103,6 +109,7 @@ internal sealed class GeneratedHost : IDisposable
         {
             GapMin = isPage && Stopwatch.GetElapsedTime(_last) is var gap && gap < GapMin ? gap : GapMin;
             _last = Stopwatch.GetTimestamp();
+            RobotsAt = isPage ? RobotsAt : _last;
             (Requests, RobotsRequests) = isPage ? (Requests + 1, RobotsRequests) : (Requests, RobotsRequests + 1);
         }
 
@@ -130,6 +137,12 @@ internal sealed class GeneratedHost : IDisposable
             {
                 html.Append("<a href=\"").Append(Linked).Append(link).Append("\">link</a>");
             }
+        }
+
+        if (HasProducts)
+        {
+            html.Append("<div class=product><h1>Caf&eacute; &amp; \"tea\", part ").Append(page).Append("</h1><p class=price>&pound;");
+            html.Append(page % 97).Append(".50</p>").Append(page % 7 == 0 ? "" : "<span class=author>O'Neil</span>").Append("</div>");
         }
 
         return html.ToString();
