@@ -18,7 +18,7 @@ internal static partial class StandardInput
     {
         using var blocking = Interruption.Blocking();
         return path == "-" ? Open()
-            : File.OpenRead(path) is var file && file.CanSeek ? file
+            : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite) is var file && file.CanSeek ? file
             : new InterruptibleInput(file);
     }
 

@@ -70,7 +70,7 @@ internal sealed class CrawlSources
         await using var input =
             path is null ? Stream.Null
             : path == "-" ? StandardInput.Open()
-            : File.OpenRead(path);
+            : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         var list = new UrlList(path is "-" or null ? "the input" : path, static line => Console.Error.WriteLine($"ww: {line}"))
         {
             Column = parsed.GetValue(_column),

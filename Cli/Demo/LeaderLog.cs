@@ -8,7 +8,7 @@ internal static partial class LeaderLog
     public static int Changes(DemoCluster cluster)
     {
         var leaders = new SortedDictionary<ulong, string>();
-        foreach (var line in cluster.Nodes.SelectMany(node => File.ReadLines(node.LogFile)))
+        foreach (var line in cluster.Nodes.SelectMany(static node => node.ReadLog().Split('\n')))
         {
             if (Elected().Match(line) is { Success: true } match)
             {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 
 namespace Wetware.Cli.Demo;
@@ -6,11 +7,16 @@ namespace Wetware.Cli.Demo;
 /// <summary>A node of the demo: a process that runs <c>ww start</c>, can be killed without warning, and can be started again.</summary>
 internal sealed class NodeProcess : IDisposable
 {
+    private const int LogEndMillisecondsMax = 5_000;
+
     private readonly string _name;
     private readonly string _folder;
     private readonly string? _join;
     private readonly bool _isInsecure;
     private Process? _process;
+
+    /// <summary>Has the log open until the process has ended. Until then, Windows lets nobody else write or delete it.</summary>
+    private Task _logging = Task.CompletedTask;
 
     /// <param name="name">The name of the node in the output.</param>
     /// <param name="folder">The folder for the node's data and log output.</param>
@@ -66,10 +72,11 @@ internal sealed class NodeProcess : IDisposable
 
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
+        start.StandardErrorEncoding = Encoding.UTF8;
         var process = Process.Start(start) ?? throw new DemoException($"{_name}: could not start {start.FileName}");
         _process?.Dispose();
         _process = process;
-        _ = CopyLogAsync(process);
+        _logging = CopyLogAsync(process);
         var line = await process.StandardOutput.ReadLineAsync(cancellationToken).ConfigureAwait(false)
             ?? throw new DemoException($"{_name} ended before it was ready; see {LogFile}");
         using var announced = JsonDocument.Parse(line);
@@ -85,6 +92,14 @@ internal sealed class NodeProcess : IDisposable
             process.Kill();
             await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
         }
+
+        await _logging.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public string ReadLog()
+    {
+        using var log = new StreamReader(new FileStream(LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return log.ReadToEnd();
     }
 
     public void Dispose()
@@ -95,6 +110,7 @@ internal sealed class NodeProcess : IDisposable
             _process.WaitForExit();
         }
 
+        Task.WaitAny([_logging], LogEndMillisecondsMax);
         _process?.Dispose();
     }
 
