@@ -15,6 +15,25 @@ jobs:
         with: { global-json-file: global.json }
       - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
       - run: bash .ci/run
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2022, windows-2025, macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    defaults: { run: { shell: bash } }
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - run: dotnet publish Cli -o artifacts/ww -p:Analyze=false
+      - run: .ci/acceptance "$PWD/artifacts/ww/ww"
+      - name: The same with Schannel
+        if: runner.os == 'Windows'
+        run: WW_CRYPTO=system .ci/acceptance "$PWD/artifacts/ww/ww"
+      - run: dotnet test --project tests/Core.Tests -p:Analyze=false
+      - run: dotnet test --project tests/Raft.Tests -p:Analyze=false
   deploy-files:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
