@@ -64,4 +64,10 @@ internal static class CrawlLimits
     /// Characters of the links that a result of a link check lists, so that it fits a message. Further ones count as cut.
     /// </summary>
     public const int TargetCharactersMax = 1 << 20;
+
+    /// <summary>Requests of all programs to a host at a time, as for a crawl. Further ones wait.</summary>
+    public const int HostPermitsMax = 16;
+
+    /// <summary>Milliseconds that the request of a program waits for its host. Then it fails, and can be repeated.</summary>
+    public const int PermitWaitMillisecondsMax = 60_000;
 }

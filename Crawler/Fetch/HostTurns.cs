@@ -11,13 +11,16 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
     /// <summary>How long a lane rests if the end of the other crawl's turn is not known yet.</summary>
-    private const uint LookMilliseconds = 100;
+    public const uint LookMilliseconds = 100;
 
     /// <summary>How late a crawl may come for its turn.</summary>
-    private const uint GraceMilliseconds = 1000;
+    public const uint GraceMilliseconds = 1000;
 
     /// <summary>How long a turn outlasts its crawl or its node, beside the delay. It is renewed after each third, like a lease.</summary>
-    private const uint LifeMilliseconds = 6000;
+    public const uint LifeMilliseconds = 6000;
+
+    /// <summary>The end of the second key.</summary>
+    public const string Next = "/next";
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
@@ -28,7 +31,7 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
     /// <param name="cancellationToken">Cancels the wait for the queues.</param>
     public async Task<CrawlDecision?> TakeAsync(Turn turn, uint delay, ulong now, CancellationToken cancellationToken)
     {
-        var (key, nextKey) = (KeyOf(turn, ""), KeyOf(turn, "/next"));
+        var (key, nextKey) = (KeyOf(turn.Task.Next, ""), KeyOf(turn.Task.Next, Next));
         var taken = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
         var next = await store.GetAsync(nextKey, cancellationToken).ConfigureAwait(false);
         var isNext = next is not { } other || other.Expires <= now || other.Value.Span.SequenceEqual(_name);
@@ -52,7 +55,17 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
     }
 
     /// <summary>Keeps a turn that was taken until its visit is over, and returns the decision with the end of the turn.</summary>
-    public async Task<CrawlDecision> KeepAsync(Turn turn, uint delay, Task<CrawlDecision> visit, CancellationToken cancellationToken)
+    public async Task<CrawlDecision> KeepAsync(Turn turn, uint delay, Task<CrawlDecision> visit, CancellationToken cancellationToken) =>
+        End(turn, await RenewAsync(visit, QueueCommand.Transact(Hold(turn, delay)), store, time, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Repeats the command that holds a turn, until its visit is over.</summary>
+    public static async Task<T> RenewAsync<T>(
+        Task<T> visit,
+        QueueCommand hold,
+        ICrawlStore store,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {
@@ -61,16 +74,16 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
             await waited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (visit.IsCompleted)
             {
-                return End(turn, await visit.ConfigureAwait(false));
+                return await visit.ConfigureAwait(false);
             }
 
-            Task renewal = store.ExecuteAsync(QueueCommand.Transact(Hold(turn, delay)), cancellationToken).AsTask();
+            Task renewal = store.ExecuteAsync(hold, cancellationToken).AsTask();
             await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private QueueOperation Hold(Turn turn, uint delay) =>
-        QueueOperation.Put(KeyOf(turn, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
+        QueueOperation.Put(KeyOf(turn.Task.Next, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
 
     /// <summary>Adds the end of a turn to the command that ends its lease. The first pace in it is that of the host.</summary>
     private static CrawlDecision End(Turn turn, CrawlDecision decision)
@@ -82,10 +95,12 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
             : Math.Min(Math.Max(pace.DelayMilliseconds, pace.RestMilliseconds), CrawlLimits.SharedDelayMillisecondsMax);
 
         // The clock is rounded down, so a pause takes one millisecond more.
-        var end = pause == 0 ? QueueOperation.Delete(KeyOf(turn, "")) : QueueOperation.Put(KeyOf(turn, ""), default, pause + 1);
+        var end =
+            pause == 0
+                ? QueueOperation.Delete(KeyOf(turn.Task.Next, ""))
+                : QueueOperation.Put(KeyOf(turn.Task.Next, ""), default, pause + 1);
         return decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, end]) };
     }
 
-    private static byte[] KeyOf(Turn turn, string end) =>
-        Encoding.UTF8.GetBytes($"ww/crawls/turns/{Frontier.LaneOf(turn.Task.Next):x}{end}");
+    public static byte[] KeyOf(CanonicalUrl url, string end) => Encoding.UTF8.GetBytes($"ww/crawls/turns/{Frontier.LaneOf(url):x}{end}");
 }

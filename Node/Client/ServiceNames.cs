@@ -44,10 +44,13 @@ public static class ServiceNames
     /// <summary>The replicated state machines of applications.</summary>
     public const string Machines = "machines";
 
+    /// <summary>HTTP requests of programs, with the address guard and the politeness of crawls.</summary>
+    public const string Http = "http";
+
     /// <summary>Connects to peers of the cluster through this node.</summary>
     public const string Relay = Net.Circuit.ServiceName;
 
     /// <summary>All services that a session can contain.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Machines, Relay];
+    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Machines, Http, Relay];
 }

@@ -171,6 +171,9 @@ internal sealed class ServiceStack : IAsyncDisposable
                 new ViewService(membership.Gossip.Table),
                 queueService,
                 new CrawlsService(book, _bytecode),
+                .. _options.Services.Any(static own => own.Name == ServiceNames.Http)
+                    ? []
+                    : (IService[])[new FetchService(book, _crawls.Network)],
                 NewMemberAdmin(desk, consensus),
                 new ProcessesService(_processes, _bytecode),
                 new PubSubService(_topics, _options.PublishesPerSecondMax, TimeProvider.System),

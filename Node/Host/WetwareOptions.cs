@@ -435,9 +435,10 @@ public sealed record WetwareOptions
         );
         Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
         Require(
-            // Release 0.1.0 allowed an own service with the name of the machines. It takes their place.
+            // Earlier releases allowed own services with these two names. Such a service takes the place of the node's.
             Services.All(static service =>
-                service.Name is ServiceNames.Machines || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
+                service.Name is ServiceNames.Machines or ServiceNames.Http
+                || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
             )
                 && Services.DistinctBy(static service => service.Name).Count() == Services.Count,
             $"Services must have different names, none of them empty or one of {string.Join(", ", ServiceNames.All)}"

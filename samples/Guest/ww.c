@@ -93,6 +93,20 @@ void ww_set_texts(ww_struct to, unsigned pointer, const char *const *texts, uint
 
 ww_struct ww_init(ww_struct to, unsigned pointer, uint16_t data, uint16_t pointers) { return place(to.message, slot(to, pointer), data, pointers); }
 
+ww_struct ww_init_list(ww_struct to, unsigned pointer, uint32_t count, uint16_t data, uint16_t pointers) {
+    uint64_t words = (uint64_t)count * (data + pointers);
+    if (words >= FRAME_WORDS_MAX) to.message->failed = 1;
+    uint32_t tag = allocate(to.message, 1 + (uint32_t)words);
+    point(to.message, slot(to, pointer), tag, LIST, (uint32_t)words << 3 | 7);
+    if (!to.message->failed) to.message->words[tag] = (uint64_t)pointers << 48 | (uint64_t)data << 32 | count << 2;
+    return (ww_struct){to.message, tag + 1, data, pointers};
+}
+
+ww_struct ww_next(ww_struct element) {
+    element.at += element.data + element.pointers;
+    return element;
+}
+
 void ww_set_cap(ww_call *call, ww_struct to, unsigned pointer, ww_cap cap) {
     uint32_t at = slot(to, pointer);
     if (cap == WW_NONE || call->message.failed) return;
@@ -566,6 +580,7 @@ ww_cap ww_get_service(ww_answer *answer, ww_view session, unsigned pointer) {
     static const char *const denied[] = {
         unnamed, DENIED("view"), DENIED("queues"), DENIED("crawls"), DENIED("member-admin"), unnamed, DENIED("processes"),
         DENIED("pubsub"), DENIED("anchors"), DENIED("channels"), DENIED("registry"), unnamed, DENIED("names"), DENIED("blobs"),
+        DENIED("machines"), DENIED("http"),
     };
     ww_cap service = ww_get_cap(answer, session, pointer);
     if (service == WW_NONE && pointer < sizeof denied / sizeof *denied) refuse(answer, missing = denied[pointer]);

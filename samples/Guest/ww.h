@@ -74,7 +74,7 @@ typedef struct {
     ww_list caps;
     uint32_t question;
     uint32_t taken; /* bits of the capabilities that ww_get_cap gave away */
-    char reason[128]; /* why the call failed */
+    char reason[256]; /* why the call failed */
 } ww_answer;
 
 /* Begins a call; fill in call->params, then send it. */
@@ -105,6 +105,10 @@ void ww_set_data(ww_struct to, unsigned pointer, const void *bytes, uint32_t cou
 void ww_set_texts(ww_struct to, unsigned pointer, const char *const *texts, uint32_t count);
 void ww_set_cap(ww_call *call, ww_struct to, unsigned pointer, ww_cap cap);
 ww_struct ww_init(ww_struct to, unsigned pointer, uint16_t data, uint16_t pointers);
+
+/* Begins a list of structs, and returns the first. ww_next returns the one after a struct of a list. */
+ww_struct ww_init_list(ww_struct to, unsigned pointer, uint32_t count, uint16_t data, uint16_t pointers);
+ww_struct ww_next(ww_struct element);
 
 /* Reading. What is not there reads as zero, null or empty; text and data lie in the answer, and text ends in a NUL. */
 uint16_t ww_get_u16(ww_view from, unsigned index);

@@ -19,6 +19,7 @@ internal sealed class PolicyWatch
     private readonly string? _file;
     private readonly string[] _services;
     private readonly ILogger _logger;
+    private readonly bool _hasOwnHttp;
     private readonly Lock _gate = new();
     private FileStamp _stamp;
     private bool _isReloadDue;
@@ -37,6 +38,7 @@ internal sealed class PolicyWatch
     {
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
         _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
+        _hasOwnHttp = options.Services.Any(static service => service.Name == ServiceNames.Http);
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
@@ -112,8 +114,19 @@ internal sealed class PolicyWatch
     /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
     public void Check(string text, int level)
     {
-        var grants = PolicyReader.ReadGrants(text, Source, _services, isStored: false).Values.SelectMany(static section => section);
+        var grants = PolicyReader
+            .ReadGrants(text, Source, _services, isStored: false)
+            .Values.SelectMany(static section => section)
+            .ToList();
         _ = Read(text);
+        if (
+            level < ClusterLevel.Third
+            && grants.Any(grant => grant.Split('.', '=')[0] == ServiceNames.Http && !(_hasOwnHttp && grant == ServiceNames.Http))
+        )
+        {
+            throw new WetwareException(FailureReason.Unsupported, "a policy with 'http' needs cluster level 3; run 'ww upgrade finalize'");
+        }
+
         if (level == ClusterLevel.First && grants.FirstOrDefault(static grant => FirstLevelLimits.Read(grant) is null) is { } newer)
         {
             throw new WetwareException(

@@ -42,6 +42,9 @@ internal static class GrantText
     /// <summary>Searches for a service in the registry.</summary>
     public const string Find = "find";
 
+    /// <summary>Sends HTTP requests to a host.</summary>
+    public const string Fetch = "fetch";
+
     /// <summary>Changes members and the policy, and copies the state.</summary>
     public const string Change = "change";
 
@@ -57,6 +60,7 @@ internal static class GrantText
         [ServiceNames.Names] = [Read, Write],
         [ServiceNames.Blobs] = [Read, Write],
         [ServiceNames.Machines] = [Read, Write],
+        [ServiceNames.Http] = [Fetch],
         [ServiceNames.MemberAdmin] = [Read, Change],
         [ServiceNames.Processes] = [ProgramLimits.Count, ProgramLimits.Memory, ProgramLimits.Time],
     };
@@ -94,6 +98,11 @@ internal static class GrantText
 
         Require(service is not (ServiceNames.MemberAdmin or ServiceNames.Blobs) || name is null, $"'{text}': '{service}' has no names");
         name ??= "*";
+        if (service == ServiceNames.Http)
+        {
+            return (service, new NameScope(actions!, HostPattern.Canonical(name, text)), null);
+        }
+
         Require(!name[..^1].Contains('*', StringComparison.Ordinal), $"'{text}': a star can only be the last character");
         return (service, new NameScope(action is null ? actions! : [action], Canonical(service, name, text)), null);
     }

@@ -5,7 +5,8 @@ namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// What a session can do with which names of one service, for example publish to some queues. A pattern is a whole name, or the start of
-/// names and a star. Names are compared by their characters, so two ways to write one letter are two names. Immutable.
+/// names and a star; for hosts, a star and the end. Names are compared by their characters, so two ways to write one letter are two names.
+/// Immutable.
 /// </summary>
 internal sealed class NameScope
 {
@@ -58,5 +59,7 @@ internal sealed class NameScope
         pattern[^1] == Star && Matches(pattern, other[^1] == Star ? other[..^1] : other);
 
     private static bool Matches(string pattern, string name) =>
-        pattern[^1] == Star ? name.AsSpan().StartsWith(pattern.AsSpan()[..^1], StringComparison.Ordinal) : name == pattern;
+        pattern[^1] == Star ? name.AsSpan().StartsWith(pattern.AsSpan()[..^1], StringComparison.Ordinal)
+        : pattern[0] == Star ? name.AsSpan().EndsWith(pattern.AsSpan(1), StringComparison.Ordinal)
+        : name == pattern;
 }

@@ -5,7 +5,8 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0xda23f0d3a8250633UL, "Process", "wait", "kill")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xb390c219a884d33dUL, "ByteSource", "read")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xcb877fdd6e52119dUL, "ByteSink", "write", "end", Streaming = new ushort[] { 0 })]
-[assembly: global::Wetware.Rpc.RpcInterface(0xef622b23fee0980eUL, "BootContext", "pid", "cid", "args", "session")]
+[assembly: global::Wetware.Rpc.RpcInterface(0xef622b23fee0980eUL, "BootContext", "pid", "cid", "args", "session", "queues")]
+[assembly: global::Wetware.Rpc.RpcInterface(0xc3f8e1265b7a09d4UL, "ProgramQueues", "create", "count", "lease", "commit", "get")]
 
 namespace Wetware.Protocol.Wire;
 
@@ -1636,6 +1637,12 @@ public static class BootContext
         /// <summary>The capabilities that it was started with. Its executor starts children of the program.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.SessionResults.Reader, global::Wetware.Protocol.Wire.BootContext.SessionResults.Pipeline> Session(global::System.Threading.CancellationToken cancellationToken = default) => SessionRequest().Send(cancellationToken);
 
+        /// <summary>Fails unless the session has the queues.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.BootContext.QueuesParams.Builder, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Reader, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Pipeline> QueuesRequest() => new(Capability.NewRequest(TypeId, 4));
+
+        /// <summary>Fails unless the session has the queues.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.QueuesResults.Reader, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Pipeline> Queues(global::System.Threading.CancellationToken cancellationToken = default) => QueuesRequest().Send(cancellationToken);
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -1662,6 +1669,9 @@ public static class BootContext
         /// <summary>The capabilities that it was started with. Its executor starts children of the program.</summary>
         global::System.Threading.Tasks.ValueTask SessionAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.SessionParams.Reader, global::Wetware.Protocol.Wire.BootContext.SessionResults.Builder> call) => call.UnimplementedAsync();
 
+        /// <summary>Fails unless the session has the queues.</summary>
+        global::System.Threading.Tasks.ValueTask QueuesAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.QueuesParams.Reader, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Builder> call) => call.UnimplementedAsync();
+
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
             TypeId => DispatchAsync(this, methodId, call),
@@ -1675,6 +1685,7 @@ public static class BootContext
             1 => server.CidAsync(new(call)),
             2 => server.ArgsAsync(new(call)),
             3 => server.SessionAsync(new(call)),
+            4 => server.QueuesAsync(new(call)),
             _ => call.UnimplementedAsync(),
         };
     }
@@ -2139,6 +2150,1098 @@ public static class BootContext
             public global::Wetware.Protocol.Wire.Session.Pipeline Session => new(_answer, _path.Field(0));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+
+    /// <summary>The struct queues$Params.</summary>
+    public static class QueuesParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x9a476b9f1a755580UL;
+
+        /// <summary>Reads QueuesParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes QueuesParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.QueuesParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct queues$Results.</summary>
+    public static class QueuesResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xf96299218f4522e8UL;
+
+        /// <summary>Reads QueuesResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether queues is set.</summary>
+            public bool HasQueues => _raw.HasPointer(0);
+
+            /// <summary>The field queues.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Client Queues => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.ProgramQueues.Client>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes QueuesResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether queues is set.</summary>
+            public bool HasQueues => _raw.HasPointer(0);
+
+            /// <summary>The field queues.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Client Queues => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.ProgramQueues.Client>();
+
+            /// <summary>Sets the capability. The message adds a reference.</summary>
+            public void SetQueues(global::Wetware.Protocol.Wire.ProgramQueues.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.QueuesResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+
+        /// <summary>The capabilities in a QueuesResults that has not arrived yet.</summary>
+        public readonly struct Pipeline : global::Wetware.Rpc.IPipeline<Pipeline>
+        {
+            private readonly global::Wetware.Rpc.Answer _answer;
+            private readonly global::Wetware.Rpc.PipelinePath _path;
+
+            /// <summary>The struct at a path of an answer's results.</summary>
+            public Pipeline(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path)
+            {
+                _answer = answer;
+                _path = path;
+            }
+
+            /// <summary>The field queues.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Client Queues => new(_answer.GetCapability(_path.Field(0)));
+
+            static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+}
+
+/// <summary>
+/// The queues and keys of a program's session, by their names. The host of the program retries each command so that it takes effect once,
+/// and renews leases until they or the program end. It serves one call at a time.
+/// </summary>
+public static class ProgramQueues
+{
+    /// <summary>The id of the interface.</summary>
+    public const ulong TypeId = 0xc3f8e1265b7a09d4UL;
+
+    /// <summary>Calls ProgramQueues. Owns its reference, unless that is borrowed. Dispose it when done.</summary>
+    public readonly struct Client : global::Wetware.Rpc.ICapabilityClient<Client>, global::Wetware.Capnp.IPointerReader<Client>, global::Wetware.Capnp.IPointerBuilder<Client>
+    {
+        /// <summary>Views a reference as this interface.</summary>
+        public Client(global::Wetware.Rpc.Capability capability) => Capability = capability;
+
+        /// <summary>The id of the interface.</summary>
+        public static ulong InterfaceId => TypeId;
+
+        /// <summary>The reference that the calls use.</summary>
+        public global::Wetware.Rpc.Capability Capability { get; }
+
+        /// <summary>Views a reference as this interface.</summary>
+        public static Client From(global::Wetware.Rpc.Capability capability) => new(capability);
+
+        /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
+        public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
+
+        /// <summary>Does nothing if the queue exists with these options.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.ProgramQueues.CreateParams.Builder, global::Wetware.Protocol.Wire.ProgramQueues.CreateResults.Reader, global::Wetware.Rpc.NoPipeline> CreateRequest() => new(Capability.NewRequest(TypeId, 0));
+
+        /// <summary>Does nothing if the queue exists with these options.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.ProgramQueues.CreateResults.Reader, global::Wetware.Rpc.NoPipeline> Create(global::System.ReadOnlySpan<char> queue, bool dedupe, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = CreateRequest();
+            request.Params.SetQueue(queue);
+            request.Params.Dedupe = dedupe;
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>The messages that are neither acked nor dead.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.ProgramQueues.CountParams.Builder, global::Wetware.Protocol.Wire.ProgramQueues.CountResults.Reader, global::Wetware.Rpc.NoPipeline> CountRequest() => new(Capability.NewRequest(TypeId, 1));
+
+        /// <summary>The messages that are neither acked nor dead.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.ProgramQueues.CountResults.Reader, global::Wetware.Rpc.NoPipeline> Count(global::System.ReadOnlySpan<char> queue, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = CountRequest();
+            request.Params.SetQueue(queue);
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Waits so long for a message. `lease` is 0 if there is none.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.ProgramQueues.LeaseParams.Builder, global::Wetware.Protocol.Wire.ProgramQueues.LeaseResults.Reader, global::Wetware.Rpc.NoPipeline> LeaseRequest() => new(Capability.NewRequest(TypeId, 2));
+
+        /// <summary>Waits so long for a message. `lease` is 0 if there is none.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.ProgramQueues.LeaseResults.Reader, global::Wetware.Rpc.NoPipeline> Lease(global::System.ReadOnlySpan<char> queue, uint milliseconds, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = LeaseRequest();
+            request.Params.SetQueue(queue);
+            request.Params.Milliseconds = milliseconds;
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Performs all operations, or none if a lease is lost or an expectation fails. The leases that they name end in any case.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.ProgramQueues.CommitParams.Builder, global::Wetware.Protocol.Wire.ProgramQueues.CommitResults.Reader, global::Wetware.Rpc.NoPipeline> CommitRequest() => new(Capability.NewRequest(TypeId, 3));
+
+        /// <summary>`revision` is 0 if the key does not exist.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.ProgramQueues.GetParams.Builder, global::Wetware.Protocol.Wire.ProgramQueues.GetResults.Reader, global::Wetware.Rpc.NoPipeline> GetRequest() => new(Capability.NewRequest(TypeId, 4));
+
+        /// <summary>`revision` is 0 if the key does not exist.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.ProgramQueues.GetResults.Reader, global::Wetware.Rpc.NoPipeline> Get(global::System.ReadOnlySpan<char> key, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = GetRequest();
+            request.Params.SetKey(key);
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
+        public Client AddRef() => new(Capability.AddRef());
+
+        /// <summary>Releases the reference.</summary>
+        public void Dispose() => Capability.Dispose();
+
+        static Client global::Wetware.Capnp.IPointerReader<Client>.Read(global::Wetware.Capnp.PointerReader pointer) => new(global::Wetware.Rpc.Capability.Read(pointer));
+
+        static Client global::Wetware.Capnp.IPointerBuilder<Client>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(global::Wetware.Rpc.Capability.Read(pointer.AsReader()));
+    }
+
+    /// <summary>Implement this to serve ProgramQueues. Calls of methods that are not implemented fail as unimplemented.</summary>
+    public interface IServer : global::Wetware.Rpc.ICapabilityServer
+    {
+        /// <summary>Does nothing if the queue exists with these options.</summary>
+        global::System.Threading.Tasks.ValueTask CreateAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.ProgramQueues.CreateParams.Reader, global::Wetware.Protocol.Wire.ProgramQueues.CreateResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>The messages that are neither acked nor dead.</summary>
+        global::System.Threading.Tasks.ValueTask CountAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.ProgramQueues.CountParams.Reader, global::Wetware.Protocol.Wire.ProgramQueues.CountResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Waits so long for a message. `lease` is 0 if there is none.</summary>
+        global::System.Threading.Tasks.ValueTask LeaseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.ProgramQueues.LeaseParams.Reader, global::Wetware.Protocol.Wire.ProgramQueues.LeaseResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Performs all operations, or none if a lease is lost or an expectation fails. The leases that they name end in any case.</summary>
+        global::System.Threading.Tasks.ValueTask CommitAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.ProgramQueues.CommitParams.Reader, global::Wetware.Protocol.Wire.ProgramQueues.CommitResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>`revision` is 0 if the key does not exist.</summary>
+        global::System.Threading.Tasks.ValueTask GetAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.ProgramQueues.GetParams.Reader, global::Wetware.Protocol.Wire.ProgramQueues.GetResults.Builder> call) => call.UnimplementedAsync();
+
+        global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
+        {
+            TypeId => DispatchAsync(this, methodId, call),
+            _ => call.UnimplementedAsync(),
+        };
+
+        /// <summary>Passes a call of one of this interface's own methods to the server.</summary>
+        static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
+        {
+            0 => server.CreateAsync(new(call)),
+            1 => server.CountAsync(new(call)),
+            2 => server.LeaseAsync(new(call)),
+            3 => server.CommitAsync(new(call)),
+            4 => server.GetAsync(new(call)),
+            _ => call.UnimplementedAsync(),
+        };
+    }
+
+    /// <summary>The enum Kind.</summary>
+    public enum Kind : ushort
+    {
+        /// <summary>The value publish.</summary>
+        Publish = 0,
+
+        /// <summary>The value ack.</summary>
+        Ack = 1,
+
+        /// <summary>The value nack.</summary>
+        Nack = 2,
+
+        /// <summary>The value put.</summary>
+        Put = 3,
+
+        /// <summary>The value delete.</summary>
+        Delete = 4,
+
+        /// <summary>The value expect.</summary>
+        Expect = 5,
+    }
+
+    /// <summary>The struct Operation.</summary>
+    public static class Operation
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb4f495f37a4f1461UL;
+
+        /// <summary>Reads Operation. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field kind.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Kind Kind => (global::Wetware.Protocol.Wire.ProgramQueues.Kind)_raw.GetUInt16(0);
+
+            /// <summary>The delay of `publish` and `nack`, or the time to live of `put`.</summary>
+            public uint Milliseconds => _raw.GetUInt32(1);
+
+            /// <summary>The lease of `ack` and `nack`, or the revision of `expect`.</summary>
+            public ulong Number => _raw.GetUInt64(1);
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The queue or the key.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(1);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.DataReader Value => _raw.GetPointer(1).GetData();
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(2);
+
+            /// <summary>For `publish` to a queue that dedupes.</summary>
+            public global::Wetware.Capnp.DataReader Key => _raw.GetPointer(2).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Operation. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field kind.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Kind Kind
+            {
+                get => (global::Wetware.Protocol.Wire.ProgramQueues.Kind)_raw.GetUInt16(0);
+                set => _raw.SetUInt16(0, (ushort)value);
+            }
+
+            /// <summary>The delay of `publish` and `nack`, or the time to live of `put`.</summary>
+            public uint Milliseconds
+            {
+                get => _raw.GetUInt32(1);
+                set => _raw.SetUInt32(1, value);
+            }
+
+            /// <summary>The lease of `ack` and `nack`, or the revision of `expect`.</summary>
+            public ulong Number
+            {
+                get => _raw.GetUInt64(1);
+                set => _raw.SetUInt64(1, value);
+            }
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The queue or the key.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(1);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.DataBuilder Value => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitValue(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptValue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(1).Disown();
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(2);
+
+            /// <summary>For `publish` to a queue that dedupes.</summary>
+            public global::Wetware.Capnp.DataBuilder Key => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetKey(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitKey(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptKey(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownKey() => _raw.GetPointer(2).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.Operation.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 3)));
+        }
+    }
+
+    /// <summary>The struct create$Params.</summary>
+    public static class CreateParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x937825756a04842fUL;
+
+        /// <summary>Reads CreateParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextReader Queue => _raw.GetPointer(0).GetText();
+
+            /// <summary>The field dedupe.</summary>
+            public bool Dedupe => _raw.GetBool(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CreateParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextBuilder Queue => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptQueue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownQueue() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field dedupe.</summary>
+            public bool Dedupe
+            {
+                get => _raw.GetBool(0);
+                set => _raw.SetBool(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CreateParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+        }
+    }
+
+    /// <summary>The struct create$Results.</summary>
+    public static class CreateResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x833d14f05ccac612UL;
+
+        /// <summary>Reads CreateResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CreateResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CreateResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct count$Params.</summary>
+    public static class CountParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xea928ea663c6124aUL;
+
+        /// <summary>Reads CountParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextReader Queue => _raw.GetPointer(0).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CountParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextBuilder Queue => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptQueue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownQueue() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CountParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct count$Results.</summary>
+    public static class CountResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe8d873625d3f01efUL;
+
+        /// <summary>Reads CountResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field open.</summary>
+            public ulong Open => _raw.GetUInt64(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CountResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field open.</summary>
+            public ulong Open
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CountResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+
+    /// <summary>The struct lease$Params.</summary>
+    public static class LeaseParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xf6cf4341a73aee2dUL;
+
+        /// <summary>Reads LeaseParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextReader Queue => _raw.GetPointer(0).GetText();
+
+            /// <summary>The field milliseconds.</summary>
+            public uint Milliseconds => _raw.GetUInt32(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes LeaseParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether queue is set.</summary>
+            public bool HasQueue => _raw.HasPointer(0);
+
+            /// <summary>The field queue.</summary>
+            public global::Wetware.Capnp.TextBuilder Queue => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetQueue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptQueue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownQueue() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field milliseconds.</summary>
+            public uint Milliseconds
+            {
+                get => _raw.GetUInt32(0);
+                set => _raw.SetUInt32(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.LeaseParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+        }
+    }
+
+    /// <summary>The struct lease$Results.</summary>
+    public static class LeaseResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xaa8712db4905c693UL;
+
+        /// <summary>Reads LeaseResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field lease.</summary>
+            public ulong Lease => _raw.GetUInt64(0);
+
+            /// <summary>The field attempts.</summary>
+            public uint Attempts => _raw.GetUInt32(2);
+
+            /// <summary>Whether payload is set.</summary>
+            public bool HasPayload => _raw.HasPointer(0);
+
+            /// <summary>The field payload.</summary>
+            public global::Wetware.Capnp.DataReader Payload => _raw.GetPointer(0).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes LeaseResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field lease.</summary>
+            public ulong Lease
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>The field attempts.</summary>
+            public uint Attempts
+            {
+                get => _raw.GetUInt32(2);
+                set => _raw.SetUInt32(2, value);
+            }
+
+            /// <summary>Whether payload is set.</summary>
+            public bool HasPayload => _raw.HasPointer(0);
+
+            /// <summary>The field payload.</summary>
+            public global::Wetware.Capnp.DataBuilder Payload => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetPayload(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitPayload(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptPayload(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownPayload() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.LeaseResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
+        }
+    }
+
+    /// <summary>The struct commit$Params.</summary>
+    public static class CommitParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xa0134e9edf7f11ccUL;
+
+        /// <summary>Reads CommitParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether operations is set.</summary>
+            public bool HasOperations => _raw.HasPointer(0);
+
+            /// <summary>The field operations.</summary>
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Reader> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Reader>>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CommitParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether operations is set.</summary>
+            public bool HasOperations => _raw.HasPointer(0);
+
+            /// <summary>The field operations.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Builder> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Builder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetOperations(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Reader> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Builder> InitOperations(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ProgramQueues.Operation.Builder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptOperations(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownOperations() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CommitParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct commit$Results.</summary>
+    public static class CommitResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc7d77de1155f855cUL;
+
+        /// <summary>Reads CommitResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field isCommitted.</summary>
+            public bool IsCommitted => _raw.GetBool(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes CommitResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field isCommitted.</summary>
+            public bool IsCommitted
+            {
+                get => _raw.GetBool(0);
+                set => _raw.SetBool(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.CommitResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+
+    /// <summary>The struct get$Params.</summary>
+    public static class GetParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x934ec70454ae3413UL;
+
+        /// <summary>Reads GetParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.TextReader Key => _raw.GetPointer(0).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes GetParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.TextBuilder Key => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetKey(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetKey(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptKey(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownKey() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.GetParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct get$Results.</summary>
+    public static class GetResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xebecea57abb185d5UL;
+
+        /// <summary>Reads GetResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field revision.</summary>
+            public ulong Revision => _raw.GetUInt64(0);
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(0);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.DataReader Value => _raw.GetPointer(0).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes GetResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field revision.</summary>
+            public ulong Revision
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(0);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.DataBuilder Value => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitValue(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptValue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ProgramQueues.GetResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
         }
     }
 }

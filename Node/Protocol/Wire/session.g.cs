@@ -1248,6 +1248,12 @@ public static class Session
         /// <summary>The field machines.</summary>
         public global::Wetware.Protocol.Wire.MachineService.Client Machines => _raw.GetPointer(14).Get<global::Wetware.Protocol.Wire.MachineService.Client>();
 
+        /// <summary>Whether http is set.</summary>
+        public bool HasHttp => _raw.HasPointer(15);
+
+        /// <summary>The field http.</summary>
+        public global::Wetware.Protocol.Wire.HttpService.Client Http => _raw.GetPointer(15).Get<global::Wetware.Protocol.Wire.HttpService.Client>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1426,14 +1432,23 @@ public static class Session
         /// <summary>Sets the capability. The message adds a reference.</summary>
         public void SetMachines(global::Wetware.Protocol.Wire.MachineService.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(14), value.Capability);
 
+        /// <summary>Whether http is set.</summary>
+        public bool HasHttp => _raw.HasPointer(15);
+
+        /// <summary>The field http.</summary>
+        public global::Wetware.Protocol.Wire.HttpService.Client Http => _raw.GetPointer(15).Get<global::Wetware.Protocol.Wire.HttpService.Client>();
+
+        /// <summary>Sets the capability. The message adds a reference.</summary>
+        public void SetHttp(global::Wetware.Protocol.Wire.HttpService.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(15), value.Capability);
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Session.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 15);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 16);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 15)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 16)));
     }
 
     /// <summary>The capabilities in a Session that has not arrived yet.</summary>
@@ -1484,6 +1499,9 @@ public static class Session
 
         /// <summary>The field machines.</summary>
         public global::Wetware.Protocol.Wire.MachineService.Client Machines => new(_answer.GetCapability(_path.Field(14)));
+
+        /// <summary>The field http.</summary>
+        public global::Wetware.Protocol.Wire.HttpService.Client Http => new(_answer.GetCapability(_path.Field(15)));
 
         static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
     }

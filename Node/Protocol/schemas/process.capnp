@@ -86,4 +86,45 @@ interface BootContext {
   args @2 () -> (args :List(Text));
   session @3 () -> (session :Session);
   # The capabilities that it was started with. Its executor starts children of the program.
+
+  queues @4 () -> (queues :ProgramQueues);
+  # Fails unless the session has the queues.
+}
+
+interface ProgramQueues @0xc3f8e1265b7a09d4 {
+  # The queues and keys of a program's session, by their names. The host of the program retries each command so that it takes effect once,
+  # and renews leases until they or the program end. It serves one call at a time.
+
+  create @0 (queue :Text, dedupe :Bool) -> ();
+  # Does nothing if the queue exists with these options.
+
+  count @1 (queue :Text) -> (open :UInt64);
+  # The messages that are neither acked nor dead.
+
+  lease @2 (queue :Text, milliseconds :UInt32) -> (lease :UInt64, attempts :UInt32, payload :Data);
+  # Waits so long for a message. `lease` is 0 if there is none.
+
+  commit @3 (operations :List(Operation)) -> (isCommitted :Bool);
+  # Performs all operations, or none if a lease is lost or an expectation fails. The leases that they name end in any case.
+
+  get @4 (key :Text) -> (revision :UInt64, value :Data);
+  # `revision` is 0 if the key does not exist.
+
+  enum Kind { publish @0; ack @1; nack @2; put @3; delete @4; expect @5; }
+
+  struct Operation {
+    kind @0 :Kind;
+    milliseconds @1 :UInt32;
+    # The delay of `publish` and `nack`, or the time to live of `put`.
+
+    number @2 :UInt64;
+    # The lease of `ack` and `nack`, or the revision of `expect`.
+
+    name @3 :Text;
+    # The queue or the key.
+
+    value @4 :Data;
+    key @5 :Data;
+    # For `publish` to a queue that dedupes.
+  }
 }

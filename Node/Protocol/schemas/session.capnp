@@ -16,6 +16,7 @@ using Release = import "member.capnp".Release;
 using ProcessNames = import "names.capnp".ProcessNames;
 using BlobStore = import "blob.capnp".BlobStore;
 using MachineService = import "machine.capnp".MachineService;
+using HttpService = import "http.capnp".HttpService;
 
 interface Terminal {
   # The bootstrap capability of every connection.
@@ -98,6 +99,7 @@ struct Session {
   names @12 :ProcessNames;
   blobs @13 :BlobStore;
   machines @14 :MachineService;
+  http @15 :HttpService;
 
   struct Account {
     peer @0 :Data;

@@ -1,4 +1,4 @@
-//! The services of a session as functions: anchors, channels, topics, programs and names. Add it with `mod cluster;`, beside `mod ww;`.
+//! The services of a session as functions: anchors, channels, topics, programs, names and HTTP. Add it with `mod cluster;`, beside `mod ww;`.
 #![allow(dead_code)]
 
 use crate::ww::{self, Builder, Call, Cap, Error, Result, View};
@@ -16,10 +16,11 @@ const PROCESS: u64 = 0xda23f0d3a8250633;
 const ROUTER: u64 = 0xde50b3e61b766f3a;
 const TOPIC: u64 = 0x986ea9282f106bb0;
 const NAMES: u64 = 0xc5b1d7a04e93f216;
+const HTTP_SERVICE: u64 = 0xe5a90c37d41b6f82;
 
 /// The services by the number of their pointer in a session.
-const SERVICES: [&str; 14] =
-    ["", "view", "queues", "crawls", "member-admin", "", "processes", "pubsub", "anchors", "channels", "registry", "", "names", "blobs"];
+const SERVICES: [&str; 16] =
+    ["", "view", "queues", "crawls", "member-admin", "", "processes", "pubsub", "anchors", "channels", "registry", "", "names", "blobs", "machines", "http"];
 
 /// What a capability in an anchor is.
 pub enum Stored {
@@ -32,6 +33,20 @@ pub enum Stored {
 pub struct Address {
     pub node: u64,
     pub process: u64,
+}
+
+/// Node/Protocol/schemas/http.capnp explains the fields.
+pub struct Response {
+    pub status: u16,
+    pub is_cut: bool,
+    pub is_temporary: bool,
+    pub url: String,
+    pub error: String,
+    pub media_type: String,
+    pub title: String,
+    pub body: Vec<u8>,
+    pub links: Vec<String>,
+    pub headers: Vec<String>,
 }
 
 /// The services of one node.
@@ -101,6 +116,20 @@ impl Session {
         let mut session = params.set_data(1, bytecode).set_texts(2, arguments).init(0, 0, SERVICES.len());
         for name in grants { session.set_cap(pointer(name), self.service(name)?); }
         returned(exec, 0)
+    }
+
+    /// One GET request, when the host may be asked. A failure of the site is a response too.
+    pub fn fetch(&self, url: &str) -> Result<Response> {
+        let mut fetch = self.service("http")?.call(HTTP_SERVICE, 0, 0, 1);
+        fetch.params().set_text(0, url);
+        let answer = fetch.send()?;
+        let wire = answer.results().view(0);
+        let texts = |pointer| wire.list(pointer).iter().map(|one| one.text(0)).collect();
+        Ok(Response {
+            status: wire.u16(0), is_cut: wire.bool(16), is_temporary: wire.bool(17),
+            url: wire.text(0), error: wire.text(1), media_type: wire.text(2), title: wire.text(3),
+            body: wire.data(4), links: texts(5), headers: texts(6),
+        })
     }
 
     /// Gives a process a name until it ends. Fails if another process has the name.

@@ -373,6 +373,18 @@ impl<'a> Builder<'a> {
         self
     }
 
+    /// Writes a list of structs, one for each item.
+    pub fn set_list<T>(&mut self, pointer: usize, data: usize, pointers: usize, items: &[T], write: impl Fn(&mut Builder, &T) -> Result<()>) -> Result<()> {
+        let words = items.len() * (data + pointers);
+        let tag = self.message.allocate(1 + words);
+        self.message.point(self.place.pointer(pointer), tag, 1, (words as u64) << 3 | 7);
+        self.message.words[tag] = (pointers as u64) << 48 | (data as u64) << 32 | (items.len() as u64) << 2;
+        for (i, item) in items.iter().enumerate() {
+            write(&mut Builder { message: self.message, place: Place { at: tag + 1 + i * (data + pointers), data, pointers } }, item)?;
+        }
+        Ok(())
+    }
+
     pub fn set_cap(&mut self, pointer: usize, cap: &Cap) -> &mut Self {
         let index = self.message.caps.len() as u64;
         self.message.words[self.place.pointer(pointer)] = index << 32 | 3;

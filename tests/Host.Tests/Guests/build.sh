@@ -12,11 +12,12 @@ compile() {
 }
 
 compile "$kit/ww.c"
+compile "$kit/cluster.c"
 # hello.c embeds inner.wasm, so that comes first.
-for source in *.c "$kit/inner.c" "$kit/family.c" "$kit/hello.c" "$kit/extract.c" "$kit/listen.c" "$kit/hash.c"; do
+for source in *.c "$kit/inner.c" "$kit/family.c" "$kit/hello.c" "$kit/extract.c" "$kit/listen.c" "$kit/hash.c" "$kit/crawler.c"; do
     compile "$source"
     name=$(basename "$source" .c)
     # Linked without -Os: with it clang runs wasm-opt where that is installed, and the binaries would differ from machine to machine.
-    clang --target=wasm32-wasi -Wl,--strip-all -o "$out/$name.wasm" "$objects/$name.o" "$objects/ww.o"
+    clang --target=wasm32-wasi -Wl,--strip-all -o "$out/$name.wasm" "$objects/$name.o" "$objects/ww.o" "$objects/cluster.o"
     if [ "$name" = inner ]; then od -An -v -tx1 "$out/inner.wasm" | sed 's/ \(..\)/0x\1,/g' > "$objects/inner.inc"; fi
 done

@@ -28,8 +28,9 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     private static readonly TimeSpan s_intervalMax = TimeSpan.FromSeconds(1);
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<ulong, CrawlWork> _works = [];
-    private readonly Network _network = NewNetwork(book, logger);
     private Task _loop = Task.CompletedTask;
+
+    public Network Network { get; } = NewNetwork(book, logger);
 
     public void Start()
     {
@@ -95,7 +96,12 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
             if (!gone.Remove(id))
             {
                 _ = Rehearsal.BeginAsync();
-                _works.Add(id, new CrawlWork(id, book, roms, _network, logger));
+                _works.Add(id, new CrawlWork(id, book, roms, Network, logger));
+            }
+
+            if (await book.Store.GetAsync(HostPermit.InUseKey, isLinear: false).ConfigureAwait(false) is not null)
+            {
+                book.Layouts.NotePrograms();
             }
 
             // A replica may be behind, but it never sees a wrong state. If it sees that a crawl has ended, it has.

@@ -43,4 +43,7 @@ internal static class Limits
 
     /// <summary>Streams of results of one session, each of which holds a page. Further ones are refused.</summary>
     public const int ResultStreamsMax = 32;
+
+    /// <summary>HTTP requests of programs on a node, each with a socket and a body. Further ones are refused.</summary>
+    public const int HttpRequestsMax = 128;
 }

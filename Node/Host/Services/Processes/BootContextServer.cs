@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Client.Net;
+using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -20,6 +21,10 @@ internal sealed class BootContextServer(
     ExecutorLeases leases
 ) : BootContext.IServer, IDisposable
 {
+    private readonly Lock _lock = new();
+    private ProgramQueuesServer? _queues;
+    private bool _hasEnded;
+
     public ValueTask PidAsync(CallContext<BootContext.PidParams.Reader, BootContext.PidResults.Builder> call)
     {
         call.Results.Pid = process.Pid;
@@ -52,6 +57,33 @@ internal sealed class BootContextServer(
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    public ValueTask QueuesAsync(CallContext<BootContext.QueuesParams.Reader, BootContext.QueuesResults.Builder> call)
+    {
+        lock (_lock)
+        {
+            if (_hasEnded || session is null || session.Wire.Queue.Capability.IsNull)
+            {
+                throw new WetwareException(FailureReason.Denied, "'queues' is not granted to this program; start it with --grant queues");
+            }
+
+            using var queues = ProgramQueues.Client.Serve(_queues ??= new ProgramQueuesServer(session));
+            call.Results.SetQueues(queues);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>The program has ended. Its messages return to their queues, even if it has passed its capabilities on.</summary>
+    public void End()
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+        }
+
+        _ = _queues?.EndAsync();
     }
 
     public void Dispose() => executor.Capability?.Dispose();

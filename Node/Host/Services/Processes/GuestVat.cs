@@ -25,9 +25,11 @@ internal sealed class GuestVat : IDisposable
     };
 
     private readonly RpcConnection _connection;
+    private readonly Action _end;
 
     public GuestVat(BootContextServer context, MemoryQuota memory)
     {
+        _end = context.End;
         var pipes = new PipeOptions(
             pauseWriterThreshold: PipeBytesMax,
             resumeWriterThreshold: PipeBytesMax / 2,
@@ -51,7 +53,11 @@ internal sealed class GuestVat : IDisposable
     /// <summary>The program's end.</summary>
     public IGuestSocket Socket { get; }
 
-    public void Dispose() => _connection.Dispose();
+    public void Dispose()
+    {
+        _connection.Dispose();
+        _end();
+    }
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

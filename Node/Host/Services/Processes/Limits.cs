@@ -57,4 +57,10 @@ internal static class Limits
 
     /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>
     public const int QuotaMilliseconds = 250;
+
+    /// <summary>Leases that the host renews for one program. Further ones are refused.</summary>
+    public const int ProgramLeasesMax = 64;
+
+    /// <summary>Bytes of the leased messages of a program, which the host keeps too. From there on, further leases are refused.</summary>
+    public const int ProgramLeaseBytesMax = 4 << 20;
 }

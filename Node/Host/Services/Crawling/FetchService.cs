@@ -1,0 +1,68 @@
+using System.Net;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>HTTP requests of programs. They share the memory and the sockets of this node's crawls.</summary>
+internal sealed class FetchService(CrawlBook book, Network network) : IService
+{
+    private readonly Allowance _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");
+
+    /// <summary>For all sessions that reach only public addresses. The others must not share their connections.</summary>
+    private readonly Lazy<PoliteFetcher> _public = NewFetcher(book, network, []);
+
+    private readonly Network _network = network;
+    private readonly CrawlBook _book = book;
+
+    public string Name => ServiceNames.Http;
+
+    public IServiceSession Open(SessionOpening session)
+    {
+        var own = AddressesOf(session.Rights) is [_, ..] addresses ? NewFetcher(_book, _network, addresses) : null;
+        var server = new FetchServer(own ?? _public, ownsFetcher: own is not null, _book, _requests, session.Rights);
+        var served = session.Rights.Serve<HttpService.Client>(server);
+        return new Lent(wire => wire.SetHttp(served), served);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        if (_public.IsValueCreated)
+        {
+            _public.Value.Dispose();
+        }
+
+        return default;
+    }
+
+    private static Lazy<PoliteFetcher> NewFetcher(CrawlBook book, Network network, string[] addresses) =>
+        new(() =>
+            new PoliteFetcher(
+                new FetchSettings { MediaTypes = ["*/*"], AllowedNetworks = addresses },
+                book.Store,
+                network,
+                TimeProvider.System
+            )
+        );
+
+    /// <summary>The addresses that an operator has named in the grants of a session. The session can have fewer rights.</summary>
+    private static string[] AddressesOf(SessionRights rights) =>
+        rights.PartTexts.Count > 0
+        && SessionGrant.Parse(rights.Describe(ServiceNames.MemberAdmin)).Allows(ServiceNames.MemberAdmin, GrantText.Change, "")
+            ?
+            [
+                .. from text in rights.PartTexts
+                from pattern in SessionGrant.Parse(text).PatternsOf(ServiceNames.Http, GrantText.Fetch)
+                let url = CanonicalUrl.TryParse("http://" + pattern, out var parsed) ? parsed : null
+                where url is not null
+                from address in AddressGuard.AddressesIn(url.Host) ?? []
+                from port in url.Port == 80 ? [80, 443] : new[] { url.Port }
+                select new IPEndPoint(address, port).ToString(),
+            ]
+            : [];
+}
