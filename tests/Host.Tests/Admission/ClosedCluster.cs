@@ -61,6 +61,8 @@ internal sealed class ClosedCluster : IDisposable
                 Join = [.. join.Select(static node => node.Addresses[0].ToString())],
                 JoinTimeout = TimeSpan.FromSeconds(20),
                 PolicyFile = policy,
+                // Every cluster mixes the providers, unless WW_CRYPTO forces the managed one.
+                Crypto = join.Length > 0 ? CryptoProvider.Managed : Options.Crypto,
             },
             cancellationToken: Limit
         );
