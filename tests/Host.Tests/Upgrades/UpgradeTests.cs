@@ -105,6 +105,25 @@ public sealed class UpgradeTests
         );
     }
 
+    [Fact]
+    public async Task A_command_that_an_older_node_does_not_take_fails_with_both_versions()
+    {
+        await using var cluster = await LocalCluster.StartAsync(1, WetwareOptions.Default with { Release = s_old });
+        await cluster.Nodes[0].WhenReadyAsync(Limit);
+        await using var client = await WetwareClient.ConnectAsync(
+            [$"{cluster.Nodes[0].Addresses[0]}"],
+            WetwareClientOptions.Default,
+            Limit
+        );
+
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(async () =>
+            await client.Session.Queues.Commands.ExecuteAsync(QueueCommand.RaiseLevel(2), Limit)
+        );
+
+        Assert.EndsWith($"(the node runs Wetware {s_old}, and this client {Release.Current})", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(FailureReason.Invalid, refusal.Reason);
+    }
+
     private static async Task<string> NoteOfAsync(WetwareNode node)
     {
         await using (node)

@@ -42,6 +42,21 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         {
             return await LostCommand.OutcomeAsync(source, services, wasLost, lost, cancellationToken).ConfigureAwait(false);
         }
+        catch (RpcException refusal)
+            when (refusal is { Reason: FailureReason.Invalid, Limit: null }
+                && IdempotentCalls.ReleaseOf(services) is var release
+                && release.LevelMax < ClusterLevel.Max
+            )
+        {
+            // An older node cannot tell a newer command from an invalid one.
+            throw RpcException.From(
+                new WetwareException(
+                    refusal.Reason,
+                    $"{refusal.Message} (the node runs Wetware {release}, and this client {Protocol.Release.Current})",
+                    refusal
+                )
+            );
+        }
     }
 
     /// <summary>Answers an encoded query. If its node is lost, or has no leader while another node has one, the next one answers.</summary>
