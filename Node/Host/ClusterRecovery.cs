@@ -35,7 +35,7 @@ public sealed class ClusterRecovery : IDisposable
     private ClusterRecovery(DataFolder folder, PeerId peer, string ns)
     {
         (_folder, Peer, _namespace) = (folder, peer, ns);
-        _log = ConsensusStore.Open(folder.LogFolder, peer, ns, NullLogger.Instance);
+        _log = ConsensusStore.Open(folder.LogFolder, peer, ns, NullLogger.Instance, allowsMissingTail: true);
     }
 
     /// <summary>The peer that owns the folder.</summary>

@@ -30,12 +30,8 @@ internal static partial class Log
     )]
     public static partial void Recovered(ILogger logger, ulong entries, ulong last, ulong snapshot, int tornBytes);
 
-    [LoggerMessage(
-        76,
-        LogLevel.Critical,
-        "consensus has stopped on this node, the rest of it continues: {Reason}; repair the disk, then the node restarts by itself"
-    )]
-    public static partial void ConsensusEnded(ILogger logger, string reason);
+    [LoggerMessage(76, LogLevel.Critical, "consensus has stopped on this node, the rest of it continues: {Reason}; {Advice}")]
+    public static partial void ConsensusEnded(ILogger logger, string reason, string advice);
 
     [LoggerMessage(43, LogLevel.Warning, "the remembered peers could not be saved: {Reason}")]
     public static partial void PeersNotSaved(ILogger logger, string reason);

@@ -276,7 +276,13 @@ internal sealed class NodeRun : IAsyncDisposable
             StaysSuspect = atStart.Trouble.Length > 0,
         };
         consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
-        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger) { BytesPerSecond = _options.ScrubBytesPerSecond };
+        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger)
+        {
+            BytesPerSecond = _options.ScrubBytesPerSecond,
+            Folder = _folder.FullPath,
+            Level = consensus.Folder,
+            HasKeyInFolder = _options.IdentityFile is null,
+        };
         _tasks.Add(repair.RunAsync(_stop.Token));
         _tasks.Add(scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
         return repair;
@@ -351,13 +357,14 @@ internal sealed class NodeRun : IAsyncDisposable
         catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException or UnauthorizedAccessException)
         {
             Consensus.Note = "consensus has stopped on this node: " + failure.Message;
-            Log.ConsensusEnded(_logger, failure.Message);
             if (failure.InnerException is LogRemovedException)
             {
                 // A start could succeed with what is left, and hide the loss. An operator must decide.
+                Log.ConsensusEnded(_logger, failure.Message, "put the files back if you can, and restart the node");
                 return;
             }
 
+            Log.ConsensusEnded(_logger, failure.Message, "repair the disk, then the node restarts by itself");
             do
             {
                 await Task.Delay(s_diskPause, _stop.Token).ConfigureAwait(false);

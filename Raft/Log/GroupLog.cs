@@ -81,6 +81,9 @@ public sealed class GroupLog : IRaftStorage
 
     internal bool IsChangedSinceSlot { get; set; } = true;
 
+    /// <summary>The record of <see cref="HardState"/>. It is not needed if <see cref="SlotBatch"/> includes its batch.</summary>
+    internal (Segment? Segment, int Offset, ulong Batch) HardStateRecord { get; private set; }
+
     internal bool IsTouched { get; private set; }
 
     /// <summary>The state of the group that must not be lost, as of the last flush.</summary>
@@ -160,7 +163,18 @@ public sealed class GroupLog : IRaftStorage
             _log.Add(RecordType.Lost, default, default, this, state.LostIn, state.LostUpTo, 0, default, out _);
         }
 
-        _log.Add(RecordType.HardState, default, default, this, state.Term, state.Commit, state.Vote.Value, default, out _);
+        var at = _log.Add(
+            RecordType.HardState,
+            default,
+            default,
+            this,
+            state.Term,
+            state.Commit,
+            state.Vote.Value,
+            default,
+            out var segment
+        );
+        HardStateRecord = (segment, at, _log.OpenBatch);
         HardState = state;
         IsHardStateUnknown = false;
     }
@@ -326,6 +340,7 @@ public sealed class GroupLog : IRaftStorage
                 break;
             case RecordType.HardState when sequence > SlotBatch:
                 HardState = HardState with { Term = header.Term, Vote = new(header.Extra), Commit = header.Index };
+                HardStateRecord = (segment, offset, sequence);
                 IsHardStateUnknown = false;
                 break;
             case RecordType.Lost when sequence > SlotBatch:

@@ -73,6 +73,12 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         FindChain(names);
         // The first batch is written before any snapshot.
         Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
+        var lacksTail = _chain.Count > 0 && SegmentHeader.IsSealed(_newest);
+        if (lacksTail)
+        {
+            Require(_options.AllowsMissingTail, $"the segment after {_chain[0].Segment.Name}, which has its latest writes");
+        }
+
         var log = new WriteAheadLog(files, folderLock, _options, _sizes, _segments, _state!);
         foreach (var (pair, slot) in _slots)
         {
@@ -80,7 +86,17 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         log.Snapshots.Load(names, _garbage);
-        var last = Replay(new(log), out var report);
+        var replay = new Replayer(log);
+        var last = Replay(replay, out var report);
+        var next = Math.Max(1, Math.Max(last.NextSequence, _slots.Select(slot => slot.Slot.Batch + 1).Append(1UL).Max()));
+        if (lacksTail)
+        {
+            // The new segment skips the number of a batch, so that each later start finds the loss too.
+            replay.OnHole(next, next);
+            next++;
+            (last, report) = (last with { LastRecordBytes = 0 }, report with { LostBatches = report.LostBatches + 1 });
+        }
+
         foreach (var group in log.Groups)
         {
             group.LatestSnapshot = log.Snapshots.LatestFor(group);
@@ -106,9 +122,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         var highest = names.Select(name => FileNames.TrySegment(name, out var number) ? number : 0).Append(0UL).Max();
-        var next = Math.Max(1, Math.Max(last.NextSequence, _slots.Select(slot => slot.Slot.Batch + 1).Append(1UL).Max()));
         Start(log, highest + 1, next, bytes, last);
-        log.Recovery = report with { IsFresh = isFresh };
+        log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
         return log;
     }
 

@@ -18,6 +18,12 @@ public sealed record LogOptions
     /// <summary>The size in bytes of the unit that the disk may damage or lose; a power of two. Only used for a new folder.</summary>
     public int SectorBytes { get; init; } = LogLimits.SectorBytesDefault;
 
+    /// <summary>
+    /// Whether a log opens although its newest segments are missing. They then count as <see cref="RecoveryReport.LostBatches"/>, and
+    /// cannot be put back. Only folders from format 5 on show this loss.
+    /// </summary>
+    public bool AllowsMissingTail { get; init; }
+
     /// <summary>Called while a log is opened, with the number of bytes read so far and in total.</summary>
     public Action<long, long>? Progress { get; init; }
 

@@ -52,6 +52,9 @@ public sealed class LogRoom
     /// <inheritdoc cref="LogTail.IsLookDue"/>
     public bool IsLookDue => _tail.IsLookDue;
 
+    /// <summary>Whether another thread may be writing the state file.</summary>
+    internal bool IsReclaiming => _leaving.Count > 0;
+
     /// <summary>Whether the oldest segment is no longer needed, so that <see cref="Reclaim"/> can free it.</summary>
     public bool CanReclaim => IsFree(_segments.Oldest);
 

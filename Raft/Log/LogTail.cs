@@ -139,6 +139,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         foreach (ref readonly var batch in _flushing.Batches)
         {
             health.RequireLinked(batch.Segment.Name, batch.Segment.File);
+            if (batch.Segment.Unsealed is { } previous)
+            {
+                batch.Segment.Unsealed = null;
+                Seal(previous);
+            }
         }
     }
 
@@ -203,6 +208,18 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         PrepareNext();
     }
 
+    private void Seal(Segment segment)
+    {
+        try
+        {
+            SegmentHeader.Seal(segment.File);
+        }
+        catch (Exception failure) when (failure is IOException or LogException)
+        {
+            throw health.Fail(failure);
+        }
+    }
+
     private void RemovePadding()
     {
         try
@@ -259,6 +276,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         // Until the first batch of the new segment is on disk, a recovery finds the end of the log only in this one.
         _active?.NeedUntil(_sequence);
+        made.Unsealed = sizes.Format >= SegmentHeader.SealFormatMin ? segments.Newest : null;
         segments.Add(made);
         _active = made;
         (_position, _batches) = (options.SectorBytes, 0);

@@ -24,6 +24,9 @@ public sealed record RecoveryReport
     /// <summary>Records of acknowledged batches that are damaged.</summary>
     public long DamagedRecords { get; init; }
 
+    /// <summary>Damaged or torn slots of the state file. They were written again from their second copies.</summary>
+    public int DamagedSlots { get; init; }
+
     /// <summary>Acknowledged batches that are lost completely. All groups may then have lost entries after their commit index.</summary>
     public ulong LostBatches { get; init; }
 }

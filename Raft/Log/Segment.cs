@@ -18,6 +18,9 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     /// <summary>Whether the file has a hole after <see cref="Bytes"/>, up to the full size of a segment.</summary>
     public bool IsPadded { get; set; }
 
+    /// <summary>The segment to seal after the first batch of this one; null if there is none, or once that is done.</summary>
+    public Segment? Unsealed { get; set; }
+
     public uint Salt { get; } = SegmentHeader.Salt(number, incarnation);
 
     /// <summary>The number of needed entries in the segment. Invariant: never negative.</summary>

@@ -10,11 +10,12 @@ internal sealed class SegmentTable
 
     // A ring by number whose length is a power of two. Invariant: the numbers in use span less than its length.
     private Segment?[] _byNumber = new Segment?[16];
-    private Segment? _newest;
 
     public int Count => _inOrder.Count;
 
     public Segment Oldest => _inOrder.Peek();
+
+    public Segment? Newest { get; private set; }
 
     public IReadOnlyCollection<Segment> All => _inOrder;
 
@@ -31,7 +32,7 @@ internal sealed class SegmentTable
 
     public void Add(Segment segment)
     {
-        Invariant.Check(_newest is null || segment.Number > _newest.Number);
+        Invariant.Check(Newest is null || segment.Number > Newest.Number);
         while (_inOrder.Count > 0 && segment.Number - Oldest.Number >= (ulong)_byNumber.Length)
         {
             Grow();
@@ -39,7 +40,7 @@ internal sealed class SegmentTable
 
         _inOrder.Enqueue(segment);
         _byNumber[(int)segment.Number & (_byNumber.Length - 1)] = segment;
-        _newest = segment;
+        Newest = segment;
     }
 
     public Segment RemoveOldest()

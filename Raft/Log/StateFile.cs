@@ -10,6 +10,7 @@ internal sealed class StateFile : IDisposable
     private readonly uint _salt;
     private readonly byte[] _sector;
     private readonly Dictionary<int, int> _believed = [];
+    private readonly Dictionary<(int Pair, int Twin), StateSlot> _written = [];
     private int _pairs;
 
     private StateFile(IFile file, int sectorBytes, ulong incarnation, int pairs)
@@ -22,6 +23,12 @@ internal sealed class StateFile : IDisposable
     }
 
     public IFile File => _file;
+
+    /// <summary>The pairs in which one slot was damaged when the file was opened.</summary>
+    public int DamagedAtOpen { get; private set; }
+
+    /// <summary>What each slot must contain.</summary>
+    public IReadOnlyDictionary<(int Pair, int Twin), StateSlot> Written => _written;
 
     /// <summary>Creates an empty state file. The caller must sync the folder.</summary>
     public static StateFile Create(IFileSystem files, int sectorBytes, ulong incarnation) =>
@@ -74,7 +81,15 @@ internal sealed class StateFile : IDisposable
     public void Write(int pair, int twin, in StateSlot slot)
     {
         slot.Write(_sector, _salt);
-        _file.WriteAt(_sector, ((2L * pair) + twin) * _sectorBytes);
+        _file.WriteAt(_sector, OffsetOf(pair, twin));
+        _written[(pair, twin)] = slot;
+    }
+
+    /// <summary>Whether a slot passes its checksum. Any thread can call it.</summary>
+    public bool IsIntact(int pair, int twin)
+    {
+        Span<byte> bytes = stackalloc byte[StateSlot.Bytes];
+        return StateSlot.TryRead(bytes[.._file.ReadAt(bytes, OffsetOf(pair, twin))], _salt, out _);
     }
 
     public void Sync() => _file.Sync();
@@ -98,6 +113,8 @@ internal sealed class StateFile : IDisposable
 
     public void Dispose() => _file.Dispose();
 
+    private long OffsetOf(int pair, int twin) => ((2L * pair) + twin) * _sectorBytes;
+
     private bool TryRead(IFileSystem files, int pair, out StateSlot slot)
     {
         var isFirst = TryRead((2 * pair) + 0, out var first, out var isFirstBlank);
@@ -107,6 +124,7 @@ internal sealed class StateFile : IDisposable
         _believed[pair] = believed;
         if (isFirst || isSecond)
         {
+            DamagedAtOpen += (isFirst || isFirstBlank) && (isSecond || isSecondBlank) ? 0 : 1;
             return true;
         }
 

@@ -14,7 +14,6 @@ namespace Wetware.Raft.Log;
 /// </remarks>
 public sealed class WriteAheadLog : IDisposable
 {
-    private readonly IFileSystem _files;
     private readonly IDisposable _lock;
     private readonly LogOptions _options;
     private readonly SegmentTable _segments;
@@ -23,6 +22,7 @@ public sealed class WriteAheadLog : IDisposable
     private readonly DiskHealth _health;
     private readonly LogTail _tail;
     private readonly StateFile _state;
+    private readonly LogMetadata _metadata;
     private readonly Dictionary<GroupId, GroupLog> _groups = [];
     private List<GroupLog> _touched = new(16);
     private List<GroupLog> _touchedFlushing = new(16);
@@ -36,7 +36,6 @@ public sealed class WriteAheadLog : IDisposable
         StateFile state
     )
     {
-        _files = files;
         _lock = folderLock;
         _options = options;
         _segments = segments;
@@ -47,6 +46,7 @@ public sealed class WriteAheadLog : IDisposable
         _tail = new(options, segments, sizes, _maker, _health);
         Room = new(files, segments, _tail, _health, new(state), _groups.Values, options.SegmentBytes);
         Snapshots = new(files);
+        _metadata = new(files, options, sizes, state, Room, _health);
     }
 
     /// <summary>The owner of the data folder. <see cref="LogIdentity.Incarnation"/> is the folder's own.</summary>
@@ -129,13 +129,11 @@ public sealed class WriteAheadLog : IDisposable
     public void RaiseFormat(int format)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(format, IdentityFile.VersionMax);
-        if (format > Format)
-        {
-            using var file = _files.Open(FileNames.Identity);
-            new IdentityFile(Identity, _options.SegmentBytes, _options.SectorBytes) { Format = format }.Rewrite(file);
-            _sizes.Format = format;
-        }
+        _metadata.RaiseFormat(format);
     }
+
+    /// <summary>What a start needs beside entries and snapshots: the identity file, the state file, and the last votes.</summary>
+    public IReadOnlyList<StoredMetadata> LocateMetadata() => [.. _metadata.Locate(Groups, _tail.Durable)];
 
     /// <summary>The part of the log that belongs to a group. Created at the first call.</summary>
     public GroupLog Group(GroupId id)

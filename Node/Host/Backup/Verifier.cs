@@ -7,6 +7,7 @@ using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Migration.Format2;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Members;
@@ -22,6 +23,7 @@ public sealed class Verifier
 {
     /// <summary>Damaged messages and values of a state that get a line each.</summary>
     private const int NamedMax = 100;
+    private const string KeyName = "identity.pem";
 
     private readonly Action<string, long, long>? _progress;
     private readonly List<string> _found = [];
@@ -74,6 +76,26 @@ public sealed class Verifier
         return verifier;
     }
 
+    /// <summary>Checks the files beside the log and the blobs, also while a node uses them, and returns the problems.</summary>
+    internal static IReadOnlyList<string> VerifySmallFiles(string folder, LogIdentity owner, bool hasKey)
+    {
+        var (verifier, ns) = (new Verifier(progress: null), FindNamespace(folder, owner.Cluster));
+        new FolderFiles(verifier._found, verifier._problems, progress: null).VerifySmall(folder, ns);
+        try
+        {
+            if (hasKey)
+            {
+                verifier.VerifyKey(Path.Combine(folder, KeyName), owner.Node, ns);
+            }
+        }
+        catch (StorageException failure)
+        {
+            verifier.Complain(failure.Message);
+        }
+
+        return verifier.Problems;
+    }
+
     private void VerifyFolder(string path, string? identityFile)
     {
         var log = Path.Combine(path, "log");
@@ -88,7 +110,7 @@ public sealed class Verifier
         {
             var identity = VerifyLog(log);
             ns = FindNamespace(path, identity.Cluster);
-            VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), identity.Node, ns);
+            VerifyKey(identityFile ?? Path.Combine(path, KeyName), identity.Node, ns);
         }
         finally
         {
@@ -142,6 +164,15 @@ public sealed class Verifier
     /// <returns>The owner of the log.</returns>
     private LogIdentity VerifyLog(string folder)
     {
+        if (OldLog.IsIn(folder))
+        {
+            using var old = new OldLog(folder);
+            _ = old.Load();
+            var entries = old.Group.LatestSnapshot is null ? 0 : old.Replay().LongCount();
+            Say($"log       format 2, {entries} entries after its snapshot; 'ww start' migrates it");
+            return old.Identity;
+        }
+
         using var files = new OverlayFileSystem(folder);
         var options = new LogOptions
         {
@@ -152,6 +183,11 @@ public sealed class Verifier
         var recovery = log.Recovery;
         Say($"log       {recovery.Bytes} bytes in {recovery.Segments} files, {recovery.TornBytes} bytes never acknowledged");
         VerifyIdentity(files);
+        if (recovery.DamagedSlots > 0)
+        {
+            _problems.Add($"one of two copies in the file state of {files.Name} is damaged; a start writes it again");
+        }
+
         log.Snapshots.Parts.BeginScrub();
         foreach (var group in log.Groups)
         {

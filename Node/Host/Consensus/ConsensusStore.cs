@@ -46,7 +46,7 @@ internal static class ConsensusStore
     /// <exception cref="StorageException">
     /// The log belongs to another peer, is damaged, cannot be extended, or has another format.
     /// </exception>
-    public static WriteAheadLog Open(string folder, in PeerId peer, string ns, ILogger logger)
+    public static WriteAheadLog Open(string folder, in PeerId peer, string ns, ILogger logger, bool allowsMissingTail = false)
     {
         var told = Stopwatch.GetTimestamp();
         try
@@ -59,6 +59,7 @@ internal static class ConsensusStore
                 {
                     Identity = new LogIdentity(ClusterOf(ns), MemberInfo.NodeOf(peer, 0), incarnation),
                     StartsSmall = true,
+                    AllowsMissingTail = allowsMissingTail,
                     Progress = (done, total) =>
                     {
                         if (Stopwatch.GetElapsedTime(told) > s_progressEvery)

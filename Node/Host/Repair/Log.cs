@@ -46,4 +46,10 @@ internal static partial class Log
 
     [LoggerMessage(339, LogLevel.Information, "repaired entry {Index} of group {Group} with the copy of member {Member}")]
     public static partial void EntryRepaired(ILogger logger, ulong index, ulong group, string member);
+
+    [LoggerMessage(340, LogLevel.Warning, "{What} was damaged in the log, and is written again")]
+    public static partial void MetadataRepaired(ILogger logger, string what);
+
+    [LoggerMessage(341, LogLevel.Error, "a file that the next start reads is damaged: {Problem}")]
+    public static partial void FileDamaged(ILogger logger, string problem);
 }

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues.Replication;
@@ -11,8 +13,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Reads the data at rest, so that damage is found while other copies exist: payloads, files of the indexes, snapshots, entries of the log
-/// and blobs. The loop only says where they are; other threads read them. Between passes, it holds one timer and no memory.
+/// Reads the data at rest, so that damage is found while other copies exist: payloads, files of the indexes, snapshots, the log, blobs
+/// and small files. The loop only says where they are; other threads read them. Between passes, it holds one timer and no memory.
 /// </summary>
 /// <param name="loop">The loop that owns the log and the machines.</param>
 /// <param name="log">The log.</param>
@@ -40,6 +42,14 @@ internal sealed class Scrubber(RaftLoop loop, WriteAheadLog log, GroupRouter rou
 
     /// <summary>The limit on the rate of reading.</summary>
     public required long BytesPerSecond { get; init; }
+
+    /// <summary>The path of the data folder.</summary>
+    public required string Folder { get; init; }
+
+    public required FolderLevel Level { get; init; }
+
+    /// <summary>A key in another place may be there only during a start, so it is not read.</summary>
+    public required bool HasKeyInFolder { get; init; }
 
     /// <summary>Runs passes until the node stops.</summary>
     /// <param name="interval">From the end of a pass to the start of the next; zero for no passes.</param>
@@ -100,6 +110,32 @@ internal sealed class Scrubber(RaftLoop loop, WriteAheadLog log, GroupRouter rou
             {
                 Metrics.Found.Add(1);
                 Log.BlockDamaged(logger, block.Cid.ToString());
+            }
+        }
+
+        await ScrubMetadataAsync(stop).ConfigureAwait(false);
+    }
+
+    private async Task ScrubMetadataAsync(CancellationToken stop)
+    {
+        var problems = await ReadAsync(0, () => Verifier.VerifySmallFiles(Folder, log.Identity, HasKeyInFolder), stop)
+            .ConfigureAwait(false);
+        foreach (var problem in problems)
+        {
+            Metrics.Found.Add(1);
+            Log.FileDamaged(logger, problem);
+        }
+
+        foreach (var piece in await OnLoopAsync(log.LocateMetadata).ConfigureAwait(false))
+        {
+            if (
+                await ReadAsync(0, piece.IsDamaged, stop).ConfigureAwait(false)
+                && await OnLoopAsync(() => Level.Repair(piece)).ConfigureAwait(false)
+            )
+            {
+                Metrics.Found.Add(1);
+                Metrics.Repaired.Add(1);
+                Log.MetadataRepaired(logger, piece.Name);
             }
         }
     }

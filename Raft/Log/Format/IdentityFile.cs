@@ -25,15 +25,23 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
     public int Format { get; init; } = Version;
 
     /// <summary>Overwrites one copy after the other, which needs no disk space and leaves one whole at any moment.</summary>
-    public void Rewrite(IFile file)
+    /// <param name="file">The file.</param>
+    /// <param name="isRepair">Whether to leave a copy alone that is right. It may be the only whole one.</param>
+    public void Rewrite(IFile file, bool isRepair)
     {
         var bytes = Encode();
         for (var at = 0; at < Bytes; at += CopyStride)
         {
-            file.WriteAt(bytes.AsSpan(at, CopyStride), at);
-            file.Sync();
+            var copy = bytes.AsSpan(at, CopyStride);
+            if (!isRepair || !Contains(file, copy, at))
+            {
+                file.WriteAt(copy, at);
+                file.Sync();
+            }
         }
     }
+
+    public bool IsIn(IFile file) => Contains(file, Encode(), 0);
 
     public byte[] Encode()
     {
@@ -95,6 +103,20 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
         }
 
         throw new LogFormatException("the identity file is damaged in both copies");
+    }
+
+    private static bool Contains(IFile file, ReadOnlySpan<byte> expected, int at)
+    {
+        var found = new byte[expected.Length];
+        try
+        {
+            return expected.SequenceEqual(found.AsSpan(0, file.ReadAt(found, at)));
+        }
+        catch (IOException)
+        {
+            // An unreadable sector counts as damage.
+            return false;
+        }
     }
 
     private static string AdviceFor(int version) =>

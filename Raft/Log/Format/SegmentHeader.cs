@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The first sector of a segment, synced before the segment is used. Little-endian: magic 8, checksum 4, version 4, number 8, incarnation
 /// 8. The checksum covers everything after it. A segment below the full size continues with its size 4 and a checksum of that 4; in
-/// others, these are zeros.
+/// others, these are zeros. From <see cref="SealFormatMin"/> on, a seal 8 follows once a later segment has a batch on disk.
 /// </summary>
 internal static class SegmentHeader
 {
@@ -16,7 +16,12 @@ internal static class SegmentHeader
     /// <summary>The bytes of a header with a size.</summary>
     public const int SizedBytes = Bytes + 8;
 
+    /// <summary>The first format of a folder in which segments are sealed.</summary>
+    public const int SealFormatMin = 5;
+
     private const ulong Magic = 0x474f_4c54_4657_5757;
+
+    private static ReadOnlySpan<byte> SealBytes => "WWSEALED"u8;
 
     public static void Write(Span<byte> destination, ulong number, ulong incarnation)
     {
@@ -33,6 +38,14 @@ internal static class SegmentHeader
         BinaryPrimitives.WriteInt32LittleEndian(destination[Bytes..], bytes);
         BinaryPrimitives.WriteUInt32LittleEndian(destination[(Bytes + 4)..], Crc32C.Of(destination.Slice(Bytes, 4)));
     }
+
+    /// <summary>
+    /// Records that the log continues in a later segment. Links only lead backwards, so nothing else shows that the newest one is missing.
+    /// It needs no sync: a log without the seal is still complete.
+    /// </summary>
+    public static void Seal(IFile file) => file.WriteAt(SealBytes, SizedBytes);
+
+    public static bool IsSealed(ReadOnlySpan<byte> source) => IsIntact(source) && source[SizedBytes..].StartsWith(SealBytes);
 
     /// <summary>The size that a header names: zero for the full one, and null if the header is damaged.</summary>
     public static int? ReadSize(ReadOnlySpan<byte> source) =>

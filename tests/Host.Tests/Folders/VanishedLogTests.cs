@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Host.Backup;
 using Wetware.Host.Tests.Admission;
 
 namespace Wetware.Host.Tests.Folders;
@@ -65,6 +67,30 @@ public sealed class VanishedLogTests : IDisposable
         await node.StopAsync(new CancellationToken(canceled: true));
         Assert.False(node.Groups[0].IsReady);
         Assert.False(write?.IsCompletedSuccessfully ?? false);
+    }
+
+    [Fact]
+    public async Task A_single_node_without_its_newest_segment_starts_only_after_a_recovery()
+    {
+        await RunAsync(Options);
+        var older = Directory.GetFiles(Log, "*.log").Min(StringComparer.Ordinal)!;
+        // Unlike a node, this does not move the entries out of the older segment.
+        using (var key = Wetware.Client.Identity.IdentityFile.Load(Path.Combine(Options.DataFolder, "identity.pem")))
+        {
+            Host.Consensus.ConsensusStore.Open(Log, key.Peer, Options.Namespace, NullLogger.Instance).Dispose();
+        }
+
+        Directory.GetFiles(Log, "*.log").Where(file => file != older).ToList().ForEach(File.Delete);
+
+        Assert.Contains("lacks the segment after", Assert.Single(Verifier.Verify(Options.DataFolder).Problems), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<StorageException>(() => RunAsync(Options));
+        Assert.Matches("lacks the segment after.*ww recover", refusal.Message);
+        using (var recovery = ClusterRecovery.Open(Options.DataFolder, identityFile: null, Options.Namespace))
+        {
+            recovery.Run();
+        }
+
+        await RunAsync(Options);
     }
 
     private static async Task RunAsync(WetwareOptions options)

@@ -34,6 +34,7 @@ public sealed class MigrationTests : IDisposable
         using var fixture = new Fixture(2, "node");
         using var site = await ServeAsync();
         var expected = fixture.Expected("node");
+        Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
         FolderMigration.Run(fixture.Folder, NullLogger.Instance, Limit);
         Assert.Equal(Lines(expected, "queue").Select(static line => line.Replace("ww/", "migrated/ww/")), QueuesIn(fixture.Folder));
         Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
@@ -161,6 +162,7 @@ public sealed class MigrationTests : IDisposable
         }
 
         var before = Stamps(log);
+        Assert.Contains("damaged", Assert.Single(Verifier.Verify(fixture.Folder).Problems), StringComparison.Ordinal);
 
         var refused = await Assert.ThrowsAsync<StorageException>(() => StartAsync(fixture.Folder));
 
@@ -175,7 +177,7 @@ public sealed class MigrationTests : IDisposable
         using var fixture = new Fixture(2, "node");
         var identity = Path.Combine(fixture.Folder, "log", "identity");
         var bytes = File.ReadAllBytes(identity);
-        foreach (var (format, advice) in new[] { (1, "empty data folder"), (2, "'ww start'"), (99, "newer release") })
+        foreach (var (format, advice) in new[] { (1, "empty data folder"), (99, "newer release") })
         {
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(12), format);
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Crc32C.Of(bytes.AsSpan(12..48)));

@@ -241,6 +241,26 @@ public sealed class DamageTests
         Assert.All(files, file => Assert.Contains(problems, line => line.Contains(Path.GetFileName(file), StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task The_scrubber_rewrites_the_identity_of_the_log_and_reports_a_damaged_key()
+    {
+        await using var cluster = new RestartedCluster(s_options);
+        using var logs = new Warnings();
+        await using var node = await WetwareNode.StartAsync(cluster.Options(0), logs, Limit);
+        await node.WhenReadyAsync(Limit);
+        var identity = Path.Combine(cluster.Log(0), "identity");
+        var sound = "WWIDENIT"u8.ToArray();
+
+        Flip(identity, sound);
+        await File.WriteAllTextAsync(Path.Combine(cluster.Data(0), "identity.pem"), "damage", Limit);
+
+        string[] expected = ["the file identity was damaged", "identity.pem"];
+        await Processes.Dialogue.UntilAsync(() =>
+            Task.FromResult(expected.All(part => logs.Lines.Any(line => line.Contains(part, StringComparison.Ordinal))))
+        );
+        Assert.Equal(0, Find(identity, sound));
+    }
+
     private static WetwareOptions At(int level) => level == 1 ? s_options with { Release = new("0.1.9", "", 1, 1) } : s_options;
 
     private static byte[] Payload(int number)
@@ -288,7 +308,7 @@ public sealed class DamageTests
     {
         using var handle = File.OpenHandle(file, share: FileShare.ReadWrite | FileShare.Delete);
         var bytes = new byte[RandomAccess.GetLength(handle)];
-        return bytes.AsSpan(0, RandomAccess.Read(handle, bytes, 0)).IndexOf(payload.AsSpan(0, 16));
+        return bytes.AsSpan(0, RandomAccess.Read(handle, bytes, 0)).IndexOf(payload.AsSpan(0, Math.Min(16, payload.Length)));
     }
 
     private static void Flip(string file, byte[] payload, byte bits = 1)

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Format;
 using Wetware.Testing;
 using Wetware.Testing.Disks;
 
@@ -151,6 +152,7 @@ public class LogCrashTests
         var disk = new SimulatedDisk(seed);
         using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
         var program = new LogProgram(seed, ProgramLength);
+        log.RaiseFormat(IdentityFile.VersionMax);
         program.Run(log);
         Assert.Equal(program.Possible.Count - 1, program.Find(log));
         return disk.Steps;
@@ -163,6 +165,7 @@ public class LogCrashTests
         try
         {
             using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
+            log.RaiseFormat(IdentityFile.VersionMax);
             program.Run(log);
             disk.Crash();
         }

@@ -47,6 +47,15 @@ internal sealed class FolderLevel
         }
     }
 
+    /// <summary>Calls <see cref="StoredMetadata.Repair"/>, which must not write an old format while the level is raised.</summary>
+    public bool Repair(StoredMetadata piece)
+    {
+        lock (_lock)
+        {
+            return piece.Repair();
+        }
+    }
+
     private void Require(int level)
     {
         if (level > Release.LevelMax)

@@ -1,0 +1,54 @@
+namespace Wetware.Raft.Log;
+
+/// <summary>A piece of a log's metadata, which any thread can verify while the log goes on. The open log has a copy in memory.</summary>
+public sealed class StoredMetadata
+{
+    private readonly DiskHealth _health;
+    private readonly Func<bool> _isIntact;
+    private readonly Func<bool> _tryRewrite;
+
+    internal StoredMetadata(string name, DiskHealth health, Func<bool> isIntact, Func<bool> tryRewrite) =>
+        (Name, _health, _isIntact, _tryRewrite) = (name, health, isIntact, tryRewrite);
+
+    /// <summary>What it is, for people.</summary>
+    public string Name { get; }
+
+    /// <summary>Reads it. A concurrent write can look like damage, so <see cref="Repair"/> reads it again.</summary>
+    public bool IsDamaged()
+    {
+        try
+        {
+            return !_isIntact();
+        }
+        catch (IOException)
+        {
+            // An unreadable sector counts as damage.
+            return true;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The file is not needed any more.
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Writes it again if it is damaged. A vote is durable after the next flush. Must be called on the log's thread, and not during
+    /// <see cref="WriteAheadLog.RaiseFormat"/>.
+    /// </summary>
+    /// <returns>False if it is intact, or if the log is replacing it.</returns>
+    /// <exception cref="DiskFullException">There is no room. The log continues.</exception>
+    /// <exception cref="LogFailedException">The disk failed, and the log has stopped.</exception>
+    public bool Repair()
+    {
+        _health.ThrowIfFailed();
+        try
+        {
+            return IsDamaged() && _tryRewrite();
+        }
+        catch (IOException failure)
+        {
+            throw _health.Fail(failure);
+        }
+    }
+}
