@@ -8,15 +8,23 @@ namespace Wetware.Core.Threading;
 internal abstract class Batcher<T>(bool isOrdered = false)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<T> _waiting = new();
+    private readonly Queue<(T Request, int Bytes)> _waiting = new();
     private int _inFlight;
     private bool _isStarting;
 
+    /// <summary>The number of requests that wait for a batch. For <see cref="TryAdmit"/>.</summary>
+    protected int Waiting => _waiting.Count;
+
+    /// <summary>Their size, by <see cref="SizeOf"/>.</summary>
+    protected long WaitingBytes { get; private set; }
+
     protected void Add(T request)
     {
+        var bytes = SizeOf(request);
         lock (_gate)
         {
-            _waiting.Enqueue(request);
+            _waiting.Enqueue((request, bytes));
+            WaitingBytes += bytes;
         }
 
         _ = DispatchAsync(hasCompleted: false);
@@ -71,13 +79,14 @@ internal abstract class Batcher<T>(bool isOrdered = false)
             _inFlight++;
             _isStarting = isOrdered;
             var batch = Pool<List<T>>.Rent();
-            batch.Add(_waiting.Dequeue());
-            long bytes = SizeOf(batch[0]);
-            while (_waiting.TryPeek(out var next) && Fits(batch, next, bytes += SizeOf(next)))
+            var bytes = 0L;
+            while (_waiting.TryPeek(out var next) && (batch.Count == 0 || Fits(batch, next.Request, bytes + next.Bytes)))
             {
-                batch.Add(_waiting.Dequeue());
+                batch.Add(_waiting.Dequeue().Request);
+                bytes += next.Bytes;
             }
 
+            WaitingBytes -= bytes;
             return batch;
         }
     }

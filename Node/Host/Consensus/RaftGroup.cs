@@ -229,7 +229,7 @@ internal sealed class RaftGroup
     public void Pump(ref long effort, long now)
     {
         _node.HoldsApply = _machine.IsBacklogged;
-        if (!_arrived.IsEmpty)
+        if (!_arrived.IsEmpty && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             _arrived.Propose(_heartbeats.Time(now), Refusal);
         }

@@ -26,6 +26,9 @@ internal sealed class LockstepCluster
     /// <summary>The number of Raft messages in these requests.</summary>
     public long Messages { get; set; }
 
+    /// <summary>The nodes to which all requests are lost without a notice.</summary>
+    public HashSet<int> Silent { get; } = [];
+
     /// <summary>Makes a node the leader of a group.</summary>
     public void Elect(int node, int group)
     {
@@ -37,9 +40,26 @@ internal sealed class LockstepCluster
     /// <summary>Replicates a command through the leader of a group.</summary>
     public void Propose(int node, int group)
     {
+        Submit(node, group);
+        Assert.All(_nodes, one => Assert.Equal(_nodes[node].Raft[group].Applied, one.Raft[group].Applied));
+    }
+
+    /// <summary>Proposes a command, and handles all resulting events.</summary>
+    public void Submit(int node, int group)
+    {
         Assert.Equal(StepResult.Ok, _nodes[node].Raft[group].Propose(new byte[100]));
         Settle();
-        Assert.All(_nodes, one => Assert.Equal(_nodes[node].Raft[group].Applied, one.Raft[group].Applied));
+    }
+
+    /// <summary>Gives a node a turn for each event before any other node has one, and handles all resulting events.</summary>
+    public void Deliver(int node, IEnumerable<RaftEvent> events)
+    {
+        foreach (var happened in events)
+        {
+            _nodes[node].Turn([happened], isTick: false);
+        }
+
+        Settle();
     }
 
     /// <summary>The node that leads a group.</summary>
@@ -137,7 +157,11 @@ internal sealed class LockstepCluster
         {
             _cluster.Requests++;
             _cluster.Messages += batch.Count;
-            _cluster._nodes[batch.To.Value - 1].Arrived.Enqueue([.. batch.Messages]);
+            if (!_cluster.Silent.Contains((int)batch.To.Value - 1))
+            {
+                _cluster._nodes[batch.To.Value - 1].Arrived.Enqueue([.. batch.Messages]);
+            }
+
             return SendOutcome.Gone;
         }
 

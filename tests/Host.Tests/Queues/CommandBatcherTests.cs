@@ -1,4 +1,5 @@
 using System.Buffers;
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
@@ -122,6 +123,32 @@ public sealed class CommandBatcherTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(1, 1, 1, false)]
+    [InlineData(10, 1, 1, true)]
+    [InlineData(1, 10, 1, true)]
+    [InlineData(1, 1, 512, true)]
+    public async Task Few_commands_wait_for_a_joined_batch_unless_answers_take_long(int answerMs, int laterMs, int more, bool isSent)
+    {
+        var clock = new FakeTimeProvider();
+        var batcher = new HeldBatcher { Time = clock };
+        var first = Join(4);
+        clock.Advance(TimeSpan.FromMilliseconds(answerMs));
+        for (var i = 0; i < 2; i++)
+        {
+            batcher.Answers[i].SetResult();
+            await first[i];
+        }
+
+        Assert.Equal(3, batcher.Answers.Count);
+        clock.Advance(TimeSpan.FromMilliseconds(laterMs));
+        Join(more);
+        Assert.Equal(isSent ? 4 : 3, batcher.Answers.Count);
+
+        Task[] Join(int count) =>
+            [.. Enumerable.Range(0, count).Select(_ => batcher.JoinAsync(PooledCommand.Of(Publish(0)), default).AsTask())];
+    }
+
     private QueueOperation Publish(int number) => QueueOperation.Enqueue(_queue, new[] { (byte)number });
 
     private Task<QueueReply> SendAsync(QueueOperation operation) => _sender.ExecuteAsync(QueueCommand.Transact(operation), Stop).AsTask();
@@ -160,5 +187,16 @@ public sealed class CommandBatcherTests : IAsyncLifetime
 
         await (_open?.Task ?? Task.CompletedTask);
         return Outcome.Committed(LogIndex.Zero, reply.WrittenMemory);
+    }
+
+    private sealed class HeldBatcher() : CommandBatcher<PooledCommand, QueueStatus>(new())
+    {
+        public List<TaskCompletionSource> Answers { get; } = [];
+
+        protected override ValueTask SendAsync(List<PooledCommand> batch)
+        {
+            Answers.Add(new());
+            return new(Answers[^1].Task);
+        }
     }
 }

@@ -20,6 +20,13 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>Batches in flight. A single one would leave the leader idle while its answer is under way.</summary>
     public const int InFlightMax = 2;
 
+    /// <summary>Waiting commands, and their bytes, whose own cost exceeds that of a batch.</summary>
+    private const int GatheredMax = 512;
+    private const int GatheredBytesMax = 64 << 10;
+
+    /// <summary>If a batch takes longer, the cluster is far away or slow, and the next one does not wait for it.</summary>
+    private static readonly TimeSpan s_nearMax = TimeSpan.FromMilliseconds(10);
+
     private readonly WorkQueue _continuations = new();
 
     // Batches whose callers are being resumed. Most of these send their next command at once, so the next batch waits for them.
@@ -27,6 +34,24 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     // The thread that is starting a batch. It must not run the code of callers, because no other batch can start meanwhile.
     private int _starter;
+
+    // When the latest batch started. Guarded by the lock of the base class.
+    private long _startedAt;
+
+    // Whether that batch has several callers.
+    private volatile bool _isJoined;
+
+    // Whether the latest answer came within the time of a near cluster.
+    private volatile bool _isNear;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Two small batches cost a near cluster twice as much as one, and end no sooner.</summary>
+    private bool IsWorthAnotherBatch =>
+        !(_isJoined && _isNear)
+        || Waiting >= GatheredMax
+        || WaitingBytes >= GatheredBytesMax
+        || Time.GetElapsedTime(_startedAt) >= s_nearMax;
 
     /// <summary>Sends a command, alone or together with others. After a cancellation, it may still be in use.</summary>
     public virtual ValueTask<TStatus> JoinAsync(TCommand command, CancellationToken cancellationToken)
@@ -44,11 +69,18 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         Release();
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted) =>
-        Volatile.Read(ref _resuming) == 0 && (inFlight == 0 || Volatile.Read(ref allInFlight.Value) < InFlightMax);
+    protected override bool TryAdmit(int inFlight, bool hasCompleted)
+    {
+        var isAdmitted =
+            Volatile.Read(ref _resuming) == 0
+            && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch));
+        _startedAt = isAdmitted ? Time.GetTimestamp() : _startedAt;
+        return isAdmitted;
+    }
 
     protected override ValueTask StartAsync(List<TCommand> batch)
     {
+        _isJoined = batch.Count > 1;
         Interlocked.Increment(ref allInFlight.Value);
         Volatile.Write(ref _starter, Environment.CurrentManagedThreadId);
         RunAsync(batch).Forget();
@@ -85,7 +117,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
         if (batch.Count > 0)
         {
+            var started = Time.GetTimestamp();
             await SendAsync(batch).ConfigureAwait(false);
+            _isNear = Time.GetElapsedTime(started) < s_nearMax;
         }
 
         End(batch);

@@ -4,15 +4,27 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Proposals;
 
-/// <summary>The proposals that arrived in one iteration of the loop. They are appended to the log together, or not at all.</summary>
+/// <summary>The proposals that have arrived since the last append. They are appended to the log together, or not at all.</summary>
 internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
 {
+    /// <summary>Bytes of commands from which on they do not wait for more: they take longer to write than a sync.</summary>
+    private const int GatheredBytesMax = 64 << 10;
+
     private readonly List<Proposal> _arrived = [];
     private Entry[] _batch = [];
+    private long _bytes;
 
     public bool IsEmpty => _arrived.Count == 0;
 
-    public void Add(Proposal proposal) => _arrived.Add(proposal);
+    /// <summary>Whether earlier entries are being replicated, and these are too few to be worth packets and syncs of their own.</summary>
+    public bool CanWaitForCommit =>
+        _bytes < GatheredBytesMax && node.SoftState.Role == Role.Leader && node.HardState.Commit < node.LastIndex;
+
+    public void Add(Proposal proposal)
+    {
+        _bytes = (IsEmpty ? 0 : _bytes) + proposal.Command.Length;
+        _arrived.Add(proposal);
+    }
 
     /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
     /// <param name="time">What all of them are stamped with.</param>

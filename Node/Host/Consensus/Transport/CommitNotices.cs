@@ -17,6 +17,9 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
     private int _inThisTick;
     private int _inLastTick;
 
+    /// <summary>Whether commits follow each other so closely that waiting for the next costs little. Ends two ticks after the last.</summary>
+    public bool IsBusy => _inThisTick + _inLastTick > BusyNotices;
+
     /// <summary>Handles the hints of a follower's answer.</summary>
     public void Hear(NodeId member, MemberHints hints) =>
         _ = (hints & MemberHints.CommitCanWait) != 0 ? _patient.Add(member) : _patient.Remove(member);
@@ -30,7 +33,8 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
         }
 
         var isNotice = message is { Type: MessageType.MsgApp, Context: Message.NoAnswer };
-        if (isNotice && ++_inThisTick + _inLastTick > BusyNotices && _patient.Contains(message.To))
+        _inThisTick += isNotice ? 1 : 0;
+        if (isNotice && IsBusy && _patient.Contains(message.To))
         {
             _held[message.To] = message;
         }
