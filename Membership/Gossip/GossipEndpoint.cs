@@ -77,7 +77,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// Encodes the peers that this node remembers, including unreachable ones. Store it in a file, and pass it to <see cref="TryRemember"/>
     /// at the next start.
     /// </summary>
-    public byte[] Remembered() => PexCodec.Write(Node.Sample);
+    public byte[] Remembered() => PexCodec.Write(Node.Sample, _plain);
 
     /// <summary>
     /// Restores the remembered peers of an earlier start. The node calls them until one answers. Records with an invalid signature are

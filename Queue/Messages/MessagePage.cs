@@ -223,8 +223,12 @@ internal sealed class MessagePage
         image = image[(sizeof(int) + bytes.Length)..];
     }
 
-    /// <summary>Whether only the last messages of a whole page are left. They usually leave next, and then the page can be used again.</summary>
-    private bool IsDraining() => IsWhole && (_least = FindFrom(0)) >= Length - (2 * Length / ThinPart);
+    /// <summary>
+    /// Whether only the last messages of a whole page are left, or concurrent acks have overtaken its first. They usually leave next, and then
+    /// the page can be used again.
+    /// </summary>
+    private bool IsDraining() =>
+        IsWhole && ((_least = FindFrom(0)) >= Length - (2 * Length / ThinPart) || _messages[_least].State == MessageState.Leased);
 
     private int PlaceOf(int index) => _places is null ? index : _places[index];
 

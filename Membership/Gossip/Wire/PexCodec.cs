@@ -21,8 +21,8 @@ internal static class PexCodec
 
     private static ReadOnlySpan<byte> Magic => "ww-pex\r\n"u8;
 
-    /// <summary>The file of a sample.</summary>
-    internal static byte[] Write(PexView view)
+    /// <summary>The file of a sample. The buffer is only used during the call.</summary>
+    internal static byte[] Write(PexView view, ArrayBufferWriter<byte> output)
     {
         using var builder = new MessageBuilder();
         var records = builder.InitRoot<Generated.PexView.Builder>().InitRecords(view.Count);
@@ -33,7 +33,7 @@ internal static class PexCodec
             record.SetEnvelope(view[i].Record.Envelope.Span);
         }
 
-        var output = new ArrayBufferWriter<byte>(8 * 1024);
+        output.ResetWrittenCount();
         output.Write(Magic);
         output.Write(new byte[sizeof(uint)]);
         builder.WritePackedTo(output);

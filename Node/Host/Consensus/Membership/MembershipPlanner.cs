@@ -11,8 +11,9 @@ namespace Wetware.Host.Consensus.Membership;
 /// </summary>
 internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory, MemberLiveness watch, MemberPolicy policy)
 {
-    /// <summary>The next change and its reason; null if there is nothing to change.</summary>
-    public PlannedChange? Next() => TakePlaces() ?? ReplaceDead() ?? Grow() ?? Spread() ?? ForgetDead();
+    /// <summary>The next change and its reason; null if there is nothing to change. Each change involves a learner.</summary>
+    public PlannedChange? Next() =>
+        node.ConfState.Learners.IsEmpty ? null : TakePlaces() ?? ReplaceDead() ?? Grow() ?? Spread() ?? ForgetDead();
 
     /// <summary>
     /// Finds a learner that can replace a voter now: preferably in the zone with the fewest other voters, then in the voter's own zone.
@@ -155,7 +156,7 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
     private PlannedChange? Spread()
     {
         var voters = node.ConfState.Voters;
-        if (node.ConfState.Learners.IsEmpty || !voters.All(voter => IsUp(voter) && ZoneOf(voter).Length > 0))
+        if (!voters.All(voter => IsUp(voter) && ZoneOf(voter).Length > 0))
         {
             return null;
         }

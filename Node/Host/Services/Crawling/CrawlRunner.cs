@@ -21,6 +21,9 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
     private const int DescriptorEighthsMax = 5;
 
+    /// <summary>Checks in a row that find no crawl, after which they take the longest interval. The writes are then the application's.</summary>
+    private const int VainChecksMax = 20;
+
     /// <summary>The shortest interval between two checks, unless this node has changed the state of a crawl.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
 
@@ -68,6 +71,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
 
     private async Task RunAsync()
     {
+        var vain = 0L;
         while (!_stop.IsCancellationRequested)
         {
             var (next, announced) = (changed(), book.Announced);
@@ -80,7 +84,9 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
                 Log.QueueUnavailable(logger, failure.Message);
             }
 
-            await announced.WaitAsync(s_interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var interval = _works.Count == 0 && vain >= VainChecksMax ? s_intervalMax : s_interval;
+            await announced.WaitAsync(interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            vain = _works.Count == 0 && next.IsCompleted && !announced.IsCompleted ? vain + 1 : 0;
             var patience = _works.Count == 0 ? Timeout.InfiniteTimeSpan : s_intervalMax;
             await next.WaitAsync(patience, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
