@@ -46,7 +46,7 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoo
 
     public T GetResult(short token)
     {
-        if (_core.GetStatus(token) == ValueTaskSourceStatus.Pending)
+        if (GetStatus(token) == ValueTaskSourceStatus.Pending)
         {
             // Programs block on the tasks of public methods, as they can on those of any async method.
             return new ValueTask<T>(this, token).AsTask().GetAwaiter().GetResult();
@@ -64,7 +64,10 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoo
         }
     }
 
-    public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
+    public ValueTaskSourceStatus GetStatus(short token) =>
+        token == _core.Version
+            ? _core.GetStatus(token)
+            : throw new InvalidOperationException("a ValueTask can be awaited only once; call AsTask() to use its result several times");
 
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
     {
