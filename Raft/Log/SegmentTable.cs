@@ -17,7 +17,8 @@ internal sealed class SegmentTable
 
     public Segment? Newest { get; private set; }
 
-    public IReadOnlyCollection<Segment> All => _inOrder;
+    /// <summary>The oldest first; only for reading. An interface would box its enumerator in each turn of the loop.</summary>
+    public Queue<Segment> All => _inOrder;
 
     public Segment this[uint lowNumber]
     {
