@@ -68,6 +68,8 @@ internal sealed class Child : IDisposable
         return start;
     }
 
+    public StreamWriter Input => _process.StandardInput;
+
     public StreamReader Output => _process.StandardOutput;
 
     public int Id => _process.Id;

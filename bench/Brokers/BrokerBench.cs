@@ -28,6 +28,9 @@ internal static class BrokerBench
         new(64, 1, 256, ReadPercent: 90),
     ];
 
+    /// <summary>The time under load in which three nodes on two cores optimize their write path.</summary>
+    private static readonly TimeSpan s_compileTime = TimeSpan.FromSeconds(30);
+
     private static readonly Load s_warmUp = new(4, 16, 256);
 
     private static readonly (string Name, bool IsInstalled, Func<TemporaryFolder, CancellationToken, Task<IBroker>> Start)[] s_systems =
@@ -111,7 +114,12 @@ internal static class BrokerBench
             // Young processes compile their code while they work.
             foreach (var broker in brokers)
             {
-                _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, (broker is WwBroker ? 6 : 1) * time, cancellationToken);
+                _ = await s_warmUp.RunAsync(
+                    broker,
+                    TimeSpan.Zero,
+                    broker is WwBroker && time.TotalSeconds >= 1 ? s_compileTime : time,
+                    cancellationToken
+                );
             }
 
             var rows = new List<(Load Load, List<Load.Measured> Medians)>();

@@ -46,6 +46,13 @@ internal static class EmbedBench
         await using var host = await EmbeddedHost.StartAsync(stop);
         var loads = await HostLoads.OpenAsync(host.Node.Session, stop);
         var (rows, columns, isRight) = (new AllocationRows(loads, isSmoke), new List<List<double>>(), true);
+        if (!isSmoke && parts.Contains("bytes"))
+        {
+            await loads.FillKeyHistoryAsync(stop);
+            // Single commands fill the cache of the log with other chunks than batches do.
+            await loads.PublishAsync(Wetware.Raft.Log.LogLimits.CacheBytesDefault / HostLoads.PayloadBytes, published: null, stop);
+        }
+
         foreach (var (i, role) in s_roles.Index())
         {
             await (
@@ -82,21 +89,21 @@ internal static class EmbedBench
 
     private static async Task<bool> MeasureBytesAsync(AllocationRows rows, string role, List<double> column, CancellationToken stop)
     {
-        var (idle, isRight) = (await rows.MeasureIdleAsync(stop), true);
+        var isRight = true;
         foreach (var row in rows.All)
         {
-            var (bytes, isWithinLimit) = await rows.RunAsync(row, idle, stop);
+            var bytes = await rows.RunAsync(row, stop);
             column.Add(bytes);
-            isRight &= isWithinLimit;
-            if (!isWithinLimit)
+            if (bytes >= row.BytesMax)
             {
+                isRight = false;
                 await Console.Error.WriteLineAsync(
                     Invariant($"bench: {role}: {row.Name} allocates {bytes:N1} B; the limit is {row.BytesMax}")
                 );
             }
         }
 
-        column.Add(idle);
+        column.Add(await rows.MeasureIdleAsync(stop));
         return isRight;
     }
 

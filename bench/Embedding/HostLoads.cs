@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Client;
+using Wetware.Protocol.Queues;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Bench.Embedding;
@@ -45,6 +46,15 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
             Check(await session.Keys.PutAsync(Key, _payload, cancellationToken: stop) > 0);
         }
     }
+
+    /// <summary>A node keeps recent values for watches. Puts have no steady state until that memory is full.</summary>
+    public Task FillKeyHistoryAsync(CancellationToken stop) =>
+        Parallel.ForAsync(
+            0,
+            (int)(QueueLimits.ChangeBytesMax / PayloadBytes),
+            new ParallelOptions { MaxDegreeOfParallelism = InFlight, CancellationToken = stop },
+            async (i, token) => await session.Keys.PutAsync($"orders/{i % 1_000:0000}", _payload, cancellationToken: token)
+        );
 
     public async Task PutSpanAsync(int count, CancellationToken stop)
     {

@@ -8,10 +8,13 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>The most important first. Together they take about nine minutes on two cores.</summary>
+    /// <summary>The most important first. Together they take about fifteen minutes on two cores.</summary>
     private static readonly string[] s_lines =
     [
         "broker --rounds 3 --seconds 1 --load publish --load end --load keys",
+        "machine",
+        "embed bytes",
+        "footprint",
         "cluster gaps --rounds 3",
         "rpc compare 3",
         "crawl --pages 10000 --runs 3",

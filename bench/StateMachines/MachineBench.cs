@@ -1,14 +1,15 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Globalization;
-using Wetware.Bench.Brokers;
+using Wetware.Bench.Embedding;
+using Wetware.Bench.Start;
 using Wetware.Tooling;
+using static System.FormattableString;
 
 namespace Wetware.Bench.StateMachines;
 
 /// <summary>
 /// A replicated state machine of an application in three processes over loopback, with TLS and synced logs. Callers in the leader's process
-/// execute commands of 16 bytes in a closed loop. Fails if Wetware's machine has not counted each command once.
+/// execute commands of 16 bytes in a closed loop. Fails if Wetware's machine has not counted each command once, or if a command allocates.
 /// </summary>
 internal static class MachineBench
 {
@@ -19,131 +20,89 @@ internal static class MachineBench
 
     public static Command Command()
     {
-        var command = SmokeOption.Command(
-            "machine",
-            "A replicated state machine in three processes, through the public API, beside DotNext.Net.Cluster.",
-            isSmoke => RunAsync(isSmoke ? 0.2 : 5).GetAwaiter().GetResult()
-        );
-        var arguments = new Argument<string[]>("arguments");
+        var (smoke, arguments) = (new SmokeOption(), new Argument<string[]>("arguments"));
         var member = new Command("member", "One of the three processes.") { arguments };
         member.Hidden = true;
         member.SetAction((parsed, _) => ServeAsync(parsed.GetValue(arguments)!));
-        command.Add(member);
+        var command = new Command(
+            "machine",
+            "A replicated state machine in three processes, through the public API, beside DotNext.Net.Cluster."
+        )
+        {
+            smoke,
+            member,
+        };
+        command.SetAction((parsed, stop) => RunAsync(parsed.GetValue(smoke), stop));
         return command;
     }
 
-    private static async Task<int> RunAsync(double seconds)
+    private static async Task<int> RunAsync(bool isSmoke, CancellationToken stop)
     {
-        var (ours, theirs) = (await MeasureAsync(Ours, seconds), await MeasureAsync(Rival, seconds));
-        Console.WriteLine(
-            $"three processes over loopback, mutual TLS 1.3, synced; commands of 16 B from the leader's process, {seconds} s each"
-        );
-        Console.WriteLine("| in flight | Wetware op/s | DotNext op/s | times as fast | Wetware B/op | DotNext B/op |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
-        foreach (var (callers, one, other) in s_inFlight.Zip(ours, theirs))
-        {
-            Console.WriteLine(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"| {callers} | {one.Rate:0} | {other.Rate:0} | {one.Rate / other.Rate:0.0} | {one.Bytes:0} | {other.Bytes:0} |"
-                )
-            );
-        }
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(TimeSpan.FromMinutes(6));
+        using var folder = new TemporaryFolder();
+        using var ours = new MemberGroup(Ours, folder.Take(), limit.Token);
+        await ours.AddAsync();
+        var isRight = await GateAsync(ours, 0, "a single node");
+        await ours.CompleteAsync();
+        isRight &= await GateAsync(ours, ours.Leader, "the leader");
+        isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower");
 
-        return 0;
+        var rivalFolder = Directory.CreateDirectory(folder.Take()).FullName;
+        DotNextMember.Prepare(rivalFolder);
+        using var theirs = new MemberGroup(Rival, rivalFolder, limit.Token);
+        await theirs.CompleteAsync();
+        await CompareAsync([ours, theirs], rounds: isSmoke ? 1 : 3, milliseconds: isSmoke ? 50 : 1_000);
+        return isRight ? 0 : 1;
     }
 
-    private static async Task<List<(double Rate, double Bytes)>> MeasureAsync(string system, double seconds)
+    private static async Task<bool> GateAsync(MemberGroup group, int member, string role)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        var (folder, ports, members) = (Directory.CreateTempSubdirectory("ww-bench-machine-"), Servers.FreePorts(3), new List<Child>());
-        try
+        var bytes = (await group.AskAsync(member, MemberProcess.Gate))[0];
+        await Console.Error.WriteLineAsync(
+            Invariant($"a command on {role} allocates {bytes:N1} B; the limit is {AllocationMeter.Amortized}")
+        );
+        return bytes < AllocationMeter.Amortized;
+    }
+
+    /// <summary>The systems take turns, and each cell is from the round with the median rate.</summary>
+    private static async Task CompareAsync(MemberGroup[] groups, int rounds, int milliseconds)
+    {
+        // Young processes compile their code while they work.
+        await RoundAsync(s_inFlight[1], 6 * milliseconds);
+        Console.WriteLine("| in flight | Wetware | DotNext | Wetware / DotNext | Wetware allocates | DotNext allocates |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
+        foreach (var callers in s_inFlight)
         {
-            DotNextMember.Prepare(folder.FullName);
-            for (var i = 0; i < ports.Length; i++)
+            await RoundAsync(callers, milliseconds);
+            var all = new List<double[][]>();
+            while (all.Count < rounds)
             {
-                members.Add(
-                    new([
-                        "machine",
-                        "member",
-                        system,
-                        folder.FullName,
-                        $"{i}",
-                        seconds.ToString(CultureInfo.InvariantCulture),
-                        .. ports.Select(static port => $"{port}"),
-                    ])
-                );
-                await members[i].LineAsync(limit.Token);
+                all.Add(await RoundAsync(callers, milliseconds));
             }
 
-            var figures = await await Task.WhenAny(members.Select(member => member.LineAsync(limit.Token)));
-            return
-            [
-                .. figures
-                    .Split(' ')
-                    .Select(static text => double.Parse(text, CultureInfo.InvariantCulture))
-                    .Chunk(2)
-                    .Select(static row => (row[0], row[1])),
-            ];
+            var (one, other) = (Median(0), Median(1));
+            Console.WriteLine(
+                Invariant($"| {callers:N0} | {one[0]:N0}/s | {other[0]:N0}/s | {one[0] / other[0]:0.0} | {one[1]:N0} B | {other[1]:N0} B |")
+            );
+
+            double[] Median(int system) => all.Select(round => round[system]).OrderBy(static run => run[0]).ElementAt(rounds / 2);
         }
-        finally
+
+        async Task<double[][]> RoundAsync(int callers, int time)
         {
-            members.ForEach(static member => member.Dispose());
-            folder.Delete(recursive: true);
+            var request = Invariant($"{MemberProcess.Load} {callers} {time}");
+            return [await groups[0].AskAsync(groups[0].Leader, request), await groups[1].AskAsync(groups[1].Leader, request)];
         }
     }
 
-    /// <summary>Prints a line when it has started. The leader then prints another, with the rate and the bytes of each row.</summary>
     private static async Task ServeAsync(string[] arguments)
     {
         var (folder, index) = (arguments[1], int.Parse(arguments[2], CultureInfo.InvariantCulture));
-        var time = TimeSpan.FromSeconds(double.Parse(arguments[3], CultureInfo.InvariantCulture));
-        var ports = Array.ConvertAll(arguments[4..], static port => int.Parse(port, CultureInfo.InvariantCulture));
-        var orphaned = Task.Factory.StartNew(Console.In.ReadToEnd, TaskCreationOptions.LongRunning);
+        var ports = Array.ConvertAll(arguments[3..], static port => int.Parse(port, CultureInfo.InvariantCulture));
         await using var member = await (
             arguments[0] == Ours ? WetwareMember.StartAsync(folder, ports, index) : DotNextMember.StartAsync(folder, ports, index)
         );
-        Console.WriteLine("started");
-        await await Task.WhenAny(orphaned, LoadAsync(member, time));
-        await orphaned;
-    }
-
-    private static async Task LoadAsync(IMember member, TimeSpan time)
-    {
-        await member.LeadAsync();
-        var (figures, total) = (new List<double>(), 0L);
-        foreach (var inFlight in s_inFlight)
-        {
-            var callers = Enumerable.Range(0, inFlight).Select(_ => member.NewCaller(new byte[16])).ToArray();
-            total += await DriveAsync(callers, time / 2);
-            var (allocated, clock) = (GC.GetTotalAllocatedBytes(precise: true), Stopwatch.StartNew());
-            var count = await DriveAsync(callers, time);
-            figures.AddRange(count / clock.Elapsed.TotalSeconds, (double)(GC.GetTotalAllocatedBytes(precise: true) - allocated) / count);
-            total += count;
-        }
-
-        if (await member.CountAsync() is { } counted && counted != total)
-        {
-            throw new InvalidOperationException($"{total} commands have returned, but the machine has counted {counted}");
-        }
-
-        Console.WriteLine(string.Join(' ', figures.Select(static figure => figure.ToString(CultureInfo.InvariantCulture))));
-    }
-
-    private static async Task<long> DriveAsync(Func<ValueTask>[] callers, TimeSpan time)
-    {
-        var clock = Stopwatch.StartNew();
-        return (await Task.WhenAll(callers.Select(CallAsync))).Sum();
-
-        async Task<long> CallAsync(Func<ValueTask> execute)
-        {
-            var count = 0L;
-            do
-            {
-                await execute();
-                count++;
-            } while (clock.Elapsed < time);
-            return count;
-        }
+        await MemberProcess.ServeAsync(member);
     }
 }

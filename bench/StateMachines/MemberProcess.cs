@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using System.Globalization;
+using Wetware.Bench.Embedding;
+using static System.FormattableString;
+
+namespace Wetware.Bench.StateMachines;
+
+/// <summary>One of the three processes. It prints a line when it has started, answers each line of its input, and ends with that.</summary>
+internal static class MemberProcess
+{
+    /// <summary>Asks whether the member leads all three.</summary>
+    public const string Leads = "leads";
+
+    /// <summary>Asks for the bytes per command of <see cref="AllocationMeter.GateAsync"/>.</summary>
+    public const string Gate = "gate";
+
+    /// <summary>With the callers and the milliseconds: asks for the rate, and the bytes per command.</summary>
+    public const string Load = "load";
+
+    private const int GateCallers = 64;
+    private const int GateCommands = 32 * GateCallers;
+
+    public static async Task ServeAsync(IMember member)
+    {
+        var leading = member.LeadAsync();
+        Console.WriteLine("started");
+        while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } line)
+        {
+            await (leading.IsCompleted ? leading : Task.CompletedTask);
+            Console.WriteLine(
+                line.Split(' ') switch
+                {
+                    [Leads] => leading.IsCompleted ? "1" : "0",
+                    [Gate] => Invariant($"{await GateAsync(member)}"),
+                    [Load, var callers, var time] => await LoadAsync(member, Number(callers), TimeSpan.FromMilliseconds(Number(time))),
+                    _ => throw new InvalidDataException($"unknown request '{line}'"),
+                }
+            );
+        }
+
+        static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+    }
+
+    private static Task<double> GateAsync(IMember member)
+    {
+        return AllocationMeter.GateAsync(() => AllocationMeter.MeasureAsync(GateCommands, RunAsync, default), AllocationMeter.Amortized);
+
+        Task RunAsync(int count, Action done, CancellationToken _) => DriveAsync(member, GateCallers, own =>
+            {
+                done();
+                return own < count / GateCallers;
+            });
+    }
+
+    private static async Task<string> LoadAsync(IMember member, int callers, TimeSpan time)
+    {
+        var before = await member.CountAsync();
+        var (allocated, clock) = (AllocationMeter.Total, Stopwatch.StartNew());
+        var count = await DriveAsync(member, callers, _ => clock.Elapsed < time);
+        var figures = Invariant($"{count / clock.Elapsed.TotalSeconds} {(double)(AllocationMeter.Total - allocated) / count}");
+        return await member.CountAsync() - before is { } counted && counted != count
+            ? throw new InvalidOperationException($"{count} commands have returned, but the machine has counted {counted}")
+            : figures;
+    }
+
+    /// <summary>Each caller executes commands while a function of their number says so. Returns the number of all.</summary>
+    private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn)
+    {
+        return (await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => CallAsync(member.NewCaller(new byte[16]))))).Sum();
+
+        async Task<long> CallAsync(Func<ValueTask> execute)
+        {
+            var count = 0L;
+            do
+            {
+                await execute();
+            } while (goesOn(++count));
+            return count;
+        }
+    }
+}
