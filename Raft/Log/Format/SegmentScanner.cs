@@ -171,6 +171,8 @@ internal ref struct SegmentScanner
             _tornBytes = Evidence(out var stray) ? 0 : Written();
             if (stray > 0)
             {
+                // The batch before it was synced, and must not be written again: behind the hole, it would count as newer than the loss.
+                _lastRecordBytes = 0;
                 Hole(stray + 1);
             }
 
