@@ -52,6 +52,7 @@ public sealed class HistoryFileTests
     [InlineData("{'process':0,'type':'ok','f':'read'}", 1, "has not invoked")]
     [InlineData("{'process':0,'type':'done','f':'read'}", 1, "'type' must be")]
     [InlineData("{'process':0,'f':'read','start':2,'end':1}", 1, "before")]
+    [InlineData("{'process':0,'f':'read','val':2,'start':1,'end':2}\n{'process':0,'f':'write','val':1,'start':3,'end':4}", 2, "'value'")]
     [InlineData("0 :invoke :read nil\n0 :invoke :read nil", 2, "line 1 has completed")]
     [InlineData("0 :invoke :read nil\r0 :ok :write 1", 2, "another call")]
     [InlineData("0 :invoke :write 1\n0 :ok :write 2", 2, "differs")]

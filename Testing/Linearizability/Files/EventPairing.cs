@@ -32,7 +32,7 @@ internal sealed class EventPairing
 
         if (next.Start is not null)
         {
-            var start = next.Start as long? ?? throw Bad(next, "'start' must be a whole number");
+            var start = next.Start as long? ?? throw Bad(next, "'start' must be a whole number, such as nanoseconds");
             var end = next.End as long? ?? (next.Type is "info" or "fail" ? start : throw Bad(next, "'end' must be a whole number"));
             Complete(
                 Invoke(next, start),

@@ -140,6 +140,16 @@ internal sealed class FileModels(List<Operation<FileCall, bool>> calls, CheckOpt
             ? throw new HistoryFormatException(call.EndLine, $"the value differs from that of the invocation in line {call.Line}")
             : "ok";
 
+    /// <summary>If a recorder has another name for the field, all calls write and read null, and every history is linearizable.</summary>
+    private void RequireValues()
+    {
+        var first = calls.FindIndex(static one => one.Input.Function is "write" or "put" or "add");
+        if (first >= 0 && calls.TrueForAll(static one => one.Input is { Argument: null, Value: null }))
+        {
+            throw new HistoryFormatException(calls[first].Input.Line, "no call has a 'value'; arguments and outputs belong in that field");
+        }
+    }
+
     private CheckResult Check<TState, TInput, TOutput>(
         Model<TState, TInput, TOutput> model,
         Func<Operation<FileCall, bool>, (TInput, TOutput)> translate,
@@ -156,6 +166,7 @@ internal sealed class FileModels(List<Operation<FileCall, bool>> calls, CheckOpt
             (lines[i], keys[i]) = (operation.Input.Line, keyed ? operation.Input.Key : null);
         }
 
+        RequireValues();
         return Checker.Check(new PartitionChecker<TState, TInput, TOutput>(model), history, new(lines, keys), options, cancellationToken);
     }
 }
