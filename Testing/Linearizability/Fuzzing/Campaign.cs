@@ -19,6 +19,9 @@ internal sealed class Campaign<TState, TInput, TOutput>(
     /// <summary>How many times more runs a simpler program gets. Missing its failure leaves the report longer than necessary.</summary>
     private const int ShrinkEffort = 5;
 
+    /// <summary>A program of this size is not worth repeating a pass for.</summary>
+    private const int FewCalls = 4;
+
     private static readonly TimeSpan s_programTime = TimeSpan.FromMilliseconds(100);
 
     private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model ?? throw new ArgumentNullException(nameof(model)));
@@ -65,18 +68,29 @@ internal sealed class Campaign<TState, TInput, TOutput>(
         // Most simpler programs fail at once, so a cheap pass comes first.
         foreach (var effort in new[] { 1, ShrinkEffort })
         {
-            for (var hasShrunk = true; hasShrunk && finding.CanShrink; )
+            for (var triesAgain = true; triesAgain && finding.CanShrink; )
             {
-                hasShrunk = false;
+                triesAgain = false;
                 foreach (
                     var simpler in program.Shrink(_calls.Shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout)
                 )
                 {
                     if (await TryAsync(runner, simpler, effort).ConfigureAwait(false) is { } again)
                     {
-                        (program, finding, hasShrunk) = (simpler, again, true);
+                        (program, finding, triesAgain) = (simpler, again, true);
                         break;
                     }
+                }
+
+                // If even the failing program passes, other work may keep its threads apart. Then the pass has proved nothing.
+                if (
+                    !triesAgain
+                    && effort == ShrinkEffort
+                    && program.Count > FewCalls
+                    && Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout
+                )
+                {
+                    triesAgain = await TryAsync(runner, program, effort: 1).ConfigureAwait(false) is null;
                 }
             }
         }

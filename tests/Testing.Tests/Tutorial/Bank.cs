@@ -15,11 +15,8 @@ internal class Bank
             return call.Amount == 0 ? balance : 0;
         }
 
-        Audit();
         Balances[call.From] = balance - call.Amount;
         Balances[call.To] += call.Amount;
         return ++Receipts;
     }
-
-    protected virtual void Audit() { }
 }

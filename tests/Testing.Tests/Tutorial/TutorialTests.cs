@@ -6,17 +6,20 @@ namespace Wetware.Testing.Tests.Tutorial;
 public sealed class TutorialTests(ITestOutputHelper output)
 {
     [Fact]
+    [Long]
     public void A_lost_update_is_found()
     {
+        Assert.SkipWhen(Environment.ProcessorCount < 2, "a race between a few instructions needs two cores");
+        // On a busy machine, the threads rarely run at the same time.
         var options = new FuzzOptions
         {
             Seed = 1,
-            Runs = 3,
+            Programs = 2_000,
             ShrinkTimeout = TimeSpan.FromMinutes(2),
         };
         var failure = Assert.Throws<LinearizabilityException>(() =>
         {
-            Ledger.Spec.Fuzz(Ledger.Calls, () => new SharedBank(), (bank, call) => bank.Execute(call), options);
+            Ledger.Spec.Fuzz(Ledger.Calls, () => new Bank(), (bank, call) => bank.Execute(call), options);
         });
         Expect(failure, "not linearizable");
     }
