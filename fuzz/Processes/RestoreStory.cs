@@ -13,7 +13,7 @@ namespace Wetware.Fuzz.Processes;
 /// An operator restores any earlier backup again and again, while one client publishes, consumes and watches with the handles that it has.
 /// Each payload names its queue. No message may reach another queue, no ack may end another message, and nobody may go quiet.
 /// </summary>
-internal sealed class RestoreStory(Cluster cluster, WetwareClient client, CancellationToken end)
+internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Chain chain, CancellationToken end)
 {
     private const string Key = "round";
     private static readonly TimeSpan s_progress = TimeSpan.FromSeconds(60);
@@ -53,10 +53,12 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Cancel
 
         await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, stop);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var story = new RestoreStory(cluster, client, end.Token);
+        var chain = new Chain(client.Session, await client.Session.Queues.OpenAsync("chain", default, stop), end.Token);
+        var story = new RestoreStory(cluster, client, chain, end.Token);
         try
         {
-            story._workers.Add(story.RepeatAsync(story.WatchAsync));
+            Func<Task>[] work = [story.WatchAsync, chain.AppendAsync, chain.WatchAsync, chain.ReadAsync];
+            story._workers.AddRange(work.Select(story.RepeatAsync));
             for (var round = 1; round <= rounds; round++)
             {
                 await story.RoundAsync(round, new Prng(random.Next()));
@@ -113,13 +115,14 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Cancel
             throw new ProcessFailure($"queue {decoy.Name} has messages of another queue");
         }
 
-        Console.WriteLine($"round {round}: backup {backup + 1} is restored; {_acked.Count} queues and the watch continue");
+        Console.WriteLine($"round {round}: backup {backup + 1} is restored; {_acked.Count} queues, the watches and the reader continue");
     }
 
-    private Task ProgressAsync()
+    private async Task ProgressAsync()
     {
-        var before = _acked.ToDictionary(StringComparer.Ordinal);
-        return UntilAsync(() => before.All(queue => _acked[queue.Key] >= queue.Value + 10), "a queue has gone quiet");
+        var (before, written) = (_acked.ToDictionary(StringComparer.Ordinal), chain.Written);
+        await UntilAsync(() => chain.Watched > written && chain.Read > written, "the watch or the reader of the chain has gone quiet");
+        await UntilAsync(() => before.All(queue => _acked[queue.Key] >= queue.Value + 10), "a queue has gone quiet");
     }
 
     private async Task UntilAsync(Func<bool> holds, string otherwise)

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host;
 using Wetware.Linearizability;
 using Wetware.Testing;
 using Wetware.Tooling;
@@ -7,7 +9,7 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Watches;
 
 /// <summary>
-/// Transactions over several keys and a queue, watches and readers, on a test cluster whose leader is killed, paused and cut off.
+/// Transactions over several keys and queues, watches and readers, on a test cluster whose nodes are killed, paused and cut off.
 /// Snapshots are frequent, so logs are compacted and nodes restart from snapshots.
 /// </summary>
 internal static class ClientFuzz
@@ -25,13 +27,18 @@ internal static class ClientFuzz
         Console.WriteLine($"fuzz clients --seed {seed} --faults {faults}");
         await using var cluster = await TestCluster.StartAsync(3, static (options, _) => options with { SnapshotEntries = 40 });
         var (random, journal) = (new Prng(seed), await cluster.Session.Queues.OpenAsync("journal"));
-        var (writers, observers) = (new Transactions(cluster.Session, journal), new Observers(cluster.Session, journal));
+        MessageQueue[] lanes = [await cluster.Session.Queues.OpenAsync("even"), await cluster.Session.Queues.OpenAsync("odd")];
+        var (writers, observers) = (new Transactions(cluster.Session, journal, lanes), new Observers(cluster.Session, journal));
         using var writing = new CancellationTokenSource();
         var clients = Enumerable.Range(0, 3).Select(client => writers.RunAsync(client, random.Fork(), writing.Token)).ToArray();
         for (var fault = 0; fault < faults; fault++)
         {
             await Task.Delay(500);
-            await StrikeAsync(cluster, (seed + (ulong)fault) % 3);
+            await StrikeAsync(
+                cluster,
+                (seed + (ulong)fault) % 3,
+                random.Chance(0.7) ? await cluster.GetLeaderAsync() : cluster.Nodes[random.Between(0, 2)]
+            );
         }
 
         await writing.CancelAsync();
@@ -43,21 +50,20 @@ internal static class ClientFuzz
         return result.Verdict == Verdict.Linearizable && trouble is null ? 0 : 1;
     }
 
-    private static async Task StrikeAsync(TestCluster cluster, ulong kind)
+    private static async Task StrikeAsync(TestCluster cluster, ulong kind, WetwareNode node)
     {
-        var leader = await cluster.GetLeaderAsync();
-        cluster.Partition(kind == 0 ? [leader] : []);
+        cluster.Partition(kind == 0 ? [node] : []);
         await (
             kind switch
             {
-                1 => cluster.PauseAsync(leader),
-                2 => cluster.KillAsync(leader),
+                1 => cluster.PauseAsync(node),
+                2 => cluster.KillAsync(node),
                 _ => Task.CompletedTask,
             }
         );
         await cluster.GetLeaderAsync();
         await Task.Delay(500);
         cluster.Heal();
-        await (kind == 2 ? cluster.RestartAsync(leader) : Task.CompletedTask);
+        await (kind == 2 ? cluster.RestartAsync(node) : Task.CompletedTask);
     }
 }

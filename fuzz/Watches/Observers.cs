@@ -2,25 +2,35 @@ using Wetware.Client;
 
 namespace Wetware.Fuzz.Watches;
 
-/// <summary>A watch and two readers that run until the last transaction. One reader starts again from its offset every few messages.</summary>
+/// <summary>Two watches and two readers that run until the last transaction. One of each resumes from its position again and again.</summary>
 internal sealed class Observers(WetwareSession session, MessageQueue journal)
 {
-    private readonly Task<List<KeyChange>> _watch = WatchAsync(session);
+    private readonly Task<List<KeyChange>>[] _watches = [WatchAsync(session, 0, int.MaxValue), WatchAsync(session, 0, 10)];
     private readonly Task<List<Transaction>>[] _readers = [ReadAsync(journal, int.MaxValue), ReadAsync(journal, 7)];
 
     /// <summary>Compares what they saw with the committed transactions. Returns null if nothing is missing, repeated or out of order.</summary>
     public async Task<string?> FindFaultAsync(Transaction[] order)
     {
-        await Task.WhenAll([_watch, .. _readers]).WaitAsync(TimeSpan.FromMinutes(1));
+        await Task.WhenAll([.. _watches, .. _readers]).WaitAsync(TimeSpan.FromMinutes(1));
         if ((await Task.WhenAll(_readers)).Any(read => !read.SequenceEqual(order)))
         {
             return "a reader differs from the journal";
         }
 
+        // A third watch resumes after the first listing. The nodes have compacted their logs and restarted since.
+        var seen = await Task.WhenAll(_watches);
+        var early = seen[0][..(seen[0].FindIndex(static change => change.Kind == KeyChangeKind.Listed) + 1)];
+        var late = await WatchAsync(session, early[^1].Revision + 1, int.MaxValue).WaitAsync(TimeSpan.FromMinutes(1));
+        early.AddRange(late);
+        return seen.Append(early).Select(changes => FindFault(changes, order)).FirstOrDefault(static fault => fault is not null);
+    }
+
+    private static string? FindFault(List<KeyChange> changes, Transaction[] order)
+    {
         // A listing is the state after some transaction, and the changes continue from there.
         var expected = order.SelectMany(static one => new[] { ($"k/{one.First}", one.Id), ($"k/{one.Second}", one.Id) }).ToArray();
         var (next, listing) = (0, default(Dictionary<string, int>));
-        foreach (var change in await _watch)
+        foreach (var change in changes)
         {
             if (change.Kind == KeyChangeKind.Reset)
             {
@@ -54,17 +64,23 @@ internal sealed class Observers(WetwareSession session, MessageQueue journal)
 
     private static int IdOf(KeyChange change) => BitConverter.ToInt32(change.Value.Span);
 
-    private static async Task<List<KeyChange>> WatchAsync(WetwareSession session)
+    /// <summary>The number of changes before each resumption is even, so that it falls between two transactions.</summary>
+    private static async Task<List<KeyChange>> WatchAsync(WetwareSession session, ulong from, int changesEach)
     {
         var (changes, isListing, last) = (new List<KeyChange>(), false, 0);
-        await foreach (var change in session.Keys.ListAndWatchAsync("k/"))
+        for (; last < 2; from = changes[^1].Revision + 1)
         {
-            changes.Add(change);
-            isListing = change.Kind == KeyChangeKind.Reset || (isListing && change.Kind != KeyChangeKind.Listed);
-            last += change.Kind == KeyChangeKind.Put && IdOf(change) == Transaction.LastId ? 1 : 0;
-            if (last >= 2 && !isListing)
+            var count = 0;
+            await foreach (var change in session.Keys.ListAndWatchAsync("k/", from))
             {
-                break;
+                changes.Add(change);
+                isListing = change.Kind == KeyChangeKind.Reset || (isListing && change.Kind != KeyChangeKind.Listed);
+                count = isListing || change.Kind == KeyChangeKind.Listed ? 0 : count + 1;
+                last += change.Kind == KeyChangeKind.Put && IdOf(change) == Transaction.LastId ? 1 : 0;
+                if ((last >= 2 && !isListing) || count == changesEach)
+                {
+                    break;
+                }
             }
         }
 

@@ -6,12 +6,12 @@ using Wetware.Linearizability;
 namespace Wetware.Fuzz.Watches;
 
 /// <summary>
-/// Conditional transactions over keys and a queue. One model has the whole state, so a linearizable history is strictly serializable. A
-/// read returns an id, and a transaction its place in the journal, or -1 after a conflict.
+/// Conditional transactions over keys and queues. One model has the whole state, so a linearizable history is strictly serializable. A
+/// read returns an id, and a transaction its places in two queues, or -1 after a conflict.
 /// </summary>
-internal sealed class Transactions(WetwareSession session, MessageQueue journal)
+internal sealed class Transactions(WetwareSession session, MessageQueue journal, MessageQueue[] lanes)
 {
-    private readonly Recorder<Transaction, long> _history = new();
+    private readonly Recorder<Transaction, (long, long)> _history = new();
     private int _ids;
 
     public async Task RunAsync(int client, Prng random, CancellationToken stop)
@@ -28,12 +28,23 @@ internal sealed class Transactions(WetwareSession session, MessageQueue journal)
     public async Task<CheckResult> EndAsync()
     {
         await TransactAsync(0, Transaction.LastId, 0, 0);
-        var initial = ((ImmutableArray<int>)[.. new int[Transaction.Keys]], 0L);
-        var model = Model.Create<(ImmutableArray<int> Ids, long Length), Transaction, long>(initial, static (state, call) => call.Id == 0
-                ? (state, state.Ids[call.Condition])
-            : state.Ids[call.Condition] != call.Expected ? (state, -1)
-            : ((state.Ids.SetItem(call.First, call.Id).SetItem(call.Second, call.Id), state.Length + 1), state.Length));
+        var model = Model.Create<State, Transaction, (long, long)>(new([.. new int[Transaction.Keys]], [0, 0]), Step);
         return (model with { IsReadOnly = static call => call.Id == 0 }).Check(_history.ToHistory());
+    }
+
+    private static (State, (long, long)) Step(State state, Transaction call)
+    {
+        var (ids, lengths) = state;
+        if (call.Id == 0 || ids[call.Condition] != call.Expected)
+        {
+            return (state, (call.Id == 0 ? ids[call.Condition] : -1, 0));
+        }
+
+        var next = new State(
+            ids.SetItem(call.First, call.Id).SetItem(call.Second, call.Id),
+            lengths.SetItem(call.Lane, lengths[call.Lane] + 1)
+        );
+        return (next, (lengths.Sum(), lengths[call.Lane]));
     }
 
     private async Task TransactAsync(int client, int id, int condition, int first)
@@ -47,7 +58,7 @@ internal sealed class Transactions(WetwareSession session, MessageQueue journal)
             first,
             (first + 1) % Transaction.Keys
         );
-        read.Complete(call.Expected);
+        read.Complete((call.Expected, 0));
         var write = _history.Begin(client, call);
         try
         {
@@ -57,15 +68,18 @@ internal sealed class Transactions(WetwareSession session, MessageQueue journal)
                 .Put($"k/{call.First}", BitConverter.GetBytes(id))
                 .Put($"k/{call.Second}", BitConverter.GetBytes(id))
                 .Publish(journal, call.Encode())
+                .Publish(lanes[call.Lane], call.Encode())
                 .CommitAsync();
-            write.Complete((long)published[0].Offset);
+            write.Complete(((long)published[0].Offset, (long)published[1].Offset));
         }
         catch (WetwareException failure) when (failure.Reason is FailureReason.Conflict or FailureReason.OutcomeUnknown)
         {
             if (failure.Reason == FailureReason.Conflict)
             {
-                write.Complete(-1);
+                write.Complete((-1, 0));
             }
         }
     }
+
+    private sealed record State(ImmutableArray<int> Ids, ImmutableArray<long> LaneLengths);
 }
