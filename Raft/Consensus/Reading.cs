@@ -84,7 +84,7 @@ internal static class Reading
     /// Whether no other leader can have been elected yet. After answering a round, voters wait for an election timeout. Counting in whole
     /// ticks can be off by one at either end, so two ticks are subtracted besides the drift.
     /// </summary>
-    private static bool HasLease(RaftCore core)
+    public static bool HasLease(RaftCore core)
     {
         if (core.Config.ReadMode != ReadMode.LeaseBased || core.IsLeaseVoid)
         {

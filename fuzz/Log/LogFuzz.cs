@@ -45,6 +45,23 @@ internal static class LogFuzz
         return 0;
     }
 
+    /// <summary>Tries a log alone, in the states that a short run of a cluster does not reach. Returns the failure, or null.</summary>
+    public static string? Try(ulong seed)
+    {
+        try
+        {
+            new RepairTrial(seed).Run();
+            new HoleTrial(seed).Run();
+            new SnapshotTrial(seed).Run();
+            new LongLogTrial(seed).Run();
+            return Crash(seed) ?? FailSync(seed);
+        }
+        catch (LogFailure failure)
+        {
+            return failure.Message;
+        }
+    }
+
     /// <summary>Several power failures, each possibly during the recovery from the previous one.</summary>
     private static string? Crash(ulong seed)
     {

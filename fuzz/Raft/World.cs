@@ -56,6 +56,6 @@ internal enum World
     /// <summary>Everything is drawn, but only a random subset of the faults happens, and often (swarm testing, Groce et al. 2012).</summary>
     Swarm,
 
-    /// <summary>Successive seeds go through all other kinds.</summary>
+    /// <summary>Successive seeds go through all other kinds. Each also tries a log alone.</summary>
     Mix,
 }

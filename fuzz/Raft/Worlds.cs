@@ -24,6 +24,11 @@ internal static class Worlds
     /// <param name="kind">The kind of world to draw.</param>
     public static Simulation Start(ulong seed, SimulationOptions? options = null, IWorkload? workload = null, World kind = World.Any)
     {
+        if (kind == World.Mix && Log.LogFuzz.Try(seed) is { } failure)
+        {
+            throw new SimulationFailure($"a log alone: {failure}");
+        }
+
         var agenda = new Agenda(seed);
         var drawn = Draw(kind == World.Mix ? s_mix[seed % (ulong)s_mix.Length] : kind, ref agenda.Random);
         return new(agenda, options ?? drawn with { ChecksRules = true }, () => workload ?? DrawWorkload(ref agenda.Random));
@@ -97,6 +102,9 @@ internal static class Worlds
             StrayChance = 0.02 + (0.2 * random.NextDouble()),
             Duplication = 0.5,
             SplitsBatches = true,
+            MessageBytesMax = random.Chance(0.5) ? random.Below(300) : 1 << 20,
+            // In other worlds, a witness is the last member to which a leader sends.
+            Witness = random.Chance(0.5) ? new(1) : NodeId.None,
             PreVote = drawn.PreVote,
             CheckQuorum = drawn.CheckQuorum,
             ReadMode = drawn.ReadMode,

@@ -5,7 +5,8 @@ namespace Wetware.Testing.Disks;
 /// <summary>The content of a file, as programs see it and as it is on the disk.</summary>
 internal sealed class SimulatedInode(int sectorBytes)
 {
-    private readonly SortedSet<int> _dirty = [];
+    // The numbers of the unsynced sectors, ascending.
+    private readonly List<int> _dirty = [];
     private byte[] _visible = [];
     private byte[] _durable = [];
     private long _durableLength;
@@ -20,7 +21,7 @@ internal sealed class SimulatedInode(int sectorBytes)
     {
         var copy = new SimulatedInode(sectorBytes) { Name = Name, Length = Length };
         (copy._visible, copy._durable, copy._durableLength, copy._lastSync) = ([.. _visible], [.. _durable], _durableLength, _lastSync);
-        copy._dirty.UnionWith(_dirty);
+        copy._dirty.AddRange(_dirty);
         return copy;
     }
 
@@ -44,7 +45,10 @@ internal sealed class SimulatedInode(int sectorBytes)
         Length = Math.Max(Length, end);
         for (var sector = (int)(offset / sectorBytes); sector * (long)sectorBytes < end; sector++)
         {
-            _dirty.Add(sector);
+            if (_dirty.BinarySearch(sector) is < 0 and var missing)
+            {
+                _dirty.Insert(~missing, sector);
+            }
         }
     }
 
@@ -71,7 +75,7 @@ internal sealed class SimulatedInode(int sectorBytes)
 
     public void Sync()
     {
-        _lastSync = _dirty.Count > 0 ? (_dirty.Min, _dirty.Max) : _lastSync;
+        _lastSync = _dirty.Count > 0 ? (_dirty[0], _dirty[^1]) : _lastSync;
         foreach (var sector in _dirty)
         {
             Persist(sector);

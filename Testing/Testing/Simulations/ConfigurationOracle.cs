@@ -24,6 +24,18 @@ internal sealed class ConfigurationOracle : RuleOracle
 
     public override void Turned(SimMember member, in MemberState before, in MemberState now)
     {
+        if (now.Role == Role.Leader && (!before.Leads(now.Term) || now.Last != before.Last))
+        {
+            member.Oracle.Require(
+                Count(member, now.PendingChange > now.Applied ? now.PendingChange : now.Applied, now.Last.Index) == 0,
+                $"leader {member.Id} does not wait for a configuration change in its log"
+            );
+        }
+
+        member.Oracle.Require(
+            now.Role != Role.Leader || now.Config.Voters.Contains(member.Id) || now.Config.VotersOutgoing.Contains(member.Id),
+            $"node {member.Id} leads although it is no voter"
+        );
         if (before.Config == now.Config)
         {
             if (before.Role == Role.Follower && now.Role is Role.PreCandidate or Role.Candidate)

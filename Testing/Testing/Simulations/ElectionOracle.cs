@@ -32,6 +32,11 @@ internal sealed class ElectionOracle(Simulation world) : RuleOracle
             Leads(member, leader, now.Term);
         }
 
+        if (member.LostUpTo > now.Last.Index && member.Raft.Core.IsPromotable)
+        {
+            throw member.Oracle.Failure($"node {member.Id} would campaign although it has lost entries up to {member.LostUpTo}");
+        }
+
         if (now.Term == before.Term && before.Vote != NodeId.None && now.Vote != before.Vote)
         {
             throw member.Oracle.Failure($"node {member.Id} takes back its vote for {before.Vote} in term {now.Term}");

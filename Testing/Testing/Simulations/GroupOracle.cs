@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -320,11 +321,11 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         Require(applied >= index, $"read {number} was answered with the state after {applied}, which is before {index}");
     }
 
-    public void Require(bool condition, string otherwise)
+    public void Require(bool condition, [InterpolatedStringHandlerArgument(nameof(condition))] ref FailureMessage otherwise)
     {
         if (!condition)
         {
-            throw Failure(otherwise);
+            throw Failure(otherwise.ToStringAndClear());
         }
     }
 

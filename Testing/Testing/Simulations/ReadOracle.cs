@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Raft;
+using Wetware.Raft.Consensus;
 
 namespace Wetware.Testing.Simulations;
 
@@ -31,6 +32,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         {
             case MessageType.MsgHeartbeat:
                 Of(message.Term).SentAt.TryAdd(message.Context, Now);
+                Of(message.Term).SentAtTick.TryAdd(message.Context, member.Raft.Core.Ticks);
                 break;
             case MessageType.MsgHeartbeatResp when LeaseMicros > 0:
                 var lease = (message.Term, Of(message.Term).SentAt.GetValueOrDefault(message.Context) + LeaseMicros);
@@ -88,6 +90,10 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         if (now.Role == Role.Leader)
         {
             Leads(member, now);
+            if (Reading.HasLease(member.Raft.Core))
+            {
+                HoldsLease(member, now);
+            }
         }
     }
 
@@ -127,6 +133,22 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         }
     }
 
+    /// <summary>A lease must hold until the next tick of the slowest clock. Few reads arrive just when one is wrong.</summary>
+    private void HoldsLease(SimMember member, in MemberState now)
+    {
+        var (led, tickMicros) = (Of(now.Term), SimulationOptions.TickMicros * (1 + world.Options.ClockDrift));
+        bool IsBound(NodeId voter) =>
+            voter == member.Id
+            || (
+                led.SentAtTick.TryGetValue(led.Answered.GetValueOrDefault(voter), out var tick)
+                && (member.Raft.Core.Ticks + 1 - tick) * tickMicros <= LeaseMicros
+            );
+        member.Oracle.Require(
+            led.TransferredAt is null && IsQuorum(now.Config, IsBound),
+            $"leader {member.Id} relies on a lease that binds no quorum"
+        );
+    }
+
     private Leadership Of(Term term) => _terms.TryGetValue(term, out var known) ? known : _terms[term] = new();
 
     private sealed class Leadership
@@ -138,6 +160,9 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
 
         /// <summary>When each round of heartbeats was sent.</summary>
         public Dictionary<ulong, long> SentAt { get; } = [];
+
+        /// <summary>The same by the clock of the leader.</summary>
+        public Dictionary<ulong, ulong> SentAtTick { get; } = [];
 
         /// <summary>The highest round whose answer has arrived from each member.</summary>
         public Dictionary<NodeId, ulong> Answered { get; } = [];

@@ -15,6 +15,14 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
     public override void Sent(SimMember member, in Message message)
     {
         Note(member.Raft.HardState.Commit, isLeader: member.Raft.SoftState.Role == Role.Leader);
+        if (message is { Type: MessageType.MsgAppResp, Context: Message.LostEntries } && message.Term == member.Raft.HardState.Term)
+        {
+            member.Oracle.Require(
+                member.Raft.IsRepairing || member.Raft.Core.Agreed > LogIndex.Zero,
+                $"node {member.Id} reports lost entries, but would vote without them"
+            );
+        }
+
         if (message is not { Type: MessageType.MsgAppResp, Reject: false } || message.Term != member.Raft.HardState.Term)
         {
             return;
@@ -47,6 +55,7 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
             throw member.Oracle.Failure($"node {member.Id} commits {now.Commit}, but no leader has committed more than {_commit}");
         }
 
+        member.Oracle.Require(member.Raft.Core.Apply.Applying >= now.Applied, $"node {member.Id} would apply {now.Applied} again");
         if (member.Acknowledged.Term == now.Term && now.Last.Index < member.Acknowledged.Index)
         {
             throw member.Oracle.Failure($"node {member.Id} drops entry {member.Acknowledged.Index} in the term of its acknowledgement");

@@ -42,7 +42,8 @@ internal static class SimStart
             PreVote = options.PreVote,
             CheckQuorum = options.CheckQuorum,
             ReadMode = options.ReadMode,
-            LeaseDriftTicks = 2,
+            // The least that covers the drift of two clocks. A reserve would hide a lease that is too long.
+            LeaseDriftTicks = 1,
         };
         member.Forget();
         var raft = new RawNode(config);

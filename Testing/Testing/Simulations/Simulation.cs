@@ -56,6 +56,7 @@ internal sealed class Simulation
                     new ConfigurationOracle(),
                     new ReplicationOracle(this),
                     new ReadOracle(this),
+                    new RestartOracle(),
                     Recovery,
                 ];
             }
@@ -136,7 +137,7 @@ internal sealed class Simulation
         for (var group = 0; group < _groups.Length; group++)
         {
             var trouble = _workloads[group].Check();
-            Oracles[group].Require(trouble is null, trouble ?? "");
+            Oracles[group].Require(trouble is null, $"{trouble}");
         }
     }
 

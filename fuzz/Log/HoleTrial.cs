@@ -1,0 +1,101 @@
+using Wetware.Core;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Fuzz.Log;
+
+/// <summary>
+/// Loses whole batches, which are zeroed or overwritten by an earlier one, also at the end of a segment. Each later start must doubt all
+/// that they could have changed, until a later record settles it.
+/// </summary>
+internal sealed class HoleTrial(ulong seed)
+{
+    private const int Sector = 512;
+    private const int BatchBytes = 2 * Sector;
+
+    /// <summary>Each has a batch of its own. With the batch of the link, they fill the first segment.</summary>
+    private const int Entries = 6;
+
+    private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 16 * Sector };
+
+    private readonly SimulatedDisk _disk = new(seed);
+    private Prng _random = new(seed);
+
+    public void Run()
+    {
+        var (isVoteLater, isSnapshotLater) = (_random.Chance(0.5), _random.Chance(0.3));
+        var (count, last) = (_random.Between(1, 2), _random.Between(Entries - 1, Entries));
+        Write(isVoteLater, isSnapshotLater);
+        Lose(last - count + 1, count);
+        for (var life = 0; life < 2; life++)
+        {
+            using var log = WriteAheadLog.Open(_disk, s_options);
+            var group = log.Group(new(1));
+            LogFailure.Unless(log.Recovery.LostBatches == (ulong)count && log.Group(new(2)).IsHardStateUnknown);
+            LogFailure.Unless(group.IsHardStateUnknown == !isVoteLater && group.IsTailUncertain == (last == Entries && !isSnapshotLater));
+            LogFailure.Unless(isSnapshotLater ? !group.HasUnknown : group is { HasUnknown: true, LastIndex.Value: 1 });
+            // Nothing is replayed that the links skip: it may not be on the disk.
+            LogFailure.Unless(log.Recovery.Bytes == (2 * s_options.SegmentBytes) - Sector);
+            if (!isSnapshotLater)
+            {
+                // A leader fills the hole. What is stored behind it may not follow these entries.
+                group.DoubtBehindLost();
+                group.Append(2, 2, (ulong)last);
+                LogFailure.Unless(group.LastIndex.Value == (ulong)last);
+            }
+
+            _disk.Crash();
+        }
+    }
+
+    private void Write(bool isVoteLater, bool isSnapshotLater)
+    {
+        using var log = WriteAheadLog.Open(_disk, s_options);
+        var group = log.Group(new(1));
+        for (var index = 1UL; index <= Entries; index++)
+        {
+            group.Append(1, index, index);
+            if (index == 1)
+            {
+                group.SetHardState(new(new(1), new(1), new(1)));
+            }
+
+            log.Commit();
+        }
+
+        if (isVoteLater)
+        {
+            group.SetHardState(new(new(2), new(2), new(1)));
+        }
+
+        if (isSnapshotLater)
+        {
+            using var writer = log.Snapshots.Begin(group.Id, new(new(Entries + 1), new(1), ConfState.Empty));
+            group.Install(writer.Complete());
+        }
+
+        log.Group(new(2)).Append(1, 1, 1);
+        log.Commit();
+        _disk.Crash();
+    }
+
+    private void Lose(int first, int count)
+    {
+        var bytes = _disk.Contents(FileNames.Segment(1));
+        var hole = bytes.AsSpan(Sector + (first * BatchBytes), count * BatchBytes);
+        hole.Clear();
+        if (_random.Chance(0.5))
+        {
+            bytes.AsSpan(Sector + BatchBytes, BatchBytes).CopyTo(hole);
+        }
+
+        if (_random.Chance(0.3))
+        {
+            // The length of the link record, whose copy must stand in.
+            bytes[Sector + 4] ^= 1;
+        }
+
+        _disk.Replace(FileNames.Segment(1), bytes);
+    }
+}

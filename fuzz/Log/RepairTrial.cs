@@ -1,0 +1,117 @@
+using Wetware.Core;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Fuzz.Log;
+
+/// <summary>Damages chosen entries. A scrub and a recovery must report exactly those, and each kind of repair must bring them back.</summary>
+internal sealed class RepairTrial(ulong seed)
+{
+    private const int Last = 8;
+    private const int Bytes = 100;
+
+    private readonly SimulatedDisk _disk = new(seed);
+    private Prng _random = new(seed);
+
+    public void Run()
+    {
+        var first = LogIndex.Zero;
+        ulong[] victims = [.. Enumerable.Range(0, 3).Select(_ => (ulong)_random.Between(3, Last)).Distinct().Order()];
+        Live(
+            (log, group) =>
+            {
+                group.Append(1, 1, Last, Bytes);
+                group.Compact(new(2));
+                LogFailure.Unless(group.Locate(default, long.MaxValue) is null && group.ReadStored(new(Last)) is null);
+                log.Commit();
+                group.SetHardState(new(new(1), default, new(Last)));
+                log.Commit();
+                Scrub(group, victims);
+            }
+        );
+        Live(
+            (log, group) =>
+            {
+                LogFailure.Unless(
+                    group.Unknown().SequenceEqual(victims.Select(static index => new UnknownEntry(new(index), new(1), Bytes)))
+                );
+                LogFailure.Unless(log.Recovery.DamagedRecords == victims.Length && group.StoredLast.Value == Last);
+                LogFailure.Unless(group.LastIndex.Value == victims[0] - 1 && group.Term(new(victims[0]), out _) == LogRead.Unavailable);
+                LogFailure.Unless(log.Recovery.LostBatches == 0);
+                Repair(log, group, victims);
+                first = group.FirstIndex;
+                log.Commit();
+            }
+        );
+        Live((_, group) => LogFailure.Unless(!group.HasUnknown && Logs.Dump(group).Count == Last + 1 - (int)first.Value));
+    }
+
+    private void Live(Action<WriteAheadLog, GroupLog> life)
+    {
+        using var log = WriteAheadLog.Open(_disk, Logs.Small);
+        life(log, log.Group(new(1)));
+        _disk.Crash();
+    }
+
+    private void Scrub(GroupLog group, ulong[] victims)
+    {
+        var (name, all) = (FileNames.Segment(1), group.Locate(default, long.MaxValue)!);
+        LogFailure.Unless(all.Next.Value == Last + 1 && all.Bytes == group.Bytes && all.FindDamaged() is null);
+        foreach (var index in victims)
+        {
+            _disk.CorruptAt(name, _disk.Contents(name).AsSpan().IndexOf(Logs.Payload(1, index, Bytes)) + _random.Between(0, Bytes - 1));
+            LogFailure.Unless(all.FindDamaged()?.Value == index);
+            LogFailure.Unless(group.Locate(new(index), 0) is { } one && one.Next.Value == index + 1 && one.FindDamaged()?.Value == index);
+        }
+
+        for (var index = 0UL; index <= Last + 1; index++)
+        {
+            LogFailure.Unless(group.ReadStored(new(index)).HasValue == (index is > 2 and <= Last && !victims.Contains(index)));
+        }
+
+        if (new LogIndex(victims[0]) is var cold && cold < group.FirstCached)
+        {
+            LogFailure.Unless(group.Entries(cold, cold.Next, 0, new()) == LogRead.Unavailable && group.LastIndex == cold.Previous);
+            LogFailure.Unless(group.Unknown().Any(entry => entry.Index == cold));
+        }
+    }
+
+    private void Repair(WriteAheadLog log, GroupLog group, ulong[] victims)
+    {
+        LogFailure.Unless(group.CorrectBits(Bytes - 1) == 0);
+        LogFailure.Unless(!group.TryRestore(new(victims[0]), new byte[Bytes]) && !group.TryRestore(new(victims[0]), new byte[Bytes + 1]));
+        switch (_random.Below(4))
+        {
+            case 0:
+                LogFailure.Unless(group.CorrectBits(Bytes) == victims.Length);
+                break;
+            case 1:
+                for (var index = 0UL; index <= Last + 1; index++)
+                {
+                    LogFailure.Unless(group.TryRestore(new(index), Logs.Payload(1, index, Bytes)) == victims.Contains(index));
+                }
+
+                break;
+            case 2:
+                foreach (var index in victims)
+                {
+                    LogFailure.Unless(group.LastIndex.Value == index - 1);
+                    using var writer = log.Snapshots.Begin(group.Id, new(new(index), new(1), ConfState.Empty));
+                    group.CompactUnder(writer.Complete());
+                }
+
+                LogFailure.Unless(group.LastIndex.Value == Last && !group.LacksSnapshot);
+                break;
+            default:
+                foreach (var index in victims)
+                {
+                    LogFailure.Unless(group.LastIndex.Value == index - 1);
+                    group.Append(1, index, index, Bytes);
+                }
+
+                LogFailure.Unless(group.LastIndex.Value == Last && group.Bytes == group.Locate(default, long.MaxValue)!.Bytes);
+                break;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using Wetware.Fuzz.Log;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Format;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Raft.Tests.Log;
+
+public sealed class FormatEdgeTests
+{
+    [Fact]
+    public void A_record_is_intact_only_as_a_whole_and_in_its_own_segment()
+    {
+        var (bytes, salt) = (new byte[RecordHeader.Padded(64)], SegmentHeader.Salt(1, 1));
+        new RecordHeader { Type = RecordType.Entry, Length = 64 }.Write(bytes, Logs.Payload(1, 1, 64), salt);
+        Assert.Equal(
+            [bytes.Length],
+            Enumerable.Range(0, bytes.Length + 1).Where(length => RecordHeader.IsIntact(bytes.AsSpan(0, length), salt))
+        );
+        Assert.False(RecordHeader.IsIntact(bytes, SegmentHeader.Salt(2, 1)) || RecordHeader.IsIntact(bytes, SegmentHeader.Salt(1, 2)));
+    }
+
+    [Theory]
+    [InlineData(112, false)]
+    [InlineData(128, true)]
+    [InlineData(136, false)]
+    public void A_small_segment_has_at_least_eight_whole_sectors(int sectors, bool canBeSmall) =>
+        Assert.Equal(canBeSmall, new SegmentSizes(Logs.Small with { SegmentBytes = sectors * 512 }).IsSmall(sectors * 512 / 16));
+
+    [Fact]
+    public unsafe void Buffers_start_at_a_page()
+    {
+        for (var length = 1; length < 10; length++)
+        {
+            fixed (byte* start = new AlignedBytes(length).Slice(0, length))
+            {
+                Assert.Equal(0, (long)start % 4096);
+            }
+        }
+    }
+
+    /// <summary>A digit is a slot with that sequence and term, "-" is blank, and "x" is damaged. A term of -1 means a refusal.</summary>
+    [Theory]
+    [InlineData("12", 2)]
+    [InlineData("32", 3)]
+    [InlineData("1x", 1)]
+    [InlineData("x2", 2)]
+    [InlineData("1", 1)]
+    [InlineData("x-", 0)]
+    [InlineData("-x", 0)]
+    [InlineData("xx", -1)]
+    [InlineData("1234", -1)]
+    public void The_newer_readable_slot_of_a_groups_only_pair_counts(string slots, int term)
+    {
+        var (disk, bytes) = (new SimulatedDisk(1), new byte[512 * slots.Length]);
+        WriteAheadLog.Open(disk, Logs.Small).Dispose();
+        foreach (var (i, slot) in slots.Index().Where(one => one.Item != '-'))
+        {
+            var number = (ulong)(slot - '0');
+            new StateSlot
+            {
+                Group = new(1),
+                Sequence = number,
+                HardState = new(new(number), default, default),
+            }.Write(bytes.AsSpan(512 * i, 512), slot == 'x' ? 0 : StateSlot.Salt(Logs.Identity.Incarnation));
+        }
+
+        disk.Replace(FileNames.State, bytes);
+        if (term < 0)
+        {
+            Assert.Throws<LogFormatException>(() => WriteAheadLog.Open(disk, Logs.Small));
+            return;
+        }
+
+        using var log = WriteAheadLog.Open(disk, Logs.Small);
+        Assert.Equal((ulong)term, log.Group(new(1)).HardState.Term.Value);
+    }
+}
