@@ -10,13 +10,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        run: [raft --minutes 30, hostile --minutes 30, mutants]
+        run: [raft soak --minutes 30, hostile --minutes 30, clients --faults 100, operator restore, mutants, mutants generated]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: dotnet build
       - run: dotnet run -c Release --no-build --project fuzz -- ${{ matrix.run }}
+      - if: always() && matrix.run == 'mutants generated'
+        uses: actions/upload-artifact@v7
+        with: { name: mutants, path: artifacts/mutants/*/report.txt }
   bench:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -32,8 +32,8 @@ internal static class MutantFuzz
         command.SetAction(parsed =>
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
-        command.Add(Generated.MutationRun.Command());
-        command.Add(Generated.SimulatorProcess.Command());
+        command.Add(new Generated.MutationCommand());
+        command.Add(Generated.TrialServer.Command());
         return command;
     }
 

@@ -15,16 +15,24 @@ internal sealed class Child : IDisposable
 
     private readonly Process _process;
 
-    public Child(IEnumerable<string> arguments, params (string Name, string Value)[] variables)
+    public Child(IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["DOTNET_GCHeapHardLimit"] = HeapMax, ["DOTNET_gcConcurrent"] = "0" },
+            Environment =
+            {
+                ["DOTNET_GCHeapHardLimit"] = HeapMax,
+                ["DOTNET_gcConcurrent"] = "0",
+                // Simulated files are large and short-lived. On the large object heap, they would cause a full collection every few runs.
+                ["DOTNET_GCLOHThreshold"] = "200000",
+                ["DOTNET_GCgen0size"] = "4000000",
+                ["DOTNET_TieredPGO"] = "0",
+                ["WW_SEED"] = "1",
+            },
         };
-        Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value);
         _process = Process.Start(start)!;
         _process.BeginErrorReadLine();
     }
@@ -32,15 +40,6 @@ internal sealed class Child : IDisposable
     public StreamWriter Input => _process.StandardInput;
 
     public StreamReader Output => _process.StandardOutput;
-
-    public int ExitCode
-    {
-        get
-        {
-            _process.WaitForExit();
-            return _process.ExitCode;
-        }
-    }
 
     /// <summary>Waits for something that the process does. The limit counts its processor time, so a busy machine kills no mutant.</summary>
     public bool TryWait(Task task, TimeSpan limit)

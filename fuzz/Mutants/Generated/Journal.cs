@@ -1,9 +1,13 @@
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>What is known about each mutant. Each result is appended to a file at once, so that a run can be resumed.</summary>
+/// <summary>
+/// What is known about each mutant and trial. Each result is appended to a file at once, so that a run can be resumed. Safe for concurrent
+/// use.
+/// </summary>
 internal sealed class Journal
 {
     private readonly string _path;
+    private readonly Lock _lock = new();
     private readonly Dictionary<(string Id, string Fact), string> _facts = [];
 
     public Journal(string path, bool resumes)
@@ -20,12 +24,23 @@ internal sealed class Journal
         File.WriteAllLines(path, _facts.Select(static known => $"{known.Key.Id}\t{known.Key.Fact}\t{known.Value}"));
     }
 
-    /// <summary>The value of a fact about a mutant; null if it is unknown.</summary>
-    public string? Find(Mutation mutant, string fact) => _facts.GetValueOrDefault((mutant.Id, fact));
-
-    public void Add(Mutation mutant, string fact, string value)
+    /// <summary>The value of a fact; null if it is unknown.</summary>
+    public string? Find(string id, string fact)
     {
-        var text = _facts[(mutant.Id, fact)] = value.Replace('\t', ' ');
-        File.AppendAllLines(_path, [$"{mutant.Id}\t{fact}\t{text}"]);
+        lock (_lock)
+        {
+            return _facts.GetValueOrDefault((id, fact));
+        }
+    }
+
+    /// <summary>Records a fact, and returns its value.</summary>
+    public string Add(string id, string fact, string value)
+    {
+        lock (_lock)
+        {
+            var text = _facts[(id, fact)] = value.Replace('\t', ' ');
+            File.AppendAllLines(_path, [$"{id}\t{fact}\t{text}"]);
+            return text;
+        }
     }
 }

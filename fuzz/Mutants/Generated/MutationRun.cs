@@ -1,149 +1,106 @@
-using System.CommandLine;
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Globalization;
-using Wetware.Tooling;
+using System.Text.Json;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>Measures the simulator and the tests of Raft with a sample of generated mutants.</summary>
-internal sealed class MutationRun(Schemata schemata, Journal journal, Dictionary<string, Label> labels)
+/// <summary>Runs the trials that a journal lacks, with a process for each core, for a limited time.</summary>
+internal sealed class MutationRun(Schemata schemata, Journal journal, int steps, TimeSpan time) : IDisposable
 {
-    private const double KilledShareMin = 0.95;
-    private const double SafetyShareMin = 0.90;
-
-    /// <summary>The seeds for a mutant that is labelled as safe: one round of the mix, which could refute the label.</summary>
-    private const int SeedsForSafe = 20;
-
     private const string BySimulator = "simulator";
     private const string ByTests = "tests";
 
-    public static Command Command()
-    {
-        var seed = new Option<ulong>("--seed") { Description = "Chooses the sample.", DefaultValueFactory = _ => 1 };
-        var count = new CountOption("--count", 300, "The number of mutants that compile.", min: 1);
-        var seeds = new CountOption("--seeds", 100, "The most seeds for each mutant.");
-        var steps = new CountOption("--steps", 20_000, "The events of each seed.", min: 1);
-        var alone = new Option<bool>("--simulator-only") { Description = "Does not run the tests of Raft on the survivors." };
-        var resume = new Option<bool>("--resume")
-        {
-            Description = "Keeps the kills of the last run, and skips what the same build has passed.",
-        };
-        var command = new Command("generated", "A sample of mechanical changes of Raft, for the simulator and the tests.")
-        {
-            seed,
-            count,
-            seeds,
-            steps,
-            alone,
-            resume,
-        };
-        command.SetAction(parsed =>
-        {
-            try
-            {
-                var folder = Directory
-                    .CreateDirectory(Path.Combine(Sources.Root(), "artifacts", "mutants", $"{parsed.GetValue(seed)}"))
-                    .FullName;
-                var schemata = Schemata.Build(parsed.GetValue(seed), parsed.GetValue(count));
-                var tests = parsed.GetValue(alone) ? null : new RaftTests(Path.Combine(folder, "tests"), schemata.Image);
-                var run = new MutationRun(schemata, new(Path.Combine(folder, "journal.tsv"), parsed.GetValue(resume)), Label.ReadAll());
-                File.WriteAllLines(Path.Combine(folder, "sample.txt"), schemata.Mutants.Select(static mutant => $"{mutant}"));
-                run.Simulate(folder, parsed.GetValue(seeds), parsed.GetValue(steps));
-                if (tests is not null)
-                {
-                    run.Test(tests);
-                }
+    /// <summary>Each process compiles the code for itself, and may take 2 GiB.</summary>
+    private const int ProcessesMax = 4;
 
-                return run.Report(hasTested: tests is not null) ? 0 : 1;
-            }
-            catch (MutantException failure)
-            {
-                Console.Error.WriteLine("fuzz mutants: " + failure.Message);
-                return 2;
-            }
-        });
-        return command;
-    }
+    private readonly Dictionary<string, Label> _labels = Label.ReadAll();
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly TrialProcess[] _processes =
+    [
+        .. Enumerable.Range(0, Math.Min(Environment.ProcessorCount, ProcessesMax)).Select(_ => new TrialProcess(schemata.Image, steps)),
+    ];
 
-    private static bool Print(string what, int killed, int missed, double shareMin = 0)
-    {
-        var share = killed + missed == 0 ? 1 : (double)killed / (killed + missed);
-        var goal = shareMin > 0 ? string.Create(CultureInfo.InvariantCulture, $" (at least {shareMin:0%})") : "";
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {killed} of {killed + missed}, {share:0.0%}{goal}"));
-        return share >= shareMin;
-    }
+    /// <summary>Whether the time has ended before the trials.</summary>
+    public bool IsUnfinished { get; private set; }
 
-    private Fate FateOf(Mutation mutant) =>
-        new(mutant, journal.Find(mutant, BySimulator), journal.Find(mutant, ByTests), labels.GetValueOrDefault(mutant.Id));
+    /// <summary>In the order of the mutants' numbers.</summary>
+    public Fate[] Fates =>
+        Array.ConvertAll(schemata.Mutants, one => new Fate(
+            one,
+            journal.Find(one.Id, BySimulator),
+            journal.Find(one.Id, ByTests),
+            _labels.GetValueOrDefault(one.Id)
+        ));
 
     /// <summary>Each seed runs all mutants that are left, so most of them cost one run.</summary>
-    private void Simulate(string folder, int seeds, int steps)
+    /// <param name="seeds">The number of seeds.</param>
+    /// <param name="safeSeeds">The number for a mutant that is labelled as safe. They could refute the label.</param>
+    public void Simulate(int seeds, int safeSeeds)
     {
-        var image = Path.Combine(folder, Schemata.Assembly + ".dll");
-        File.WriteAllBytes(image, schemata.Image);
-        using var simulator = new SimulatorProcess(image, steps);
-        var passed = $"passed {steps} {typeof(Testing.Simulator).Module.ModuleVersionId} {typeof(Raft.Worlds).Module.ModuleVersionId}";
-        for (var seed = 1UL; seed <= (ulong)seeds; seed++)
+        var build = BuildOf($"{steps} {typeof(Testing.Simulator).Module.ModuleVersionId} {typeof(Raft.Worlds).Module.ModuleVersionId}");
+        for (var seed = 1; seed <= seeds && !IsUnfinished; seed++)
         {
-            byte[]? reached = null;
-            foreach (var (number, mutant) in schemata.Mutants.Index())
+            var left = Fates
+                .Index()
+                .Where(one => one.Item.Simulator is null && (seed <= safeSeeds || one.Item.Label is not { IsSafe: true }))
+                .Where(one => int.Parse(journal.Find(one.Item.Mutant.Id, build) ?? "0", CultureInfo.InvariantCulture) < seed)
+                .ToArray();
+            Console.Error.WriteLine($"{_clock.Elapsed:hh\\:mm\\:ss} seed {seed}: {left.Length} mutants to try");
+            ForEach(left, (process, one) =>
             {
-                var fate = FateOf(mutant);
-                var isDone = ulong.Parse(journal.Find(mutant, passed) ?? "0", CultureInfo.InvariantCulture) >= seed;
-                if (!isDone && fate.Simulator is null && (seed <= SeedsForSafe || fate.Label is not { IsSafe: true }))
-                {
-                    reached ??= simulator.Reach(seed);
-                    var failure = reached[number] == 0 ? null : simulator.Kill(number, seed);
-                    journal.Add(mutant, failure is null ? passed : BySimulator, failure ?? $"{seed}");
-                }
-            }
-
-            Console.Error.WriteLine($"seed {seed}: {schemata.Mutants.Count(mutant => FateOf(mutant).Simulator is null)} mutants are left");
+                var failure = process.Kill(one.Index, Measure(process, $"seed {seed}", build));
+                journal.Add(one.Item.Mutant.Id, failure is null ? build : BySimulator, failure ?? $"{seed}");
+            });
         }
     }
 
-    private void Test(RaftTests tests)
+    /// <summary>Each survivor runs the tests that reach it, the quickest first.</summary>
+    public void Test(RaftTests tests)
     {
-        foreach (var (number, mutant) in schemata.Mutants.Index())
+        var (build, baselines) = (BuildOf($"{tests.Build}"), new ConcurrentBag<Baseline>());
+        ForEach(tests.Names, (process, name) => baselines.Add(Measure(process, name, build)));
+        var left = Fates
+            .Index()
+            .Where(one =>
+                one.Item is { IsKilled: false, Label: not { IsEquivalent: true } } && journal.Find(one.Item.Mutant.Id, build) is null
+            )
+            .OrderBy(one => baselines.Where(test => test.Reaches(one.Index)).Sum(static test => test.Time.Ticks))
+            .ToArray();
+        Console.Error.WriteLine($"{_clock.Elapsed:hh\\:mm\\:ss} {baselines.Count} tests: {left.Length} mutants to try");
+        ForEach(left, (process, one) =>
         {
-            if (FateOf(mutant) is { IsKilled: false, Label: not { IsEquivalent: true } } && journal.Find(mutant, tests.Build) is null)
-            {
-                var failure = tests.Kill(number);
-                journal.Add(mutant, failure is null ? tests.Build : ByTests, failure ?? "passed");
-            }
-        }
+            var failure = baselines
+                .OrderBy(static test => test.Time)
+                .Select(test => process.Kill(one.Index, test))
+                .FirstOrDefault(static found => found is not null);
+            journal.Add(one.Item.Mutant.Id, failure is null ? build : ByTests, failure ?? "passed");
+        });
     }
 
-    /// <summary>A survivor without a label counts as one that changes behaviour and breaks safety.</summary>
-    private bool Report(bool hasTested)
-    {
-        Fate[] fates =
-        [
-            .. schemata
-                .Mutants.OrderBy(static mutant => mutant.File, StringComparer.Ordinal)
-                .ThenBy(static mutant => mutant.Node.SpanStart)
-                .Select(FateOf),
-        ];
-        Array.ForEach(fates, static fate => Console.WriteLine($"{fate.Mutant}\n    {fate}"));
-        Console.WriteLine($"{fates.Length} mutants of {schemata.Population} mutations; the labels of survivors are model-labelled");
-        var missed = fates.Count(static fate => fate is { Simulator: null, Label: not { IsSafe: true } });
-        var isEnough = Print(
-            "the simulator, of those that break safety",
-            fates.Count(static fate => fate.BreaksSafety),
-            missed,
-            SafetyShareMin
-        );
-        _ = Print("the same without assertions and crashes", fates.Count(static fate => fate.IsFoundByOracle), missed);
-        if (hasTested)
-        {
-            var changing = fates.Count(static fate => fate is { IsKilled: false, Label: not { IsEquivalent: true } });
-            isEnough &= Print(
-                "with the tests, of those that change behaviour",
-                fates.Count(static fate => fate.IsKilled),
-                changing,
-                KilledShareMin
-            );
-        }
+    public void Dispose() => Array.ForEach(_processes, static process => process.Dispose());
 
-        return isEnough;
+    private string BuildOf(string trials) => $"{Path.GetFileNameWithoutExtension(schemata.Image)} {trials}";
+
+    private Baseline Measure(TrialProcess process, string trial, string build) =>
+        JsonSerializer.Deserialize<Baseline>(
+            journal.Find(trial, build) ?? journal.Add(trial, build, JsonSerializer.Serialize(process.Measure(trial)))
+        )!;
+
+    private void ForEach<T>(IEnumerable<T> items, Action<TrialProcess, T> action)
+    {
+        var left = new ConcurrentQueue<T>(items);
+        Task.WhenAll(_processes.Select(process => Task.Factory.StartNew(() => Work(process), TaskCreationOptions.LongRunning)))
+            .GetAwaiter()
+            .GetResult();
+        IsUnfinished |= !left.IsEmpty;
+
+        void Work(TrialProcess process)
+        {
+            while (_clock.Elapsed < time && left.TryDequeue(out var item))
+            {
+                action(process, item);
+            }
+        }
     }
 }

@@ -1,88 +1,73 @@
+using System.Reflection;
+using System.Runtime.Loader;
+
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>A copy of the built tests of Raft, with the <see cref="Schemata"/> in place of Raft. Only classes that reach a mutant run.</summary>
+/// <summary>Calls the built tests of Raft directly. Their own runner would need a process, and seconds, for each mutant.</summary>
 internal sealed class RaftTests
 {
-    private const string Program = "Wetware.Raft.Tests.dll";
+    private readonly Dictionary<string, (MethodInfo Method, object?[] Arguments)> _tests;
 
-    /// <summary>Processor time. All tests together take a part of it.</summary>
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(45);
-
-    private readonly string _folder;
-    private readonly Lazy<(string Name, byte[] Reached)[]> _classes;
-
+    /// <param name="context">Has the build of Raft to test.</param>
     /// <exception cref="MutantException">The tests are not built.</exception>
-    public RaftTests(string folder, byte[] image)
+    public RaftTests(AssemblyLoadContext context)
     {
-        var built = Path.Combine(Sources.Root(), "tests/Raft.Tests/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
-        if (!File.Exists(Path.Combine(built, Program)))
-        {
-            throw new MutantException("build tests/Raft.Tests first, or add --simulator-only");
-        }
+        var folder = Path.Combine(Sources.Root(), "tests/Raft.Tests/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
+        context.Resolving += (_, name) => Load(name.Name);
+        var assembly = Load("Wetware.Raft.Tests") ?? throw new MutantException("build tests/Raft.Tests first, or add --simulator-only");
+        Build = assembly.ManifestModule.ModuleVersionId;
+        _tests = (
+            from type in assembly.GetExportedTypes()
+            from method in type.GetMethods()
+            from row in RowsOf(method).Index()
+            select KeyValuePair.Create($"{type.Name}.{method.Name}#{row.Index}", (method, row.Item))
+        ).ToDictionary(StringComparer.Ordinal);
 
-        foreach (var file in Directory.GetFiles(built, "*", SearchOption.AllDirectories))
-        {
-            var copy = Path.Combine(folder, Path.GetRelativePath(built, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy, overwrite: true);
-        }
-
-        File.WriteAllBytes(Path.Combine(folder, Schemata.Assembly + ".dll"), image);
-        (_folder, _classes) = (folder, new(() => [.. Run(["-list", "classes"]).Lines.Where(IsClass).Select(name => (name, Reach(name)))]));
+        Assembly? Load(string? name) =>
+            Path.Combine(folder, name + ".dll") is var path && File.Exists(path) ? context.LoadFromAssemblyPath(path) : null;
     }
 
     /// <summary>Differs between builds of the tests.</summary>
-    public string Build =>
-        field ??= Convert.ToHexString(
-            System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(Path.Combine(_folder, Program))),
-            0,
-            8
-        );
+    public Guid Build { get; }
 
-    /// <summary>Returns the first test that fails with a mutant; null if all pass.</summary>
-    /// <exception cref="MutantException">A test fails without a mutant.</exception>
-    public string? Kill(int mutant)
+    /// <summary>Each fact, and each inline row of a theory.</summary>
+    public IEnumerable<string> Names => _tests.Keys;
+
+    /// <summary>Returns how a test fails; null if it passes or is skipped.</summary>
+    public string? Run(string name)
     {
-        string[] filters =
-        [
-            .. _classes
-                .Value.Where(one => one.Reached is [_, ..] && one.Reached[mutant] != 0)
-                .SelectMany(static one => new[] { "-class", one.Name }),
-        ];
-        return filters.Length == 0 ? null : Run(filters, (Schemata.ActiveVariable, $"{mutant}")).Failure;
-    }
-
-    private static bool IsClass(string line) =>
-        line.StartsWith("Wetware.", StringComparison.Ordinal) && !line.Contains(' ', StringComparison.Ordinal);
-
-    private byte[] Reach(string name)
-    {
-        var path = Path.Combine(_folder, "reached");
-        File.WriteAllBytes(path, []);
-        return Run(["-class", name], (Schemata.ReachedVariable, path)).Failure is { } failure
-            ? throw new MutantException($"a test fails without a mutant: {failure}")
-            : File.ReadAllBytes(path);
-    }
-
-    private (string[] Lines, string? Failure) Run(string[] arguments, params (string, string)[] variables)
-    {
-        using var child = new Child(
-            [Path.Combine(_folder, Program), "-noColor", "-stopOnFail", "-parallel", "none", .. arguments],
-            [
-                ("WW_SEED", "1"),
-                ("DOTNET_TieredPGO", "0"),
-                (Tooling.ConformanceFolder.Variable, Tooling.ConformanceFolder.FullPath),
-                .. variables,
-            ]
-        );
-        var output = child.Output.ReadToEndAsync();
-        if (!child.TryWait(output, s_limit))
+        var (method, arguments) = _tests[name];
+        var instance = Activator.CreateInstance(method.ReflectedType!);
+        using var owned = instance as IDisposable;
+        try
         {
-            return ([], "a test does not end");
+            (method.Invoke(instance, arguments) as Task)?.Wait();
+            return null;
+        }
+        catch (Exception failure) when (failure is TargetInvocationException or AggregateException)
+        {
+            return failure.InnerException!.GetType().Name is var kind && kind == "SkipException" ? null : kind;
+        }
+    }
+
+    private static IEnumerable<object?[]> RowsOf(MethodInfo method) =>
+        from attribute in method.GetCustomAttributes()
+        where attribute.GetType().Name is "FactAttribute" or "InlineDataAttribute"
+        let values = (object?[]?)attribute.GetType().GetProperty("Data")?.GetValue(attribute) ?? []
+        select method
+            .GetParameters()
+            .Select((to, i) => Converted(to.IsDefined(typeof(ParamArrayAttribute)) ? values[i..] : values[i], to.ParameterType))
+            .ToArray();
+
+    private static object? Converted(object? value, Type type)
+    {
+        if (value is not object?[] items || !type.IsArray)
+        {
+            return type.IsPrimitive ? Convert.ChangeType(value, type) : value;
         }
 
-        var lines = output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var failed = Array.Find(lines, static line => line.EndsWith("[FAIL]", StringComparison.Ordinal));
-        return (lines, child.ExitCode == 0 ? null : failed ?? "the process crashes");
+        var array = Array.CreateInstanceFromArrayType(type, items.Length);
+        items.CopyTo(array, 0);
+        return array;
     }
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -10,29 +12,36 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// </summary>
 /// <param name="Mutants">The sample. The number of a mutant is its index.</param>
 /// <param name="Population">The number of mutations from which it was drawn.</param>
-/// <param name="Image">The assembly.</param>
-internal sealed record Schemata(Mutation[] Mutants, int Population, byte[] Image)
+/// <param name="Image">The path of the assembly. Its name differs between samples and between versions of the sources.</param>
+internal sealed record Schemata(Mutation[] Mutants, int Population, string Image)
 {
     public const string Assembly = "Wetware.Raft";
 
-    /// <summary>The variable that has the number of the active mutant at the start of a process.</summary>
-    public const string ActiveVariable = "WW_MUTANT";
+    /// <summary>A mutant that runs more often in one trial is in an endless loop. An exception ends that sooner than a timeout.</summary>
+    private const int UsesMax = 50_000_000;
 
-    /// <summary>The variable that names a file. At its end, the process writes a byte for each mutant there: 1 if it was reached.</summary>
-    public const string ReachedVariable = "WW_MUTANTS_REACHED";
-
-    /// <summary>Takes the first mutations of the seed's order that compile.</summary>
-    public static Schemata Build(ulong seed, int count)
+    /// <summary>Takes the first mutations of the seed's order that compile. A build of the same ones in the folder is used again.</summary>
+    public static Schemata Build(ulong seed, int count, string folder)
     {
         var raft = MutantCompiler.Load("Raft").AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count)));
         var all = Mutations.Shuffled(raft, seed);
+        var inputs = string.Concat(raft.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
+        var image = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(inputs)), 0, 8) + ".dll");
+        var list = Path.ChangeExtension(image, "txt");
+        if (File.Exists(list))
+        {
+            return new([.. all.IntersectBy(File.ReadLines(list), static one => one.Id)], all.Length, image);
+        }
+
         Mutation[] sample = [.. all.Where(mutation => Compiles(raft, mutation)).Take(count)];
         foreach (var file in sample.Index().GroupBy(static mutant => mutant.Item.Node.SyntaxTree))
         {
             raft = raft.ReplaceSyntaxTree(file.Key, Rewrite(file.Key, file));
         }
 
-        return new(sample, all.Length, MutantCompiler.Emit(raft, "the sample"));
+        File.WriteAllBytes(image, MutantCompiler.Emit(raft, "the sample"));
+        File.WriteAllLines(list, sample.Select(static one => one.Id));
+        return new(sample, all.Length, image);
     }
 
     private static bool Compiles(Compilation raft, Mutation mutation)
@@ -64,15 +73,15 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, byte[] Image
         $$"""
             internal static class MutantSwitch
             {
-                public static int Active = int.Parse(Environment.GetEnvironmentVariable("{{ActiveVariable}}") ?? "-1");
-                public static readonly byte[] Reached = new byte[{{count}}];
+                public static int Active = -1;
+                private static readonly byte[] Reached = new byte[{{count}}];
+                private static int s_uses;
 
-                static MutantSwitch()
+                public static byte[] Activate(int number)
                 {
-                    if (Environment.GetEnvironmentVariable("{{ReachedVariable}}") is { } path)
-                    {
-                        AppDomain.CurrentDomain.ProcessExit += (_, _) => File.WriteAllBytes(path, Reached);
-                    }
+                    (Active, s_uses) = (number, 0);
+                    Array.Clear(Reached);
+                    return Reached;
                 }
 
                 public static bool On(int number) => Pick(number, false, true);
@@ -85,7 +94,9 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, byte[] Image
                     }
 
                     Reached[number] = 1;
-                    return Active == number ? mutated : original;
+                    return Active != number ? original
+                        : ++s_uses < {{UsesMax}} ? mutated
+                        : throw new TimeoutException("no progress: a loop does not end");
                 }
             }
             """;

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using Wetware.Tooling;
+
+namespace Wetware.Fuzz.Mutants.Generated;
+
+/// <summary>Measures the simulator and the tests of Raft with a sample of generated mutants.</summary>
+internal sealed class MutationCommand : Command
+{
+    private const int UnfinishedExitCode = 3;
+
+    private readonly Option<ulong> _seed = new("--seed") { Description = "Chooses the sample.", DefaultValueFactory = _ => 1 };
+    private readonly CountOption _count = new("--count", 300, "The number of mutants that compile.", min: 1);
+    private readonly CountOption _seeds = new("--seeds", 100, "The most seeds for each mutant.");
+    private readonly CountOption _safeSeeds = new("--safe-seeds", 20, "The most seeds for a mutant that is labelled as safe.");
+    private readonly CountOption _steps = new("--steps", 10_000, "The events of each seed.", min: 1);
+    private readonly MinutesOption _minutes = new(100) { Description = "Stops after this time, with exit code 3." };
+    private readonly Option<bool> _alone = new("--simulator-only") { Description = "Does not run the tests of Raft on the survivors." };
+    private readonly Option<bool> _resume = new("--resume")
+    {
+        Description = "Keeps the kills of the last run, and skips what the same build has passed.",
+    };
+
+    public MutationCommand()
+        : base("generated", "A sample of mechanical changes of Raft, for the simulator and the tests.")
+    {
+        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _resume], Options.Add);
+        SetAction(parsed =>
+        {
+            try
+            {
+                return Run(parsed);
+            }
+            catch (MutantException failure)
+            {
+                Console.Error.WriteLine("fuzz mutants: " + failure.Message);
+                return 2;
+            }
+        });
+    }
+
+    private int Run(ParseResult parsed)
+    {
+        var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
+        var folder = Directory.CreateDirectory(Path.Combine(Sources.Root(), "artifacts", "mutants", $"{seed}")).FullName;
+        var schemata = Schemata.Build(seed, parsed.GetValue(_count), folder);
+        var tests = parsed.GetValue(_alone) ? null : new RaftTests(new MutantContext(Schemata.Assembly, File.ReadAllBytes(schemata.Image)));
+        var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));
+        using var run = new MutationRun(
+            schemata,
+            journal,
+            parsed.GetValue(_steps),
+            TimeSpan.FromMinutes(parsed.GetValue(_minutes)) - clock.Elapsed
+        );
+        run.Simulate(parsed.GetValue(_seeds), parsed.GetValue(_safeSeeds));
+        if (tests is not null)
+        {
+            run.Test(tests);
+        }
+
+        using var report = new StringWriter();
+        var isEnough = MutationReport.Write(report, run.Fates, schemata.Population, hasTested: tests is not null);
+        report.Write(run.IsUnfinished ? "UNFINISHED: continue with --resume\n" : "");
+        File.WriteAllText(Path.Combine(folder, "report.txt"), report.ToString());
+        Console.Write(report);
+        return run.IsUnfinished ? UnfinishedExitCode
+            : isEnough ? 0
+            : 1;
+    }
+}
