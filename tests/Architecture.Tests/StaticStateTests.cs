@@ -10,7 +10,21 @@ public class StaticStateTests
     /// <summary>The types that have static state, by its reason.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
-        ["pools of buffers"] = ["ByteArrays", "PageBuffers", "PooledCommand"],
+        ["pools of unused buffers and objects"] =
+        [
+            "ByteArrays",
+            "Continuations",
+            "Frame",
+            "FramedMessage",
+            "IncomingCall",
+            "OutgoingCall",
+            "PageBuffers",
+            "Pool",
+            "PooledCommand",
+            "RpcMessage",
+            "SmallArrays",
+            "StreamGate",
+        ],
         ["caches and tables that are the same for all users"] =
         [
             "DelegateShape",
@@ -60,7 +74,7 @@ public class StaticStateTests
         Assert.Equal(["Wetware.Host.Loops.Heap"], users.Distinct(StringComparer.Ordinal));
     }
 
-    /// <summary>A field of all threads that can be assigned, or that holds a lock or a concurrent collection.</summary>
+    /// <summary>A field of all threads that can be assigned, or that holds a lock, a pool or a concurrent collection.</summary>
     private static bool IsMutable(FieldInfo field) =>
         !field.IsLiteral
         && !field.IsDefined(typeof(ThreadStaticAttribute))
@@ -69,7 +83,13 @@ public class StaticStateTests
     private static bool IsShared(Type type) =>
         type.Namespace is "System.Threading" or "System.Threading.Channels" or "System.Collections.Concurrent"
         || type == typeof(TaskScheduler)
-        || type.Name is "FairSemaphore`1" or "ChangeSignal" or "SharedMemoryQuota" or nameof(StrongBox<>) + "`1";
+        || type.Name
+            is "ObjectPool`1"
+                or "Shelf[]"
+                or "FairSemaphore`1"
+                or "ChangeSignal"
+                or "SharedMemoryQuota"
+                or nameof(StrongBox<>) + "`1";
 
     private static bool ChangesProcess(MemberInfo member) =>
         (member.DeclaringType?.Name, member.Name)
