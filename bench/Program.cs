@@ -12,6 +12,7 @@ Area[] areas =
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Machines.DeadlineBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
+    new(Wetware.Bench.Brokers.HttpBench.Command(), "--smoke"),
     new(Wetware.Bench.Embedding.EmbedBench.Command(), "--smoke"),
     new(Wetware.Bench.Groups.GroupBench.Command(), "placement --smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),

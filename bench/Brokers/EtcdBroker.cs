@@ -38,6 +38,8 @@ internal sealed class EtcdBroker : IBroker
 
     public string Name { get; }
 
+    public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, Nodes).Select(Url)];
+
     public bool HasKeys => true;
 
     public TimeSpan Processor => _servers.Processor;
