@@ -91,6 +91,8 @@ internal static class ServedItems
             await foreach (var (offset, item) in session.Crawls.ResultsAsync(crawl.Id, cancellationToken: limit))
             {
                 items.Add(Line($"  result {offset} {item.Url} {item.Status} '{item.Title}' {item.FetchedAt} {Show(item.ContentHash)}"));
+                items.AddRange(item.Items.Select(one => Line($"    item {one} filtered {item.Skipped.Filtered}")));
+                items.AddRange(item.Targets.Select(static one => $"    target {one}"));
             }
 
             await foreach (var (offset, response) in session.Crawls.ArchiveAsync(crawl.Id, cancellationToken: limit))

@@ -30,6 +30,7 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         await WriteKeysAsync();
         await WriteGroupsAsync();
         await WriteCrawlsAsync();
+        await WriteScrapesAsync();
         var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
         await session.Blobs.PinAsync(blob, 1, limit);
         await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
@@ -162,6 +163,52 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         var done = await session.Crawls.StartAsync(request, limit);
         await UntilAsync(async () => await session.Crawls.StatusAsync(done, limit) is { HasEnded: true });
         var paused = await session.Crawls.StartAsync(request with { Delay = TimeSpan.FromHours(1) }, limit);
+        await UntilAsync(async () => (await session.Crawls.StatusAsync(paused, limit)).Results == 1);
+        await session.Crawls.PauseAsync(paused, limit);
+    }
+
+    /// <summary>Items, skipped links, the targets of a link check, and a paused crawl with its secrets and a waiting sitemap.</summary>
+    private async Task WriteScrapesAsync()
+    {
+        var check = new CrawlRequest([FixtureSite.Url])
+        {
+            IgnoreRobots = true,
+            CheckLinks = true,
+            Fetch = new() { AllowedNetworks = ["loopback"], Archive = true },
+        };
+        var scrape = check with
+        {
+            CheckLinks = false,
+            Exclude = ["/late"],
+            Extract = new()
+            {
+                Each = "html",
+                Fields = [new("title", "title"), new("links", "a::attr(href)") { IsList = true }],
+                Parts = PageParts.Markdown,
+            },
+            Fetch = check.Fetch with
+            {
+                Sitemaps = true,
+                Headers = [SiteHeader.Bearer(FixtureSite.Url, prefix)],
+                GivenCookies = [new("127.0.0.1", "id", prefix)],
+                UnverifiedHosts = ["127.0.0.1"],
+                IgnoreRobotsTags = true,
+            },
+        };
+        foreach (var request in (CrawlRequest[])[check, scrape])
+        {
+            var done = await session.Crawls.StartAsync(request, limit);
+            await UntilAsync(async () => await session.Crawls.StatusAsync(done, limit) is { HasEnded: true });
+        }
+
+        var paused = await session.Crawls.StartAsync(
+            scrape with
+            {
+                Seeds = [FixtureSite.Url + "robots.txt"],
+                Delay = TimeSpan.FromHours(1),
+            },
+            limit
+        );
         await UntilAsync(async () => (await session.Crawls.StatusAsync(paused, limit)).Results == 1);
         await session.Crawls.PauseAsync(paused, limit);
     }
