@@ -127,14 +127,20 @@ internal sealed class PolicyWatch
             throw new WetwareException(FailureReason.Unsupported, "a policy with 'http' needs cluster level 3; run 'ww upgrade finalize'");
         }
 
-        if (level == ClusterLevel.First && grants.FirstOrDefault(static grant => FirstLevelLimits.Read(grant) is null) is { } newer)
+        if (grants.Find(grant => LevelOf(grant) > level) is { } newer)
         {
             throw new WetwareException(
                 FailureReason.Unsupported,
-                $"the spelling '{newer}' needs cluster level 2; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
+                $"the spelling '{newer}' needs cluster level {LevelOf(newer)}; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
             );
         }
     }
+
+    /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
+    private static int LevelOf(string grant) =>
+        FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
+        : SecondLevelLimits.CanRead(grant) ? ClusterLevel.Second
+        : ClusterLevel.Third;
 
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>

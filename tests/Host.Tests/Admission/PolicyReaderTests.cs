@@ -61,13 +61,13 @@ public sealed class PolicyReaderTests
     [Fact]
     public void An_ambiguous_number_is_refused_unless_the_cluster_has_stored_it()
     {
-        const string Text = "[anyone]\nqueues.bytes-max = \"1,024MiB\"";
+        const string Text = "[anyone]\nqueues.bytes-max = \"1,500MiB\"";
         Assert.Contains(
             "the comma is ambiguous",
             Assert.Throws<WetwareOptionsException>(() => Read(Text)).Message,
             StringComparison.Ordinal
         );
-        Assert.Equal(["queues.bytes-max=1024MiB"], PolicyReader.ReadGrants(Text, "", ServiceNames.All, isStored: true)["anyone"]);
+        Assert.Equal(["queues.bytes-max=1500MiB"], PolicyReader.ReadGrants(Text, "", ServiceNames.All, isStored: true)["anyone"]);
     }
 
     [Theory]
@@ -81,6 +81,18 @@ public sealed class PolicyReaderTests
     [InlineData("processes.count-max=1_000", false)]
     public void The_first_level_knows_fewer_spellings(string grant, bool isKnown) =>
         Assert.Equal(isKnown, FirstLevelLimits.Read(grant) is not null);
+
+    [Theory]
+    [InlineData("queues.publish=a and b", true)]
+    [InlineData("queues.bytes-max=10 GB", true)]
+    [InlineData("queues.bytes-max=1,024MiB", true)]
+    [InlineData("processes.wall-time-max=1h 30m", true)]
+    [InlineData("queues.bytes-max=1,024Mi", false)]
+    [InlineData("queues.bytes-max=10 Gigabytes", false)]
+    [InlineData("processes.count-max=1 000", false)]
+    [InlineData("processes.wall-time-max=1 hour and 5 minutes", false)]
+    public void The_second_level_knows_fewer_spellings(string grant, bool isKnown) =>
+        Assert.Equal(isKnown, SecondLevelLimits.CanRead(grant));
 
     private static ClusterPolicy Read(string text) => PolicyReader.Read(text, "test.toml", ServiceNames.All);
 
