@@ -15,7 +15,7 @@ public sealed class CrawlCrashTests
     {
         var prng = new Prng(Property.Seed());
         await using var site = await TestSite.StartAsync(prng.Fork(), Pages);
-        using var cluster = await Trio.StartAsync();
+        using var cluster = await Trio.StartAsync(isMixed: true);
         var victim = cluster.Nodes[(int)prng.Below(3)];
         site.StrikeAt(prng.Between(1, Pages), victim.Kill);
         var crawl = CrawlAsync(cluster, site);

@@ -17,13 +17,17 @@ internal sealed class Trio : IDisposable
     public string[] Join => [.. _nodes.SelectMany(node => new[] { "--join", node.Address })];
 
     /// <param name="environment">Environment variables of all three; null for none.</param>
-    public static async Task<Trio> StartAsync(IReadOnlyDictionary<string, string>? environment = null)
+    /// <param name="isMixed">Whether the first one has the managed provider of cryptography.</param>
+    public static async Task<Trio> StartAsync(IReadOnlyDictionary<string, string>? environment = null, bool isMixed = false)
     {
         environment ??= new Dictionary<string, string>(StringComparer.Ordinal);
         var trio = new Trio();
         try
         {
-            var founder = new WwNode("one", trio._folder.FullPath) { Environment = environment };
+            var founder = new WwNode("one", trio._folder.FullPath)
+            {
+                Environment = isMixed ? new Dictionary<string, string>(environment) { ["WW_CRYPTO"] = "managed" } : environment,
+            };
             trio._nodes.Add(founder);
             await founder.StartAsync();
             trio._nodes.Add(new WwNode("two", trio._folder.FullPath, founder.Address) { Environment = environment });
