@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Start;
 
@@ -7,11 +8,8 @@ internal sealed class WwProgram(string file)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>The output of the build of Cli in this checkout.</summary>
-    public static string Built =>
-        Path.GetFullPath(
-            Path.Combine(AppContext.BaseDirectory, "../../../../Cli/bin/Release/net10.0", OperatingSystem.IsWindows() ? "ww.exe" : "ww")
-        );
+    /// <summary>The executable that is measured by default.</summary>
+    public static string Built => Path.Combine(WwCommand.Folder, OperatingSystem.IsWindows() ? "ww.exe" : "ww");
 
     public Child Start(params IEnumerable<string> arguments) => new(file, arguments);
 

@@ -10,9 +10,15 @@ internal static class WwCommand
     /// <summary>The additional time after a command's own timeout, for its start and its end on a busy machine.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(15);
 
-    /// <summary>The build output of Cli, next to this program.</summary>
-    public static string[] Program { get; } =
-    ["dotnet", Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../Cli/bin/Release/net10.0/ww.dll"))];
+    /// <summary>The folder of ww: the one that <c>WETWARE_BIN</c> names, or else the build output of Cli.</summary>
+    public static string Folder { get; } =
+        Path.GetFullPath(
+            Environment.GetEnvironmentVariable("WETWARE_BIN") is { Length: > 0 } named
+                ? named
+                : Path.Combine(AppContext.BaseDirectory, "../../../../Cli/bin/Release/net10.0")
+        );
+
+    public static string[] Program { get; } = ["dotnet", Path.Combine(Folder, "ww.dll")];
 
     /// <summary>Removes the options in the environment, which would apply to all commands and nodes.</summary>
     public static void RemoveOptions(ProcessStartInfo start)

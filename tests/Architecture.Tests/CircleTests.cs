@@ -5,6 +5,8 @@ namespace Wetware.Architecture.Tests;
 /// <summary>Folders on the same level must not depend on each other in a circle.</summary>
 public class CircleTests
 {
+    private static readonly Lazy<Dictionary<Type, HashSet<Type>>> Uses = new(static () => CodeGraph.Instance.TypeUses());
+
     public static TheoryData<string> Assemblies() => [.. Layers.Names];
 
     /// <summary>The files directly in a folder are its interface: they may use the folders inside it and be used by them.</summary>
@@ -37,12 +39,9 @@ public class CircleTests
 
     private static Dictionary<Type, HashSet<Type>> UsesOf(string assembly)
     {
-        bool IsOurs(Type type) =>
-            type.Assembly.GetName().Name == assembly && type.Namespace?.StartsWith(assembly, StringComparison.Ordinal) == true;
-        return CodeGraph
-            .Instance.TypeUses()
-            .Where(type => IsOurs(type.Key))
-            .ToDictionary(type => type.Key, type => type.Value.Where(IsOurs).ToHashSet());
+        var ours = CodeGraph.Instance.Assemblies.Single(one => one.GetName().Name == assembly);
+        bool IsOurs(Type type) => type.Assembly == ours && type.Namespace?.StartsWith(assembly, StringComparison.Ordinal) == true;
+        return Uses.Value.Where(type => IsOurs(type.Key)).ToDictionary(type => type.Key, type => type.Value.Where(IsOurs).ToHashSet());
     }
 
     /// <summary>The two sibling folders that contain the namespaces; null if one contains the other.</summary>

@@ -30,8 +30,8 @@ public partial class DeadCodeTests
         var tools = Words("Cli/Schemas/", "Rpc/Generator/");
         var cli = Words("Cli/");
         var pooled = Sources
-            .All.SelectMany(static source => Pooled().Matches(source.Tree.ToString()))
-            .Select(static match => match.Value)
+            .All.SelectMany(static source => Pooled().Matches(source.Text))
+            .Select(static match => match.Groups["type"].Value)
             .ToHashSet();
         var live = new Liveness(CodeGraph.Instance, method =>
             (
@@ -77,14 +77,14 @@ public partial class DeadCodeTests
         [
             .. Sources
                 .All.Where(source => Array.Exists(folders, folder => source.Path.StartsWith(folder, StringComparison.Ordinal)))
-                .SelectMany(source => Word().Matches(source.Tree.ToString()))
+                .SelectMany(source => Word().Matches(source.Text))
                 .Select(match => match.Value),
         ];
 
     /// <summary>A type that a pool creates through its constraint, so that no code names its constructor.</summary>
-    [GeneratedRegex(@"(?<=\bPool<)\w+", RegexOptions.None, 10_000)]
+    [GeneratedRegex(@"\bPool<(?<type>\w+)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Pooled();
 
-    [GeneratedRegex("\\w+", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("\\w+", RegexOptions.None, 10_000)]
     private static partial Regex Word();
 }

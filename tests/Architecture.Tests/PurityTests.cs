@@ -80,9 +80,10 @@ public class PurityTests
         {
             foreach (var used in CodeGraph.Instance.UsesOf(method))
             {
-                if (Banned.Any(banned => NameOf(used).StartsWith(banned, StringComparison.Ordinal)))
+                var name = NameOf(used);
+                if (Array.Exists(Banned, banned => name.StartsWith(banned, StringComparison.Ordinal)))
                 {
-                    offences.Add(Way(method, from) + " -> " + NameOf(used));
+                    offences.Add(Way(method, from) + " -> " + name);
                 }
                 else if (used is MethodBase next && !IsEdge(next, edges) && from.TryAdd(next, method))
                 {

@@ -43,6 +43,7 @@ public sealed class GoldenTests
     [Theory]
     [InlineData("packed")]
     [InlineData("segmented-packed")]
+    [Long]
     public void EveryPackedEncodingReadsAsItsJson(string name)
     {
         var stream = new PackedStreamReader();
@@ -54,6 +55,7 @@ public sealed class GoldenTests
     }
 
     [Fact]
+    [Long]
     public void AMessageWithoutSegmentTableReadsToo()
     {
         using var message = new MessageReader();

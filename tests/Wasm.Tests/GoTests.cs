@@ -5,11 +5,11 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Wasm.Tests;
 
 /// <summary>The functions that only Go's runtime needs from its host.</summary>
+[Long]
 public class GoTests
 {
     [Theory]
     [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
-    [Long]
     public async Task Goroutines_sleep_and_compute_while_one_waits_for_input(string engine)
     {
         var input = new Pipe();

@@ -110,6 +110,7 @@ public class WasiTests
     [Theory]
     [InlineData("Wasm.Tests")]
     [InlineData("Host.Tests")]
+    [Long]
     public void Guest_binaries_match_their_sources(string project)
     {
         var folder = Path.Combine(Conformance.Root, "tests", project, "Guests");

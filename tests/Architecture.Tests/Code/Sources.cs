@@ -1,5 +1,3 @@
-using Microsoft.CodeAnalysis.CSharp;
-
 namespace Wetware.Architecture.Tests.Code;
 
 /// <summary>The C# files of this repository, without generated ones.</summary>
@@ -10,12 +8,12 @@ internal static class Sources
     /// <summary>The folder of the solution.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>Every source file, parsed once for all tests.</summary>
+    /// <summary>Every source file, read once for all tests.</summary>
     public static IReadOnlyList<SourceFile> All { get; } =
     [
         .. Files(Root)
             .Where(path => !path.EndsWith(".g.cs", StringComparison.Ordinal))
-            .Select(path => new SourceFile(path, Root, CSharpSyntaxTree.ParseText(File.ReadAllText(path), path: path))),
+            .Select(path => new SourceFile(Path.GetRelativePath(Root, path).Replace('\\', '/'), File.ReadAllText(path))),
     ];
 
     private static IEnumerable<string> Files(string folder) =>
