@@ -123,7 +123,7 @@ internal readonly record struct Quantity(string Number, string Unit)
             isFirstGroup
             && text[end..] is [var space, >= '0' and <= '9', >= '0' and <= '9', >= '0' and <= '9', .. var after]
             && s_spaces.Contains(space)
-            && after is not [>= '0' and <= '9' or '_', ..]
+            && after is not [(>= '0' and <= '9') or '_', ..]
         )
         {
             end += 4;

@@ -112,7 +112,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
         }
 
         var cause = failure;
-        while (cause.InnerException is { } inner)
+        while (cause is not Org.BouncyCastle.Tls.TlsException && cause.InnerException is { } inner)
         {
             cause = inner;
         }

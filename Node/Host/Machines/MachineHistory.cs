@@ -88,7 +88,7 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
             }
         }
 
-        return (own, read[read.Count - 1].Index.Next);
+        return (own, read[^1].Index.Next);
     }
 
     private T OnLoop<T>(Func<T> call) =>

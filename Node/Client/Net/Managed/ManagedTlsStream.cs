@@ -68,7 +68,7 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
         {
             // The alert tells the other side why, if that is still there.
             await SendAsync([], cancellationToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw new AuthenticationException(refused.Message);
+            throw new AuthenticationException(refused.Message, refused);
         }
     }
 
