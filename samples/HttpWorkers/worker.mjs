@@ -17,7 +17,7 @@ async function post(path, body = {}) {
   for (let attempt = 0; attempt < 60; attempt++) {
     try {
       const signal = AbortSignal.timeout(40_000);
-      const response = await fetch(nodes[current] + path, { method: "POST", headers, body: JSON.stringify(body), signal });
+      const response = await fetch(nodes[current].replace(/\/$/, "") + path, { method: "POST", headers, body: JSON.stringify(body), signal });
       const text = await response.text();
       if (response.ok) return JSON.parse(text || "{}");
       console.error(text);

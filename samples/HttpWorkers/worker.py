@@ -18,7 +18,7 @@ def post(path: str, body: dict[str, Any]) -> Any:
     """Tries one node after another. The idempotency key makes that safe. Returns None if the lease is lost."""
     headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4()), **login}
     for _ in range(60):
-        request = urllib.request.Request(nodes[0] + path, json.dumps(body).encode(), headers)
+        request = urllib.request.Request(nodes[0].rstrip("/") + path, json.dumps(body).encode(), headers)
         try:
             with urllib.request.urlopen(request, timeout=40) as response:
                 return json.loads(response.read() or "{}")

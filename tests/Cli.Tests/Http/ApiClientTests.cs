@@ -45,7 +45,8 @@ public sealed class ApiClientTests
 
         foreach (var (program, file) in new[] { ("python3", "worker.py"), ("node", "worker.mjs") })
         {
-            using var worker = Ww.Start(StartInfo(program, [Path.Combine(Conformance.Root, "samples", "HttpWorkers", file), .. urls]));
+            var script = Path.Combine(Conformance.Root, "samples", "HttpWorkers", file);
+            using var worker = Ww.Start(StartInfo(program, [script, .. urls.Select(static url => url + "/")]));
             try
             {
                 await CurlAsync(other + "/queues/jobs/messages", "-d", file);

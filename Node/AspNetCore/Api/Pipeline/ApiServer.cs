@@ -87,6 +87,7 @@ internal sealed class ApiServer(HttpGate gate)
 
     private static async ValueTask<Reply> AnswerAsync(ApiCall call, LoginToken? token, CancellationTokenSource deadline)
     {
+        PathNames.CheckQuery(call.Context.Request);
         RefuseUnknown(call);
         var timeout =
             call.Operation.Time == OperationTime.Streaming
@@ -123,6 +124,15 @@ internal sealed class ApiServer(HttpGate gate)
             {
                 throw Values.Invalid($"there is no parameter '{name}'; this route has {string.Join(", ", known.DefaultIfEmpty("none"))}");
             }
+        }
+
+        if (
+            !call.Operation.IsRead
+            && call.Context.Request.Headers is { IfMatch.Count: > 0 } or { IfNoneMatch.Count: > 0 }
+            && !call.Operation.Parameters.Any(static one => one.Name == "If-Match")
+        )
+        {
+            throw Values.Invalid("only a key takes If-Match and If-None-Match; in a transaction, use 'expect'");
         }
 
         if (call.Operation.Takes is null && !call.Body.IsEmpty && !call.Body.Span.SequenceEqual("{}"u8))

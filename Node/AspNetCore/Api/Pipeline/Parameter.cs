@@ -78,7 +78,8 @@ internal sealed record Parameter<T>(string Name, string Help, Func<string, T> Re
         }
         catch (ValueException failure)
         {
-            throw Values.Invalid($"'{Name}' {failure.Message}");
+            var hasLostPlus = Type == typeof(DateTimeOffset) && values.ToString().Contains(' ', StringComparison.Ordinal);
+            throw Values.Invalid($"'{Name}' {failure.Message}{(hasLostPlus ? "; in a URL, write + as %2B" : "")}");
         }
     }
 }

@@ -34,12 +34,22 @@ internal static class PathNames
             : throw Values.Invalid("the path is ambiguous; write the slashes around '.' and '..' in a name as %2F");
     }
 
+    /// <summary>The web server leaves an escape that is not UTF-8 as it is, so %E9 and %25E9 would be the same value.</summary>
+    /// <exception cref="WetwareException">The query has such an escape.</exception>
+    public static void CheckQuery(HttpRequest request)
+    {
+        if (request.QueryString.Value is { } query && query.Contains('%', StringComparison.Ordinal))
+        {
+            _ = Decode(query);
+        }
+    }
+
     private static string WithSlashes(string text) => text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private static string Decode(string segment)
     {
         var encoded = Encoding.UTF8.GetBytes(segment.Replace("+", "%2B", StringComparison.Ordinal));
         var bytes = WebUtility.UrlDecodeToBytes(encoded, 0, encoded.Length);
-        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : throw Values.Invalid("the path must be percent-encoded UTF-8");
+        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : throw Values.Invalid("the URL must be percent-encoded UTF-8");
     }
 }
