@@ -13,7 +13,7 @@
 
 #include "cluster.h"
 
-enum { ATTEMPTS_MAX = 6, RETRY_MILLISECONDS = 250, WAIT_MILLISECONDS = 500, BATCH_MAX = 256 };
+enum { ATTEMPTS_MAX = 6, REDIRECTS_MAX = 10, RETRY_MILLISECONDS = 250, WAIT_MILLISECONDS = 500, BATCH_MAX = 256 };
 
 static char *urls, *results;
 
@@ -70,6 +70,12 @@ static int lead(const char *url, const char *name) {
     /* This checks the URL and the grant before anything is stored, and gives the URL the spelling that links to it have. */
     ww_response start;
     check(ww_fetch(url, &start));
+    /* The site is where the start leads, such as from http to https. A loop ends with the status of a redirect. */
+    for (int i = 0; i < REDIRECTS_MAX && start.status / 100 == 3 && start.links.count; i++) {
+        url = strdup(ww_list_text(start.links, 0, 0));
+        check(ww_fetch(url, &start));
+    }
+    if (start.status >= 300 && !start.is_temporary) return fprintf(stderr, "crawler: %s: status %d\n", url, start.status), 1;
     if (start.status == 0) return fprintf(stderr, "crawler: %s: %s\n", url, start.error), 1;
     check(ww_create(urls, 1));
     check(ww_create(results, 0));

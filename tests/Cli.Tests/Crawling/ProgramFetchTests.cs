@@ -149,6 +149,33 @@ public sealed class ProgramFetchTests
         }
     }
 
+    [Theory]
+    [Long]
+    [InlineData("moved", "http.fetch=other.invalid")]
+    [InlineData("absent", "status 404")]
+    public async Task The_sample_crawler_fails_if_its_start_leads_to_no_page(string start, string reason)
+    {
+        await using var site = await ScriptedSite.StartAsync(static (path, _) =>
+            path == "/moved" ? Results.Redirect("http://other.invalid/") : Results.StatusCode(404)
+        );
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, cluster.ClientOptions);
+        using var output = new MemoryStream();
+        var request = new ProcessRequest(site.Root + "/" + start)
+        {
+            Session = await client.OpenSessionAsync(["http=" + site.Authority]),
+            Grant = ["http"],
+            Error = output,
+        };
+
+        using var process = await client.Session.Processes.StartAsync(
+            await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "crawler.wasm")),
+            request
+        );
+        await Patience.For(process.WaitAsync(), "the program");
+        Assert.Contains(reason, Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
+    }
+
     private static async Task RefusedAsync(WetwareSession session, string url, string reason) =>
         Assert.Contains(
             reason,
