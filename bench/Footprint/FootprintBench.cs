@@ -10,10 +10,10 @@ namespace Wetware.Bench.Footprint;
 /// <summary>Measures what an idle node costs the web application that embeds it, beside the same application without one.</summary>
 internal sealed class FootprintBench(string program, TemporaryFolder folder, bool isSmoke)
 {
-    private readonly int _starts = isSmoke ? 1 : 3;
+    private readonly int _starts = isSmoke ? 1 : 5;
 
     /// <summary>How long processes are left alone before they are measured, for tiered compilation to end; and how long they are.</summary>
-    private readonly TimeSpan _quiet = TimeSpan.FromSeconds(isSmoke ? 0.5 : 15);
+    private readonly TimeSpan _quiet = TimeSpan.FromSeconds(isSmoke ? 0.5 : 30);
 
     public static Command Command()
     {
@@ -110,7 +110,7 @@ internal sealed class FootprintBench(string program, TemporaryFolder folder, boo
     private async Task MeasureRequestsAsync(WebApp[] apps, CancellationToken stop)
     {
         const int RequestsPerTurn = 1_000;
-        var turns = isSmoke ? 1 : 60;
+        var turns = isSmoke ? 1 : 150;
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var times = Array.ConvertAll(apps, static _ => new List<double>());
         for (var turn = 0; turn < turns * apps.Length; turn++)
