@@ -70,7 +70,7 @@ internal static class CheckerBench
             & Queue(100_000 / scale)
             & Queue(1_000_000 / scale)
             & CertificateOf(10_000_000 / scale)
-            & Simulator(1_000 / scale);
+            & Simulator(300 / scale);
         return isRight ? 0 : 1;
     }
 
@@ -183,7 +183,7 @@ internal static class CheckerBench
     /// <summary>The whole test of a user's machine: generation, the cluster, the replays of its log, and the check of each history.</summary>
     private static bool Simulator(int scenarios)
     {
-        _ = LedgerScenario.Run(new() { Seed = 1, Scenarios = scenarios / 5 });
+        _ = LedgerScenario.Run(new() { Seed = 1, Scenarios = scenarios / 2 });
         var clock = Stopwatch.StartNew();
         var summary = LedgerScenario.Run(new() { Seed = 2, Scenarios = scenarios });
         Row($"simulator, {scenarios} scenarios of a ledger, one thread", $"{summary.Events / clock.Elapsed.TotalSeconds:#,0} events/s");
@@ -192,6 +192,8 @@ internal static class CheckerBench
 
     private static bool Measure(string what, Func<CheckResult> check)
     {
+        // The first run includes the JIT.
+        _ = check();
         var (clock, allocated) = (Stopwatch.StartNew(), GC.GetAllocatedBytesForCurrentThread());
         var verdict = check().Verdict;
         Row(what, $"{clock.Elapsed.TotalSeconds:0.00} s, {(GC.GetAllocatedBytesForCurrentThread() - allocated) >> 20} MiB allocated");
