@@ -63,6 +63,8 @@ internal sealed class EmbeddedNode : IAsyncDisposable
             {
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
                 Listen = [address],
+                // The address is new, so no member of an older cluster can find it.
+                FoundAfter = TimeSpan.Zero,
                 Crypto = asked.Crypto,
                 Processes = WetwareOptions.Default.Processes with { Engines = [new WasmtimeEngine()] },
             };
