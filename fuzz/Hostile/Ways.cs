@@ -66,6 +66,7 @@ internal static class Ways
         ["ProcessNames"] = new([0, 12]),
         ["BlobStore"] = new([0, 13]),
         ["MachineService"] = new([0, 14]),
+        ["HttpService"] = new([0, 15]),
         ["Relay"] = new(null),
         ["Relay.Bytes"] = new([0], s_relayed),
         ["Guide"] = new([2]),
@@ -88,6 +89,7 @@ internal static class Ways
         "ByteSink",
         "Terminal",
         "BootContext",
+        "ProgramQueues",
         "Consensus.Sink",
     ];
 

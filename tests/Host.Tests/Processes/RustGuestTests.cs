@@ -60,6 +60,7 @@ public class RustGuestTests
     }
 
     [Fact]
+    [Long]
     public void The_binaries_match_their_sources()
     {
         Assert.SkipUnless(

@@ -205,6 +205,7 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
             var type when type == typeof(Cid) => Cid.Of([]),
             var type when type == typeof(Func<QueueOptions, QueueOptions>) => static (QueueOptions options) => options,
             var type when type == typeof(Action<SkippedMessages>) => static (SkippedMessages _) => { },
+            var type when type == typeof(Func<ClusterRecordView, bool>) => new Func<ClusterRecordView, bool>(static _ => true),
             var type when type == typeof(IReadOnlyList<ReadOnlyMemory<byte>>) => new ReadOnlyMemory<byte>[1],
             var type when type.IsValueType => Activator.CreateInstance(type),
             _ => null,
