@@ -30,7 +30,7 @@ internal static class EmbedBench
             async (parsed, stop) =>
             {
                 var isSmoke = parsed.GetValue(smoke);
-                string[] parts =
+                var parts =
                     parsed.GetValue(chosen) is [_, ..] some ? some
                     : isSmoke ? ["bytes", "latency"]
                     : ["bytes", "latency", "suite"];
