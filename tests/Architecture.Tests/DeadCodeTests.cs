@@ -33,15 +33,15 @@ public partial class DeadCodeTests
             .All.SelectMany(static source => Pooled().Matches(source.Text))
             .Select(static match => match.Groups["type"].Value)
             .ToHashSet();
-        var live = new Liveness(CodeGraph.Instance, method =>
-            (
+        var live = new Liveness(CodeGraph.Instance, method => (
                 method.Module.Name == "Wetware.Compiler.dll"
                 && tools.Contains(method.DeclaringType!.Name)
                 && (method.IsConstructor || tools.Contains(method.Name.Split('_')[^1]))
             )
             || (method.DeclaringType is { Namespace: "Wetware.Core.Text" } reader && cli.Contains(reader.Name) && cli.Contains(method.Name))
             || (method.IsConstructor && pooled.Contains(method.DeclaringType!.Name.Split('`')[0]))
-        );
+            // The serializer creates the bodies of requests.
+            || (method.IsConstructor && method.DeclaringType!.Namespace == "Wetware.AspNetCore.Api.Contracts"));
         var (programs, tests) = (Words("Cli/", "Testing/"), Words("tests/", "fuzz/", "bench/"));
         var dead =
             from method in CodeGraph.Instance.Methods

@@ -12,7 +12,4 @@ internal sealed record Rows(IReadOnlyList<object> Items, bool More)
         var first = all.Take(count + 1).ToArray();
         return new Rows([.. first.Take(count)], first.Length > count);
     }
-
-    public static async Task<Rows> OfAsync(IAsyncEnumerable<object> all, int count, CancellationToken stop) =>
-        Of(await all.Take(count + 1).ToArrayAsync(stop), count);
 }

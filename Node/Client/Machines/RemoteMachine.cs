@@ -80,9 +80,7 @@ public sealed class RemoteMachine
         item.Return();
         var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
         var results = batch.Reply.Span;
-        (MachineStatus, byte[]) result = MachineRequest.TryReadItem(ref results, out var reply, out var own)
-            ? (own, reply.ToArray())
-            : (status, []);
+        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own) ? (own, reply.ToArray()) : (status, []);
         batch.Return();
         return result;
     }

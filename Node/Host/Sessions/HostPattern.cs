@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Core;
 using Wetware.Crawler;
 
@@ -7,6 +8,8 @@ namespace Wetware.Host.Sessions;
 internal static class HostPattern
 {
     private const string Subdomains = "*.";
+
+    private static readonly SearchValues<char> s_separators = SearchValues.Create(@"/\?#@,");
 
     /// <summary>The name that a URL needs. HTTP and HTTPS at their usual ports are one host.</summary>
     public static string NameOf(CanonicalUrl url) => url.Host.TrimEnd('.') + (url.Port is 80 or 443 ? "" : $":{url.Port}");
@@ -18,7 +21,7 @@ internal static class HostPattern
         var star = pattern.StartsWith(Subdomains, StringComparison.Ordinal) ? Subdomains : "";
         var host = pattern[star.Length..];
         return pattern == "*" ? pattern
-            : !host.AsSpan().ContainsAny(@"/\?#@,")
+            : !host.AsSpan().ContainsAny(s_separators)
             && CanonicalUrl.TryParse("http://" + host, out var url)
             && NameOf(url) is [not '.', ..] name
             && !name.Contains('*', StringComparison.Ordinal)

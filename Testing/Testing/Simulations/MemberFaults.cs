@@ -47,12 +47,12 @@ internal sealed class MemberFaults(Simulation world)
     /// <summary>Proposes two changes, in one batch or one after the other.</summary>
     public void ChangeTwice(SimMember leader)
     {
-        Entry[] entries = [new(default(ReadOnlyMemory<byte>)), DrawEntry(), DrawEntry()];
+        Entry[] entries = [new(ReadOnlyMemory<byte>.Empty), DrawEntry(), DrawEntry()];
         var (from, until) = (world.Agenda.Random.Between(0, 1), world.Agenda.Random.Between(2, 3));
-        _ = leader.Raft.Propose(entries[from..until]);
+        _ = leader.Raft.Propose(entries.AsMemory(from..until));
         if (until < entries.Length)
         {
-            _ = leader.Raft.Propose(entries[until..]);
+            _ = leader.Raft.Propose(entries.AsMemory(until));
         }
 
         Entry DrawEntry() => new(default, default, EntryType.ConfChangeV2, DrawChange(leader).Encode());

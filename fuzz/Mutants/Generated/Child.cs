@@ -22,6 +22,7 @@ internal sealed class Child : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            UseShellExecute = false,
             Environment =
             {
                 ["DOTNET_GCHeapHardLimit"] = HeapMax,

@@ -73,6 +73,7 @@ public sealed class ApiClientTests
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            UseShellExecute = false,
             Environment = { ["no_proxy"] = "127.0.0.1," + Environment.GetEnvironmentVariable("no_proxy") },
         };
 }

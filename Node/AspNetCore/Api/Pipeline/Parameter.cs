@@ -17,7 +17,7 @@ internal record Parameter(string Name, string Help, Type Type)
         Duration("wait", "How long to wait: up to 60s. The default is 0.", TimeSpan.Zero, HttpLimits.WaitMax);
 
     public static Parameter<int?> PlacementGroup { get; } =
-        Number("placementGroup", "The placement group of the keys and locks. The default is 1.", 1, (int)GroupInfo.GroupsMax);
+        Number("placementGroup", "The placement group of the keys and locks. The default is 1.", 1, GroupInfo.GroupsMax);
 
     public static Parameter<string> IdempotencyKey { get; } =
         new(

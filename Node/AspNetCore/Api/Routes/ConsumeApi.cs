@@ -143,7 +143,7 @@ internal static class ConsumeApi
         {
             Bytes = message.Payload,
         });
-        var back = QueueCommand.Transact(messages.Select(message => QueueOperation.Nack(queue, message.Token, givesBack: true)).ToArray());
+        var back = QueueCommand.Transact([.. messages.Select(message => QueueOperation.Nack(queue, message.Token, givesBack: true))]);
         return Reply.Json(new Deliveries([.. deliveries])) with { Undo = async () => await call.Commands.ExecuteAsync(back, call.Stop) };
     }
 }

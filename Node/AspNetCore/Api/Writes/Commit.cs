@@ -89,7 +89,7 @@ internal sealed class Commit(ApiCall call)
             try
             {
                 reply = await call.Commands.TrySendAsync(
-                    _record is null ? routed : QueueCommand.Transact(claim.Concat(routed.Operations).ToArray()),
+                    _record is null ? routed : QueueCommand.Transact([.. claim, .. routed.Operations]),
                     since,
                     call.Stop
                 );
