@@ -69,9 +69,7 @@ public sealed class PeerKey : IDisposable
     /// </summary>
     public byte[] Sign(ReadOnlySpan<byte> message)
     {
-        var signature = _seed is null
-            ? _key.Sign(message)
-            : Curves.SignEd25519(_seed, message);
+        var signature = _seed is null ? _key.Sign(message) : Curves.SignEd25519(_seed, message);
         Invariant.Check(signature.Length <= P256.SignatureBytesMax);
         return signature;
     }

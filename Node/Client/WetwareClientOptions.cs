@@ -32,7 +32,8 @@ public sealed record WetwareClientOptions
     /// <inheritdoc cref="Net.Dialer.Network"/>
     internal Net.INetwork? Network { get; init; }
 
-    internal PeerKey LoadKey() => IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : PeerKey.Create(KeyKind.Ecdsa, Crypto);
+    internal PeerKey LoadKey() =>
+        IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : PeerKey.Create(KeyKind.Ecdsa, Crypto);
 
     /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>
     internal void RenewCertificate(PeerKey key)

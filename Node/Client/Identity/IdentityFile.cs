@@ -18,7 +18,8 @@ internal static class IdentityFile
     /// <param name="kind">The kind of a new key.</param>
     /// <param name="provider">The provider that holds the key.</param>
     /// <exception cref="StorageException">The file cannot be used. It is never overwritten.</exception>
-    public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa, CryptoProvider provider = CryptoProvider.Auto) => Guard(path, () =>
+    public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa, CryptoProvider provider = CryptoProvider.Auto) =>
+        Guard(path, () =>
         {
             if (File.Exists(path))
             {

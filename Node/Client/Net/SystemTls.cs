@@ -13,7 +13,11 @@ namespace Wetware.Client.Net;
 /// <param name="own">The certificate of this side with its key; owned.</param>
 internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
 {
-    private readonly SslStreamCertificateContext _context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
+    private readonly SslStreamCertificateContext _context = SslStreamCertificateContext.Create(
+        own,
+        additionalCertificates: null,
+        offline: true
+    );
 
     /// <summary>Whether <see cref="SslStream"/> has TLS 1.3 for both sides. On Windows, it begins with Server 2022.</summary>
     public static bool IsSupported =>

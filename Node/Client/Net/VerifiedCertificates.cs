@@ -40,5 +40,11 @@ internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider pr
     }
 
     /// <summary>A certificate that its peer has signed.</summary>
-    public sealed record Entry(byte[] Der, PeerId Peer, ReadOnlyMemory<byte> Membership, DateTimeOffset VerifiedAt, DateTimeOffset NotAfter);
+    public sealed record Entry(
+        byte[] Der,
+        PeerId Peer,
+        ReadOnlyMemory<byte> Membership,
+        DateTimeOffset VerifiedAt,
+        DateTimeOffset NotAfter
+    );
 }

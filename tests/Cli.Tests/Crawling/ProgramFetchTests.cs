@@ -151,12 +151,13 @@ public sealed class ProgramFetchTests
 
     [Theory]
     [Long]
-    [InlineData("moved", "http.fetch=other.invalid")]
+    [InlineData("moved", "http.fetch=127.0.0.1:")]
     [InlineData("absent", "status 404")]
     public async Task The_sample_crawler_fails_if_its_start_leads_to_no_page(string start, string reason)
     {
-        await using var site = await ScriptedSite.StartAsync(static (path, _) =>
-            path == "/moved" ? Results.Redirect("http://other.invalid/") : Results.StatusCode(404)
+        await using var other = await ScriptedSite.StartAsync(static (_, _) => Results.StatusCode(404));
+        await using var site = await ScriptedSite.StartAsync(
+            (path, _) => path == "/moved" ? Results.Redirect(other.Root + "/") : Results.StatusCode(404)
         );
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, cluster.ClientOptions);

@@ -84,7 +84,15 @@ public sealed class ProviderTests
         byte[][] points = [new byte[64], [.. Enumerable.Repeat((byte)0xff, 64)], [.. key.Point[..^1], (byte)(key.Point[^1] ^ 1)]];
         Assert.All(points, point => Assert.Null(key.Agree(point)));
         Assert.All(points, point => Assert.False(provider.Verify(point, "m"u8, signature)));
-        byte[][] signatures = [[], [0x30], [0x30, 0x80, 0, 0], [0x30, 6, 2, 1, 0, 2, 1, 0], signature[..^1], [.. signature, 0]];
+        byte[][] signatures =
+        [
+            [],
+            [0x30],
+            [0x30, 0x80, 0, 0],
+            [0x30, 6, 2, 1, 0, 2, 1, 0],
+            signature[..^1],
+            [.. signature, 0],
+        ];
         Assert.All(signatures, bad => Assert.False(provider.Verify(key.Point, "m"u8, bad)));
         Assert.True(SystemP256.IsBadPoint(new PlatformNotSupportedException()));
     }
@@ -96,7 +104,9 @@ public sealed class ProviderTests
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP384);
-        foreach (var pem in new[] { key.ExportPkcs8PrivateKeyPem(), "a comment\r\n" + key.ExportECPrivateKeyPem().ReplaceLineEndings("\r\n") })
+        foreach (
+            var pem in new[] { key.ExportPkcs8PrivateKeyPem(), "a comment\r\n" + key.ExportECPrivateKeyPem().ReplaceLineEndings("\r\n") }
+        )
         {
             using var read = PeerKey.FromPem(pem, default, kind);
             Assert.Equal(key.ExportSubjectPublicKeyInfo(), read.Public.Data.ToArray());
