@@ -24,7 +24,7 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
     [InlineData(403, "POST /api/crawls/1/cancel", "Origin: http://127.0.0.1:1")]
     [InlineData(403, "POST /api/crawls/1/cancel", "Origin: null")]
     [InlineData(405, "GET /api/crawls/1/cancel")]
-    [InlineData(404, "POST /api/crawls/1/cancel")]
+    [InlineData(404, "POST /api/crawls/999/cancel")]
     [InlineData(404, "POST /api/members/zz/remove")]
     [InlineData(404, "GET /api/queue?name=absent", "Accept: text/event-stream")]
     [InlineData(400, "GET /api/queue")]

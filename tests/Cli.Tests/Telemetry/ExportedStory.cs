@@ -87,6 +87,15 @@ public sealed class ExportedStory : IAsyncLifetime
                     .Count() == 3,
             "the queues of three nodes"
         );
+
+        // A visit ends after its request, and a node that stops has little time for its last export.
+        await Patience.Until(
+            () => Task.FromResult(collector.Spans.ToArray()),
+            static spans =>
+                spans.Where(static span => span.Name == "GET").ToArray() is [_, _, ..] requests
+                && requests.All(request => request.Parent.Length == 0 || spans.Any(span => span.Id == request.Parent)),
+            "the visits of the crawl"
+        );
         await Task.WhenAll(cluster.Nodes.Select(static node => node.StopAsync()));
         (Spans, Metrics) = ([.. collector.Spans], [.. collector.Metrics]);
     }

@@ -31,6 +31,12 @@ public sealed class MachineClusterTests : IAsyncDisposable
         await _cluster.StartAsync(2, _cluster.Options(2).Hosting(Sound));
         await _cluster[0].Session.UntilAsync(static machine => IsWhole(machine, 3));
 
+        // A new replica is a learner at first. Until all three vote, the group cannot lose one.
+        foreach (var node in Enumerable.Range(0, 3))
+        {
+            await _cluster.UntilAsync(node, _ => _cluster[node].Groups is [_, { IsReady: true, Voters.Length: 3 }]);
+        }
+
         await using var client = await WetwareClient.ConnectAsync(_cluster.Options(0).Listen, WetwareClientOptions.Default, Limit);
         var (added, published) = (0, new List<string>());
         for (var node = 0; node < 3; node++)
