@@ -9,9 +9,6 @@ namespace Wetware.Queue.Messages;
 /// </summary>
 internal sealed class TimerHeap(MessageStore messages)
 {
-    /// <summary>Children of a node. A removal writes to a page of messages at each level, and four halve the levels at equal reads.</summary>
-    private const int Arity = 4;
-
     private SlotList _slots = new();
 
     public int Count => _slots.Count;
@@ -57,7 +54,7 @@ internal sealed class TimerHeap(MessageStore messages)
     private void Move(int place, int slot)
     {
         var moved = (messages.DueOf(slot), slot);
-        if (place > 0 && Before(moved, TimerAt((place - 1) / Arity)))
+        if (place > 0 && Before(moved, TimerAt((place - 1) / 2)))
         {
             Rise(place, moved);
         }
@@ -69,10 +66,10 @@ internal sealed class TimerHeap(MessageStore messages)
 
     private void Rise(int place, (ulong At, int Slot) moved)
     {
-        while (place > 0 && TimerAt((place - 1) / Arity) is var parent && Before(moved, parent))
+        while (place > 0 && TimerAt((place - 1) / 2) is var parent && Before(moved, parent))
         {
             Put(place, parent.Slot);
-            place = (place - 1) / Arity;
+            place = (place - 1) / 2;
         }
 
         Put(place, moved.Slot);
@@ -80,15 +77,12 @@ internal sealed class TimerHeap(MessageStore messages)
 
     private void Sink(int place, (ulong At, int Slot) moved)
     {
-        for (var child = (place * Arity) + 1; child < Count; child = (place * Arity) + 1)
+        for (var child = (place * 2) + 1; child < Count; child = (place * 2) + 1)
         {
             var first = TimerAt(child);
-            for (var (sibling, end) = (child + 1, Math.Min(child + Arity, Count)); sibling < end; sibling++)
+            if (child + 1 < Count && TimerAt(child + 1) is var second && Before(second, first))
             {
-                if (TimerAt(sibling) is var next && Before(next, first))
-                {
-                    (first, child) = (next, sibling);
-                }
+                (first, child) = (second, child + 1);
             }
 
             if (!Before(first, moved))

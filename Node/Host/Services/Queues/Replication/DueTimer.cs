@@ -21,7 +21,7 @@ internal sealed class DueTimer : IDisposable
     /// After a tick, the leader pauses for as long as that took, and at most this long. So a backlog leaves time to clients, and
     /// slower followers keep up.
     /// </summary>
-    private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
