@@ -25,6 +25,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("wetware-test-");
     private readonly List<WetwareOptions> _options = [];
     private readonly List<WetwareNode> _nodes = [];
+    private readonly List<IDisposable> _ports = [];
     private readonly TestNetwork _network = new();
     private readonly Dictionary<int, LoopPause> _pauses = [];
     private readonly ILoggerFactory? _logs;
@@ -191,6 +192,7 @@ public sealed class TestCluster : IAsyncDisposable
 
         // No node remains that could take over, so a graceful stop would only wait.
         await Task.WhenAll(_nodes.Select(static node => node.StopAsync(new CancellationToken(canceled: true)))).ConfigureAwait(false);
+        _ports.ForEach(static port => port.Dispose());
         if (Directory.Exists(_folder.FullName))
         {
             _folder.Delete(recursive: true);
@@ -231,7 +233,7 @@ public sealed class TestCluster : IAsyncDisposable
         for (var i = 0; i < count; i++)
         {
             // Others dial the node before its start returns.
-            var port = Ports.Take();
+            _ports.Add(Ports.Reserve(out var port));
             _network.Add(i, port);
             var options = configure(
                 common with

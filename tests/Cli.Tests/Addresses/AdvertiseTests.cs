@@ -86,8 +86,13 @@ public sealed class AdvertiseTests : IDisposable
             Assert.Contains($"cannot reach this node at {elsewhere}", line, StringComparison.Ordinal);
             var told = $"cannot be reached at {elsewhere}";
             await first.Log.FirstAsync(line => line.Contains(told, StringComparison.Ordinal), "a line of the leader");
-            Assert.Contains(told, (await first.StatusAsync())!.Note, StringComparison.Ordinal);
-            Assert.Equal(1, (await first.StatusAsync())!.Voters.Length + (await first.StatusAsync())!.Learners.Length);
+            // The note follows the line.
+            var status = await Patience.Until(
+                first.StatusAsync,
+                status => status?.Note.Contains(told, StringComparison.Ordinal) == true,
+                "the note"
+            );
+            Assert.Equal(1, status!.Voters.Length + status.Learners.Length);
         }
         finally
         {

@@ -133,7 +133,7 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
         }
     }
 
-    /// <summary>The state of its Raft group; null if it does not answer.</summary>
+    /// <summary>The state of its Raft group; null if it does not answer. The output of the test gets the reason.</summary>
     public async Task<GroupStatus?> StatusAsync()
     {
         try
@@ -149,8 +149,9 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
             );
             return (await client.Session.StatusAsync(TestContext.Current.CancellationToken))[0];
         }
-        catch (WetwareException)
+        catch (WetwareException failure)
         {
+            TestContext.Current.TestOutputHelper?.WriteLine($"{Name} has no status (running: {IsRunning}): {failure.Message}");
             return null;
         }
     }

@@ -18,7 +18,7 @@ public sealed class BootLoopTests : IDisposable
     private static readonly WetwareClientOptions s_client = WetwareClientOptions.Default with { Timeout = s_patience };
     private static readonly Multiaddr s_address = Multiaddr.Parse("/ip4/127.0.0.1/tcp/4242");
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;
-    private readonly int _port = FreePort();
+    private readonly int _port = Fuzz.Processes.Ports.Take();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -175,12 +175,6 @@ public sealed class BootLoopTests : IDisposable
 
     private static BootTarget Parse(string text) =>
         BootTarget.TryParse(text, out var target, out var error) ? target : throw new InvalidOperationException(error);
-
-    private static int FreePort()
-    {
-        using var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.Client.LocalEndPoint!).Port;
-    }
 
     private static async Task UntilVotersAsync(WetwareNode node, int count)
     {

@@ -96,7 +96,7 @@ public sealed class CaptureTests : IAsyncLifetime
 
     private async Task StartAsync(int number, bool isInsecure)
     {
-        var port = FreePort();
+        var port = Fuzz.Processes.Ports.Take();
         var tap = Tap.Start(port);
         _taps.Add(tap);
         _nodes.Add(
@@ -113,12 +113,5 @@ public sealed class CaptureTests : IAsyncLifetime
                 cancellationToken: Limit
             )
         );
-    }
-
-    private static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
     }
 }
