@@ -223,13 +223,25 @@ public sealed class QueueClient
     internal async Task DeleteAsync(string name, Action<long>? progress, CancellationToken cancellationToken)
     {
         var queue = (await FindAsync(name, cancellationToken).ConfigureAwait(false)).Binding;
-        QueueFailures.ThrowUnlessOk(await queue.Commands.DeleteAsync(queue.Id, progress, cancellationToken).ConfigureAwait(false), name);
+        await DeleteAsync(queue.Commands, queue.Id, name, progress, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the queue with a number, and the positions of its readers.</summary>
+    internal async Task DeleteAsync(
+        PinnedCommands commands,
+        QueueId id,
+        string name,
+        Action<long>? progress,
+        CancellationToken cancellationToken
+    )
+    {
+        QueueFailures.ThrowUnlessOk(await commands.DeleteAsync(id, progress, cancellationToken).ConfigureAwait(false), name);
         try
         {
-            var keys = new KeyClient(Commands).In(queue.Id.Group);
+            var keys = new KeyClient(Commands).In(id.Group);
             await foreach (var key in keys.ListAsync(ReaderKeys.Prefix(name), cancellationToken).ConfigureAwait(false))
             {
-                if (ReaderKeys.Decode(queue.Id, key.Value.Span) is not null)
+                if (ReaderKeys.Decode(id, key.Value.Span) is not null)
                 {
                     await keys.DeleteAsync(key.Key, key.Revision, cancellationToken).ConfigureAwait(false);
                 }

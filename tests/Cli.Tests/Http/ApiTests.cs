@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.Http;
@@ -115,6 +116,26 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
         Assert.Contains((await B.ExpectAsync(200, "GET /queues"))["queues"].AsArray(), static queue =>
             $"{queue!["name"]} {queue["acked"]}" == "a/b 1"
         );
+    }
+
+    [Fact]
+    public async Task A_deletion_whose_response_was_never_stored_spares_the_next_queue_with_its_name()
+    {
+        var (router, stop) = (cluster.Nodes.Nodes[0].Running!.Services.Router, TestContext.Current.CancellationToken);
+        await A.ExpectAsync(200, "PUT /queues/spared");
+        var deleted = (await cluster.Nodes.Session.Queues.FindAsync("spared", stop)).Id;
+        await A.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
+
+        // A node that dies after the deletion leaves a record with the hash of the request, status 0 and the queue.
+        var record = (await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop)).Keys.MaxBy(static key =>
+            key.Revision
+        );
+        byte[] claim = [.. record.Value.Span[..16], 0, 0, .. BitConverter.GetBytes((deleted.Group.Value << 32) | deleted.Value)];
+        await router.ExecuteAsync(QueueCommand.Transact(QueueOperation.Put(record.Key, claim)), stop);
+        await A.ExpectAsync(200, "PUT /queues/spared");
+        await B.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
+        await B.ExpectAsync(200, "GET /queues/spared");
+        Assert.Equal(record.Value.ToArray(), (await router.AskAsync(QueueQuery.Get(record.Key), stop)).Keys[0].Value.ToArray());
     }
 
     [Fact]

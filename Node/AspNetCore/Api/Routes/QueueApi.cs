@@ -3,6 +3,8 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
@@ -30,13 +32,7 @@ internal static class QueueApi
                 Takes = typeof(QueueSettings),
                 Returns = typeof(QueueSummary),
             },
-            new(
-                "deleteQueue",
-                HttpMethods.Delete,
-                "/v1/queues/{name}",
-                "Delete a queue with its messages.",
-                Idempotency.Remembered(DeleteAsync)
-            )
+            new("deleteQueue", HttpMethods.Delete, "/v1/queues/{name}", "Delete a queue with its messages.", DeleteAsync)
             {
                 Statuses = [StatusCodes.Status204NoContent],
             },
@@ -61,11 +57,49 @@ internal static class QueueApi
         return Reply.Json(await DescribeAsync(call, queue) with { Warnings = queue.Partitions[0].Warnings });
     }
 
-    private static async Task<Reply> DeleteAsync(ApiCall call)
+    private static Task<Reply> DeleteAsync(ApiCall call)
     {
-        var queue = await call.Session.Queues.FindRemainsAsync(call.Name(), call.Stop);
-        await Task.WhenAll(queue.Partitions.Select(part => call.Session.Queues.DeleteAsync(part.Name, call.Stop)));
-        return Reply.None;
+        var queues = call.Session.Queues;
+        return Idempotency.ResolveOnceAsync(call, ResolveAsync, DeleteAllAsync);
+
+        static ulong Pack(GroupId group, QueueId queue) => (group.Value << 32) | queue.Value;
+
+        async Task<ulong[]> ResolveAsync() =>
+            [.. (await queues.FindRemainsAsync(call.Name(), call.Stop)).Partitions.Select(static part => Pack(part.Id.Group, part.Id))];
+
+        async Task<Reply> DeleteAllAsync(ulong[] meant)
+        {
+            await UnlessGoneAsync(async () =>
+            {
+                var queue = await queues.FindRemainsAsync(call.Name(), call.Stop);
+                await Task.WhenAll(queue.Partitions.Select(part => UnlessGoneAsync(() => DeleteIfMeantAsync(part, meant))));
+            });
+            return Reply.None;
+        }
+
+        async Task DeleteIfMeantAsync(MessageQueue part, ulong[] meant)
+        {
+            var id = part.Id;
+            if (
+                meant.Contains(Pack(id.Group, id))
+                || (await call.Account.FormerGroupsAsync(id, call.Stop)).Any(group => meant.Contains(Pack(group, id)))
+            )
+            {
+                await queues.DeleteAsync(call.Commands, id, part.Name, progress: null, call.Stop);
+            }
+        }
+    }
+
+    private static async Task UnlessGoneAsync(Func<Task> delete)
+    {
+        try
+        {
+            await delete();
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+        {
+            // Another attempt has deleted it.
+        }
     }
 
     private static async Task<QueueSummary> DescribeAsync(ApiCall call, PartitionedQueue queue) =>

@@ -24,13 +24,13 @@ internal static class Idempotency
     /// </summary>
     public static async Task<Reply> ExecuteAsync(ApiCall call, IdempotencyRecord record, MachineHandle handle)
     {
-        var (known, isOwn) = await ClaimAsync(call, record, handle);
+        var (known, isOwn) = await ClaimAsync(call, record, TakeAsync, Release);
         if (known.Reply is { } stored)
         {
             return stored;
         }
 
-        var (status, bytes) = await handle.Machine.ExecuteAtAsync(known.Place.Session, known.Place.Number, call.Body, call.Stop);
+        var (status, bytes) = await handle.Machine.ExecuteAtAsync(known.Intent[0], known.Intent[1], call.Body, call.Stop);
         var failure = status == MachineStatus.Ok ? null : new MachineFailures(handle.Machine.Name).Of(status, bytes, isQuery: false);
         if (failure is { Reason: FailureReason.OutcomeUnknown })
         {
@@ -47,16 +47,71 @@ internal static class Idempotency
         var reply = failure is null ? Reply.Raw(bytes) : Reply.Of(Problem.Of(failure)!);
         if (await record.StoreAsync(GroupInfo.First, reply) == QueueStatus.Ok && isOwn)
         {
-            handle.Release(known.Place);
+            Release(known.Intent);
         }
 
         return reply with
         {
             IsReplayed = !isOwn,
         };
+
+        async Task<ulong[]> TakeAsync()
+        {
+            var place = await handle.TakeAsync(call.Stop);
+            return [place.Session, place.Number];
+        }
+
+        void Release(ulong[] place) => handle.Release(new(place[0], place[1]));
     }
 
-    private static async Task<(Recorded Known, bool IsOwn)> ClaimAsync(ApiCall call, IdempotencyRecord record, MachineHandle handle)
+    /// <summary>
+    /// Serves a request in two steps. The result of the first is recorded, so that a repeat acts on the same objects, even if their name
+    /// belongs to others by then.
+    /// </summary>
+    /// <param name="call">The request.</param>
+    /// <param name="resolve">Finds the objects, and changes nothing.</param>
+    /// <param name="apply">Changes them. It can run more than once.</param>
+    public static async Task<Reply> ResolveOnceAsync(ApiCall call, Func<Task<ulong[]>> resolve, Func<ulong[], Task<Reply>> apply)
+    {
+        if (IdempotencyRecord.Of(call) is not { } record)
+        {
+            return await apply(await resolve());
+        }
+
+        Recorded known;
+        bool isOwn;
+        try
+        {
+            (known, isOwn) = await ClaimAsync(call, record, resolve, release: null);
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
+        {
+            throw new WetwareException(
+                failure.Reason,
+                $"{failure.Message}; without an Idempotency-Key, this request needs no room",
+                failure
+            )
+            {
+                Limit = failure.Limit,
+            };
+        }
+
+        if (known.Reply is { } stored)
+        {
+            return stored;
+        }
+
+        var reply = await apply(known.Intent);
+        await record.StoreAsync(GroupInfo.First, reply);
+        return reply with { IsReplayed = !isOwn };
+    }
+
+    private static async Task<(Recorded Known, bool IsOwn)> ClaimAsync(
+        ApiCall call,
+        IdempotencyRecord record,
+        Func<Task<ulong[]>> choose,
+        Action<ulong[]>? release
+    )
     {
         while (true)
         {
@@ -65,15 +120,30 @@ internal static class Idempotency
                 return (known, false);
             }
 
-            var place = await handle.TakeAsync(call.Stop);
-            var claim = await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Claim(GroupInfo.First, place)), call.Stop);
+            ulong[] intent;
+            try
+            {
+                intent = await choose();
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+            {
+                // Another attempt may have been faster.
+                if (await record.ReadAsync(GroupInfo.First) is { } faster)
+                {
+                    return (faster, false);
+                }
+
+                throw;
+            }
+
+            var claim = await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Claim(GroupInfo.First, intent)), call.Stop);
             if (claim.Status != QueueStatus.KeyChanged)
             {
                 QueueFailures.ThrowUnlessOk(claim.Status, Parameter.IdempotencyKey.Name);
-                return (new(claim.Outcomes[^1].Offset, null, place), true);
+                return (new(claim.Outcomes[^1].Offset, null, intent), true);
             }
 
-            handle.Release(place);
+            release?.Invoke(intent);
         }
     }
 

@@ -14,12 +14,12 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
 /// <param name="Revision">The revision of the record.</param>
 /// <param name="Reply">The response; null until it is stored.</param>
-/// <param name="Place">Until then, for a command of a state machine: where that executes it.</param>
-internal sealed record Recorded(ulong Revision, Reply? Reply, CommandPlace Place);
+/// <param name="Intent">Until then, what the first attempt has chosen, and all attempts must use: a command place, or queues.</param>
+internal sealed record Recorded(ulong Revision, Reply? Reply, ulong[] Intent);
 
 /// <summary>
 /// The reserved key that remembers a request. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
-/// request and a status. The response follows, or for status 0 a command place. Nodes of all releases share this format.
+/// request and a status. The response follows, or for status 0 the intent. Nodes of all releases share this format.
 /// </summary>
 internal sealed class IdempotencyRecord
 {
@@ -39,8 +39,8 @@ internal sealed class IdempotencyRecord
     public static IdempotencyRecord? Of(ApiCall call) => call.Get(Parameter.IdempotencyKey) is { } key ? new(call, key) : null;
 
     /// <summary>The operations that create the record. The first fails if it exists.</summary>
-    public QueueOperation[] Claim(GroupId group, CommandPlace place = default) =>
-        [QueueOperation.Expect(_name, 0).In(group), Put(null, place).In(group)];
+    public QueueOperation[] Claim(GroupId group, params ulong[] intent) =>
+        [QueueOperation.Expect(_name, 0).In(group), Put(null, intent).In(group)];
 
     /// <summary>The operations that forget a request without an effect.</summary>
     public QueueOperation[] Forget(ulong revision) => [QueueOperation.Expect(_name, revision), QueueOperation.Delete(_name)];
@@ -64,15 +64,12 @@ internal sealed class IdempotencyRecord
         using var input = new BinaryReader(new MemoryStream(found.Value[HashBytes..].ToArray()));
         if (input.ReadUInt16() is not (> 0 and var status))
         {
-            return new(found.Revision, null, new(input.ReadUInt64(), input.ReadUInt64()));
+            var count = (int)(input.BaseStream.Length / sizeof(ulong));
+            return new(found.Revision, null, [.. Enumerable.Range(0, count).Select(_ => input.ReadUInt64())]);
         }
 
         var (revision, type) = (input.ReadUInt64(), input.ReadString());
-        return new(
-            found.Revision,
-            new(status, type, input.ReadBytes(found.Value.Length)) { Revision = revision, IsReplayed = true },
-            default
-        );
+        return new(found.Revision, new(status, type, input.ReadBytes(found.Value.Length)) { Revision = revision, IsReplayed = true }, []);
     }
 
     /// <summary>Stores the response. The request has taken effect, so it must not fail because of that.</summary>
@@ -89,7 +86,7 @@ internal sealed class IdempotencyRecord
 
         try
         {
-            var put = Put(reply, default).In(group);
+            var put = Put(reply, []).In(group);
             var command = isNew ? QueueCommand.Transact(Claim(group)[0], put) : QueueCommand.Transact(put);
             return (await _call.Commands.ExecuteAsync(command, _call.Stop)).Status;
         }
@@ -125,7 +122,7 @@ internal sealed class IdempotencyRecord
         void Add(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
     }
 
-    private QueueOperation Put(Reply? reply, CommandPlace place)
+    private QueueOperation Put(Reply? reply, ulong[] intent)
     {
         using var value = new MemoryStream();
         using var output = new BinaryWriter(value);
@@ -133,8 +130,7 @@ internal sealed class IdempotencyRecord
         output.Write((ushort)(reply?.Status ?? 0));
         if (reply is null)
         {
-            output.Write(place.Session);
-            output.Write(place.Number);
+            Array.ForEach(intent, output.Write);
         }
         else
         {
