@@ -250,6 +250,14 @@ public sealed class QueueMachine : IDisposable
     }
 
     /// <summary>
+    /// Empties the packed queues with a damaged block that a command could read, so that the rest of the log can be applied. The result
+    /// differs from other replicas.
+    /// </summary>
+    /// <param name="keepsMissing">Whether to keep the blocks in a missing file, which may come back.</param>
+    /// <returns>How many messages were removed from which queue.</returns>
+    public IReadOnlyDictionary<string, ulong> DropDamagedBlocks(bool keepsMissing) => Salvage.DropBlocks(_state, Repair, keepsMissing);
+
+    /// <summary>
     /// Lets later changes of keys have higher revisions than this one, and resets watchers from before. Only for the first replica of a new
     /// cluster, because the state then differs from others.
     /// </summary>

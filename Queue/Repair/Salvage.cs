@@ -1,6 +1,7 @@
 using System.Text;
 using Wetware.Core;
 using Wetware.Queue.Keys;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Repair;
 
@@ -36,6 +37,28 @@ internal static class Salvage
                 queue => queue.Dropped - before[queue],
                 StringComparer.Ordinal
             );
+    }
+
+    /// <summary>Empties only the packed queues with a damaged block that a command could read.</summary>
+    public static Dictionary<string, ulong> DropBlocks(QueueState state, PayloadRepair repair, bool keepsMissing)
+    {
+        repair.SearchAll();
+        var broken =
+            from record in state.Payloads.Damaged
+            where record.Queue < 0 && !(keepsMissing && record.Health == PayloadHealth.Missing)
+            let queue = PayloadOwner.QueueOf(state, record.Queue)!
+            where queue.Lanes is not null || queue.Backlog!.Keys.Count > 0
+            select queue;
+        var lost = new Dictionary<string, ulong>(StringComparer.Ordinal);
+        foreach (var queue in broken.ToHashSet())
+        {
+            var before = queue.Dropped;
+            state.Lifecycle.Purge(queue, ulong.MaxValue, int.MaxValue);
+            lost[Encoding.UTF8.GetString(queue.Name)] = queue.Dropped - before;
+        }
+
+        state.Seal();
+        return lost;
     }
 
     private static LiveQueue Drop(QueueState state, DamagedPayload damaged)

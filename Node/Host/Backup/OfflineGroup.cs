@@ -22,8 +22,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     public MemberDirectory Members { get; } = new();
 
-    /// <summary>The voters after the entries of a log.</summary>
-    public IReadOnlyList<NodeId> Voters { get; private set; } = [];
+    /// <summary>The configuration after the entries of a log.</summary>
+    public ConfState Configuration { get; private set; } = ConfState.Empty;
+
+    public IReadOnlyList<NodeId> Voters => Configuration.Voters;
 
     /// <summary>The last entry that the state includes.</summary>
     public LogIndex Last { get; private set; } = new(1);
@@ -45,14 +47,53 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         return group;
     }
 
-    /// <summary>Loads the snapshot of a log, and applies all readable entries, also those that are not known to be committed.</summary>
+    /// <summary>Replays a log, and removes everything that is damaged.</summary>
     public static OfflineGroup Load(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
     {
-        Invariant.Check(stored.LatestSnapshot is not null);
-        var (group, members) = (Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads), MembersOf(stored.LatestSnapshot));
-        group.Lost = group.Machine.Current.DropDamaged(() => group.Replay(stored, members), group.LostKeys);
-        group.Voters = members.ConfState.Voters;
+        var group = Replay(log, stored, payloads, keepsMissing: false);
+        var rest = group.Machine.Current.DropDamaged(replay: static () => { }, group.LostKeys);
+        group.Lost = group
+            .Lost.Concat(rest)
+            .AggregateBy(static one => one.Key, 0UL, static (sum, one) => sum + one.Value, StringComparer.Ordinal)
+            .ToDictionary(StringComparer.Ordinal);
         return group;
+    }
+
+    /// <summary>
+    /// Loads the snapshot of a log, and applies all readable entries, also those that are not known to be committed. If one needs a damaged
+    /// block, the queues with such blocks are emptied just before it, and are in <see cref="Lost"/>.
+    /// </summary>
+    /// <exception cref="IOException">An entry needs a block in a missing file, and <paramref name="keepsMissing"/> is set.</exception>
+    public static OfflineGroup Replay(WriteAheadLog log, GroupLog stored, PayloadOptions payloads, bool keepsMissing)
+    {
+        Invariant.Check(stored.LatestSnapshot is not null);
+        for (var stuck = LogIndex.Zero; ; )
+        {
+            var (group, members) = (Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads), MembersOf(stored.LatestSnapshot));
+            try
+            {
+                if (stuck != LogIndex.Zero)
+                {
+                    group.ApplyThrough(stuck.Previous, stored, members);
+                    group.Lost = group.Machine.Current.DropDamagedBlocks(keepsMissing);
+                }
+
+                group.ApplyThrough(stored.LastIndex, stored, members);
+                group.Configuration = members.ConfState;
+                return group;
+            }
+            catch (IOException)
+            {
+                // The entry has changed a part of the state, so the next attempt needs a new one.
+                var canSkip = stuck == LogIndex.Zero && group.Machine.Current.Repair.LacksBlock;
+                stuck = group.Last.Next;
+                group.Dispose();
+                if (!canSkip)
+                {
+                    throw;
+                }
+            }
+        }
     }
 
     /// <summary>Applies a command as the next entry.</summary>
@@ -81,13 +122,13 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     public void Dispose() => Machine.Dispose();
 
-    private void Replay(GroupLog stored, RawNode members)
+    private void ApplyThrough(LogIndex end, GroupLog stored, RawNode members)
     {
         var (entries, reply) = (new EntryBuffer(), new ArrayBufferWriter<byte>());
-        while (Last < stored.LastIndex)
+        while (Last < end)
         {
             entries.Clear();
-            if (stored.Entries(Last.Next, stored.LastIndex.Next, PageBytes, entries) != LogRead.Ok || entries.Count == 0)
+            if (stored.Entries(Last.Next, end.Next, PageBytes, entries) != LogRead.Ok || entries.Count == 0)
             {
                 return;
             }
@@ -96,11 +137,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             {
                 if (entry.IsConfChange)
                 {
-                    _ = members.ApplyConfChange(entry);
-                    if (ConfChangeV2.TryDecode(entry, out var change) && MemberInfo.Decode(change.Context.Span) is { } named)
-                    {
-                        Members.Set(named);
-                    }
+                    Members.Apply(entry, members);
                 }
                 else if (EntryHeader.TryRead(entry.Data.Span, out _))
                 {
@@ -108,6 +145,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                     Machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
                 }
 
+                Members.Terms = entry.Term == Term ? Members.Terms : Members.Terms.With(entry.Index, entry.Term);
                 (Last, Term) = (entry.Index, entry.Term);
             }
         }

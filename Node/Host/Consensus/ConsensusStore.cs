@@ -204,20 +204,28 @@ internal static class ConsensusStore
         MemberDirectory former
     )
     {
-        var directory = MemberDirectory.Found(self, former);
         var metadata = new SnapshotMetadata(index, term, ConfState.OfVoters(self.Node));
-        using (var writer = log.Snapshots.Begin(group.Id, metadata))
-        {
-            Invariant.Check(writer.Bytes == 0);
-            var output = new SnapshotOutput(writer);
-            directory.Save(output);
-            using var capture = machine.Capture();
-            capture.WriteTo(output);
-            output.Flush();
-            group.Install(writer.Complete());
-        }
-
+        group.Install(WriteSnapshot(log, group.Id, metadata, MemberDirectory.Found(self, former), machine));
         group.SetHardState(new HardState(term, NodeId.None, index));
         log.Commit();
+    }
+
+    /// <summary>Stores the state of a group that does not run.</summary>
+    public static Snapshot WriteSnapshot(
+        WriteAheadLog log,
+        GroupId group,
+        SnapshotMetadata metadata,
+        MemberDirectory directory,
+        IStateMachine machine
+    )
+    {
+        using var writer = log.Snapshots.Begin(group, metadata);
+        Invariant.Check(writer.Bytes == 0);
+        var output = new SnapshotOutput(writer);
+        directory.Save(output);
+        using var capture = machine.Capture();
+        capture.WriteTo(output);
+        output.Flush();
+        return writer.Complete();
     }
 }

@@ -52,4 +52,11 @@ internal static partial class Log
 
     [LoggerMessage(341, LogLevel.Error, "a file that the next start reads is damaged: {Problem}")]
     public static partial void FileDamaged(ILogger logger, string problem);
+
+    [LoggerMessage(
+        342,
+        LogLevel.Error,
+        "a block of the frontier '{Queue}' is damaged, and has no other copy: its crawl loses {Urls} URLs, and fails"
+    )]
+    public static partial void FrontierDropped(ILogger logger, string queue, ulong urls);
 }

@@ -104,6 +104,7 @@ internal sealed class StateRepair(
                         .ConfigureAwait(false)
                         is { } why
                     && !snapshot.TryCorrect(cancellationToken)
+                    && !snapshot.TryDropFrontiers()
                 )
                 {
                     _unrepaired.Add(group.Id);
@@ -201,7 +202,7 @@ internal sealed class StateRepair(
     {
         _trouble =
             $"the stored state is damaged, and not repaired yet ({why}). The node runs until it needs the damaged data, and tries again "
-            + "when other members have a leader. If none has the data, see docs/backup.md";
+            + "when other members have a leader. If none has the data, see docs/damage.md";
         Log.NotRepaired(logger, _trouble);
     }
 

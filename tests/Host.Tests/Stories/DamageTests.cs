@@ -1,6 +1,10 @@
+using System.Security.Cryptography;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
+using Wetware.Host.Services.Crawling;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -209,6 +213,61 @@ public sealed class DamageTests
         await cluster.UntilAsync(0, static status => status.IsReady);
         var queue = await cluster[0].Session.Queues.FindAsync("jobs", Limit);
         Assert.Equal(Payload(0), (await queue.ScanAsync(0, false, Limit).FirstAsync(Limit)).Payload.ToArray());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_entry_that_needs_a_damaged_block_fails_only_its_crawl(bool isRecovered)
+    {
+        await using var cluster = new RestartedCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await cluster.StartAsync(0);
+        await FillAsync(cluster);
+        var (session, router) = (cluster[0].Session, cluster[0].Running!.Services.Router);
+        var id = await session.Crawls.StartAsync(
+            new(["http://127.0.0.1:1/a", "http://127.0.0.1:1/b"]) { Delay = TimeSpan.FromHours(1) },
+            Limit
+        );
+        await session.Crawls.PauseAsync(id, Limit);
+        var urls = (await router.AskAsync(QueueQuery.Find(CrawlNames.Urls(id)), Limit)).Queue!.Id;
+        await AddUrlsAsync();
+        await session.Keys.PutAsync("behind", new byte[200_000], default, Limit);
+        (await session.OpenBackupAsync(cancellationToken: Limit)).Dispose();
+
+        // Only the blocks of the snapshot know that these are duplicates.
+        await AddUrlsAsync();
+        await cluster.PutAsync(0, "last");
+        await cluster.StopAsync(0);
+        Flip(Snapshot(cluster, 0), SHA256.HashData(BitConverter.GetBytes(0)), bits: 0xFF);
+        if (isRecovered)
+        {
+            using var recovery = ClusterRecovery.Open(cluster.Data(0), null, cluster.Options(0).Namespace);
+            Assert.Equal(CrawlNames.Urls(id), Assert.Single(recovery.LostMessages).Key);
+            recovery.Run();
+        }
+        else
+        {
+            await cluster.StartAsync(0);
+            await Assert.ThrowsAsync<RestartException>(() => cluster[0].Completion.WaitAsync(TimeSpan.FromMinutes(1), Limit));
+        }
+
+        await cluster.StartAsync(0);
+        await cluster.UntilAsync(0, static status => status is { IsReady: true, Note: "" });
+        session = cluster[0].Session;
+        Assert.True(await cluster.HasAsync(0, "last"));
+        Assert.Equal(Messages, await (await session.Queues.FindAsync("jobs", Limit)).ScanAsync(0, false, Limit).CountAsync(Limit));
+        await Processes.Dialogue.UntilAsync(async () => (await session.Crawls.StatusAsync(id, Limit)).HasEnded);
+        Assert.Equal("a part of its frontier is lost", (await session.Crawls.StatusAsync(id, Limit)).Reason);
+        await cluster.StopAsync(0);
+        Assert.Empty(Verifier.Verify(cluster.Data(0)).Problems);
+
+        async Task AddUrlsAsync()
+        {
+            var adds = Enumerable
+                .Range(0, 1_000)
+                .Select(i => QueueOperation.Enqueue(urls, BitConverter.GetBytes(i), new byte[8]) with { Group = 1 });
+            Assert.Equal(QueueStatus.Ok, (await router.ExecuteAsync(QueueCommand.Transact([.. adds]), Limit)).Status);
+        }
     }
 
     [Fact]

@@ -70,6 +70,35 @@ internal sealed class MemberDirectory
 
     public void Set(MemberInfo member) => _members[member.Node] = member;
 
+    /// <summary>Applies a committed configuration change to a core, and to this directory.</summary>
+    public void Apply(in Entry entry, RawNode node)
+    {
+        if (!ConfChangeV2.TryDecode(entry, out var change) || node.ApplyConfChange(change) is not null)
+        {
+            return;
+        }
+
+        var named = MemberInfo.Decode(change.Context.Span);
+        foreach (var single in change.Changes)
+        {
+            if (single.Type != ConfChangeType.RemoveNode)
+            {
+                Readmit(single.NodeId);
+                if (named?.Node == single.NodeId)
+                {
+                    Set(named);
+                }
+            }
+            else if (named?.Node == single.NodeId)
+            {
+                // Only an operator's removal names the removed member.
+                Retire(single.NodeId);
+            }
+        }
+
+        KeepOnly(node.ConfState);
+    }
+
     /// <summary>Whether an operator has removed the member, so that it must not be admitted automatically.</summary>
     public bool IsRetired(NodeId node) => Array.IndexOf(_retired, node) >= 0;
 

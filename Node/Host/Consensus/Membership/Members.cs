@@ -96,33 +96,7 @@ internal sealed class Members
     }
 
     /// <summary>Applies a committed configuration change, and its data about the member.</summary>
-    public void Apply(in Entry entry)
-    {
-        if (!ConfChangeV2.TryDecode(entry, out var change) || _node.ApplyConfChange(change) is not null)
-        {
-            return;
-        }
-
-        var named = MemberInfo.Decode(change.Context.Span);
-        foreach (var single in change.Changes)
-        {
-            if (single.Type != ConfChangeType.RemoveNode)
-            {
-                _directory.Readmit(single.NodeId);
-                if (named?.Node == single.NodeId)
-                {
-                    _directory.Set(named);
-                }
-            }
-            else if (named?.Node == single.NodeId)
-            {
-                // Only an operator's removal names the removed member.
-                _directory.Retire(single.NodeId);
-            }
-        }
-
-        _directory.KeepOnly(_node.ConfState);
-    }
+    public void Apply(in Entry entry) => _directory.Apply(entry, _node);
 
     private MemberStatus Describe(NodeId id, TimeSpan tick)
     {

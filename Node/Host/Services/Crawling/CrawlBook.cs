@@ -13,6 +13,8 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 internal sealed class CrawlBook(CrawlStore store)
 {
+    private const string FrontierLost = "a part of its frontier is lost";
+
     /// <summary>
     /// A lease that was lost with its node counts as an attempt, so there are two more than a site's failures would need.
     /// </summary>
@@ -163,11 +165,11 @@ internal sealed class CrawlBook(CrawlStore store)
         if (await CountAsync(seen, 0, isLinear: true).ConfigureAwait(false) is not { } status)
         {
             // Unless the crawl has ended meanwhile, a recovery has lost one of its groups.
-            await EndAsync(seen.Id, CrawlState.Failed, "a part of its frontier is lost", cancellationToken).ConfigureAwait(false);
+            await EndAsync(seen.Id, CrawlState.Failed, FrontierLost, cancellationToken).ConfigureAwait(false);
             return;
         }
 
-        if (!isOver)
+        if (!isOver || !await CheckFrontierAsync(status, cancellationToken).ConfigureAwait(false))
         {
             return;
         }
@@ -183,6 +185,18 @@ internal sealed class CrawlBook(CrawlStore store)
             : status.Pages == (ulong)kinds[true].Count() && kinds[false].FirstOrDefault() is { } first ? Explain(first)
             : "";
         await EndAsync(status.Id, reason.Length > 0 ? CrawlState.Failed : CrawlState.Done, reason, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Fails a crawl whose damaged frontier was emptied. It would miss pages, and fetch others again.</summary>
+    /// <returns>Whether the frontier is whole.</returns>
+    public async Task<bool> CheckFrontierAsync(CrawlStatus status, CancellationToken cancellationToken)
+    {
+        var frontier = await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: true).ConfigureAwait(false);
+        var isWhole = frontier.All(static urls => urls.Stats.Dropped == 0);
+        await (isWhole ? Task.CompletedTask : EndAsync(status.Id, CrawlState.Failed, FrontierLost, cancellationToken)).ConfigureAwait(
+            false
+        );
+        return isWhole;
     }
 
     /// <summary>Ends a crawl unless it has ended, and removes all but its status and results.</summary>

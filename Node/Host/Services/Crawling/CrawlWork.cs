@@ -106,6 +106,11 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
     private async Task CountAsync()
     {
         var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).WaitAsync(_leave.Token).ConfigureAwait(false);
+        if (_last is null && !await book.CheckFrontierAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false))
+        {
+            return;
+        }
+
         Metrics.Move(_last, status);
         _last = status;
         if (!status.HasEnded && status.State != _told)
