@@ -1,6 +1,7 @@
 using AngleSharp.Dom;
 using AngleSharp.Html.Parser;
 using AngleSharp.Html.Parser.Tokens.Struct;
+using AngleSharp.Text;
 using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler.Scraping;
@@ -29,10 +30,9 @@ internal sealed class PageTree : IDisposable
             DisableElementPositionTracking = true,
             MaximumDepth = 2 * ScrapeLimits.DepthMax,
             OnCreated = (element, _) => CountElement(element),
-            OnToken = (_, _) => CountToken(),
             ShouldEmitAttribute = CountAttribute,
         };
-        _document = new HtmlParser(options).ParseDocument(html);
+        _document = new HtmlParser(options).ParseDocument<Document, Element>(new TextSource(new StringTextSource(html)), Consume);
         Add(_document.DocumentElement, parent: -1, previous: -1, depth: 1);
     }
 
@@ -82,6 +82,13 @@ internal sealed class PageTree : IDisposable
     {
         Require((int)((GC.GetAllocatedBytesForCurrentThread() - _allocated) >> 20), ScrapeLimits.TreeMebibytesMax, "MiB as a tree");
         CheckTime();
+    }
+
+    private TokenConsumptionResult Consume(ref StructHtmlToken token, TokenConsumer next)
+    {
+        CountToken();
+        next(ref token);
+        return TokenConsumptionResult.Continue;
     }
 
     private bool CountAttribute(ref StructHtmlToken token, ReadOnlyMemory<char> _)
