@@ -158,6 +158,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         _crawls = new CrawlRunner(
             book,
             () => consensus.Group.Changed,
+            () => consensus.Machine.NamesVersion,
             new RomLoader(book.Store, _bytecode, _processes, _options.Processes.ItemTimeMax),
             _heap,
             _logger

@@ -82,8 +82,10 @@ internal static class QueueSnapshot
             + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
             + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
             + ((long)state.Keys.Large.Count * LargeValueBytes);
-        foreach (var queue in state.Queues.All)
+        // Each tick calls this, and an enumerator would allocate.
+        for (var i = 0; i < state.Queues.All.Count; i++)
         {
+            var queue = state.Queues.All[i];
             bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0)) + (LaneSnapshot.LaneBytesMin * (queue.Lanes?.All.Count ?? 0));
             bytes += queue.Backlog is { } backlog ? FrozenBacklog.Measure(backlog) : 0;
         }

@@ -21,14 +21,14 @@ internal sealed class AllocationRows
         var (few, many) = (isSmoke ? 16 : 256, (isSmoke ? 16 : 32) * HostLoads.InFlight);
 
         // Each round has a new consumer, which makes its slots on demand. It reaches its steady state only in a long round.
-        var handled = (isSmoke ? 2 : 8) * many;
+        var (handled, looped) = ((isSmoke ? 2 : 8) * many, (isSmoke ? 1 : 8) * few);
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =
         [
             new("publish, 256 in flight", Amortized, stop => PublishedAsync(many, loads.PublishManyAsync, stop)),
             new("`ProcessAsync` with ack, 256 in flight", Amortized, stop => ConsumedAsync(handled, loads.ProcessAsync, stop)),
             new("publish, one at a time", PerCall, stop => PublishedAsync(few, loads.PublishAsync, stop)),
-            new("`ConsumeAsync` with ack, including the payload", WithValue, stop => ConsumedAsync(few, loads.ConsumeAsync, stop)),
+            new("`ConsumeAsync` with ack, including the payload", WithValue, stop => ConsumedAsync(looped, loads.ConsumeAsync, stop)),
             new("put", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutAsync, stop)),
             new("put of a span", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutSpanAsync, stop)),
             new("get, including the value", WithValue, stop => MeasureWholeAsync(few, loads.GetAsync, stop)),

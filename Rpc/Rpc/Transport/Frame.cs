@@ -10,6 +10,9 @@ internal sealed class Frame
 
     private static readonly ObjectPool<Frame> s_pool = new(Limits.PooledObjectsMax);
 
+    /// <summary>The array for small messages, which stays with the frame. Large ones use the shared pool.</summary>
+    private byte[] _small = [];
+
     /// <summary>Memory that is at least <see cref="Length"/> long.</summary>
     public byte[] Bytes { get; private set; } = [];
 
@@ -21,10 +24,9 @@ internal sealed class Frame
     {
         var frame = s_pool.TryRent() ?? new Frame();
         Invariant.Check(frame.Length == 0);
-        // A small frame keeps its array between uses. A large one uses the shared pool.
         if (frame.Bytes.Length < length)
         {
-            frame.Bytes = length <= Limits.FrameBytesKept ? new byte[KeptBytes(length)] : ByteArrays.Rent(length);
+            frame.Bytes = length <= Limits.FrameBytesKept ? frame._small = new byte[KeptBytes(length)] : ByteArrays.Rent(length);
         }
 
         frame.Length = length;
@@ -54,7 +56,7 @@ internal sealed class Frame
         if (Bytes.Length > Limits.FrameBytesKept)
         {
             ByteArrays.Return(Bytes);
-            Bytes = [];
+            Bytes = _small;
         }
 
         s_pool.Return(this);

@@ -13,10 +13,12 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 /// <param name="book">Reads the replicated state of crawls.</param>
 /// <param name="changed">Completes when the replica next changes.</param>
+/// <param name="version">Changes with the keys and the set of queues. Messages alone start no crawl.</param>
 /// <param name="roms">The programs of crawls.</param>
 /// <param name="heap">Learns that the memory of a crawl is garbage.</param>
 /// <param name="logger">The logger for the start and end of crawls.</param>
-internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, Heap heap, ILogger logger) : IAsyncDisposable
+internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong> version, RomLoader roms, Heap heap, ILogger logger)
+    : IAsyncDisposable
 {
     /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
     private const int DescriptorEighthsMax = 5;
@@ -71,13 +73,17 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
 
     private async Task RunAsync()
     {
-        var vain = 0L;
+        var (vain, seen) = (0L, ulong.MaxValue);
         while (!_stop.IsCancellationRequested)
         {
             var (next, announced) = (changed(), book.Announced);
             try
             {
-                await LookAsync().ConfigureAwait(false);
+                if (version() is var current && (current != seen || _works.Count > 0))
+                {
+                    await LookAsync().ConfigureAwait(false);
+                    seen = current;
+                }
             }
             catch (WetwareException failure)
             {

@@ -45,6 +45,9 @@ internal sealed class QueueStateMachine(
     /// <summary>The number of keys with values. Any thread can read it.</summary>
     public int Keys => _machine.KeyCount;
 
+    /// <summary>Grows when a key changes or a queue is created. Any thread can read it.</summary>
+    public ulong NamesVersion => _machine.Revision + _machine.LastQueue.Value;
+
     public ulong Digest => _machine.Digest;
 
     public int Level => _machine.Level;
