@@ -33,18 +33,18 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     public async Task RunAsync(CancellationToken drain, CancellationToken abort)
     {
         Invariant.Check(options.Parallelism is > 0 and <= QueueLimits.LeaseCountMax);
-        using var room = new VisitRoom(options, _time);
+        using var slots = new FetchSlots(options, _time);
         try
         {
             do
             {
-                await (room.IsBusy ? room.WhenChangedAsync(drain) : Task.CompletedTask).ConfigureAwait(false);
+                await (slots.IsBusy ? slots.WhenChangedAsync(drain) : Task.CompletedTask).ConfigureAwait(false);
                 await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
                 await WaitForRoomAsync(drain).ConfigureAwait(false);
                 await Running().WaitAsync(drain).ConfigureAwait(false);
-                room.Sweep();
+                slots.Sweep();
                 drain.ThrowIfCancellationRequested();
-            } while (!room.HasFailed && await LeaseAsync(room, abort).ConfigureAwait(false));
+            } while (!slots.HasFailed && await LeaseAsync(slots, abort).ConfigureAwait(false));
         }
         catch (OperationCanceledException) when (drain.IsCancellationRequested || abort.IsCancellationRequested)
         {
@@ -52,7 +52,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
         finally
         {
-            await room.WhenEmptyAsync().ConfigureAwait(false);
+            await slots.WhenEmptyAsync().ConfigureAwait(false);
         }
     }
 
@@ -96,28 +96,28 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>Starts as many visits as there is room for. Returns false if the frontier is removed.</summary>
-    private async ValueTask<bool> LeaseAsync(VisitRoom room, CancellationToken abort)
+    private async ValueTask<bool> LeaseAsync(FetchSlots slots, CancellationToken abort)
     {
         try
         {
-            if (room.IsBusy && !await CanLendAsync(room).ConfigureAwait(false))
+            if (slots.IsBusy && !await CanLendAsync(slots).ConfigureAwait(false))
             {
                 return true;
             }
 
-            var (asked, count) = (_time.GetTimestamp(), Math.Min(room.Workers, room.Free));
+            var (asked, count) = (_time.GetTimestamp(), Math.Min(slots.Workers, slots.Free));
             if (count <= 0)
             {
-                room.BreakOff(room.Workers);
+                slots.BreakOff(slots.Workers);
                 return true;
             }
 
-            var lease = QueueCommand.Lease(Urls, count, options.VisibilityMilliseconds) with { IsIdleOnly = room.IsBusy };
+            var lease = QueueCommand.Lease(Urls, count, options.VisibilityMilliseconds) with { IsIdleOnly = slots.IsBusy };
             var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
             var caughtUp = reply.Messages.Count > 0 ? visitor.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
             {
-                room.Start(message, visit => HandleAsync(visit, reply.Clock, asked, caughtUp, abort));
+                slots.Start(message, visit => HandleAsync(visit, reply.Clock, asked, caughtUp, abort));
             }
 
             return reply.Status != QueueStatus.QueueUnknown;
@@ -131,16 +131,16 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>Whether a worker is free, and a host without a request is due.</summary>
-    private async ValueTask<bool> CanLendAsync(VisitRoom room)
+    private async ValueTask<bool> CanLendAsync(FetchSlots slots)
     {
-        if (room.Workers <= 0)
+        if (slots.Workers <= 0)
         {
             return false;
         }
 
         var isWanted =
             await store.AskAsync(QueueQuery.Lanes(Urls, 0), isLinear: false).ConfigureAwait(false) is not { Lanes.HasIdle: false };
-        room.Want(isWanted);
+        slots.Want(isWanted);
         return isWanted;
     }
 

@@ -9,13 +9,16 @@ namespace Wetware.Crawler.Fetch;
 /// concurrent use.
 /// </summary>
 /// <param name="descriptorsMax">The number of open descriptors at which a new request waits.</param>
-/// <param name="waits">Called before each pause of one that waits.</param>
+/// <param name="waits">Called whenever a request begins or continues to wait.</param>
 internal sealed class SocketLimit(int descriptorsMax, Action waits)
 {
     /// <summary>Requests that never wait, so that crawls go on even if the rest of the process has used up their part.</summary>
     public const int RequestsMin = 4;
 
-    private const int PauseMilliseconds = 100;
+    private readonly Lock _gate = new();
+
+    /// <summary>Invariant: it is empty unless <see cref="RequestsMin"/> requests are in progress, whose ends admit the next ones.</summary>
+    private readonly LinkedList<TaskCompletionSource> _waiting = new();
     private long _tightUntil;
     private int _requests;
 
@@ -29,10 +32,27 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
     /// <summary>Waits until the process can afford a request, which counts until it is disposed of.</summary>
     public async ValueTask<Request> EnterAsync(CancellationToken cancellationToken)
     {
-        while (!TryEnter())
+        LinkedListNode<TaskCompletionSource> waiter;
+        lock (_gate)
         {
-            waits();
-            await Task.Delay(PauseMilliseconds, cancellationToken).ConfigureAwait(false);
+            AdmitWaiting();
+            if (_waiting.Count == 0 && TryEnter())
+            {
+                return new(this);
+            }
+
+            waiter = _waiting.AddLast(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+
+        waits();
+        await waiter.Value.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate)
+        {
+            if (waiter.List is not null)
+            {
+                _waiting.Remove(waiter);
+                throw new OperationCanceledException(cancellationToken);
+            }
         }
 
         return new(this);
@@ -54,14 +74,18 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
     private bool TryEnter()
     {
         // The others may not have their sockets yet.
-        var requests = Interlocked.Increment(ref _requests);
-        if (requests <= RequestsMin || !IsTight || LowestFree() + requests <= descriptorsMax)
-        {
-            return true;
-        }
+        var fits = _requests < RequestsMin || (!IsTight && _waiting.Count == 0) || LowestFree() + _requests < descriptorsMax;
+        _requests += fits ? 1 : 0;
+        return fits;
+    }
 
-        Leave();
-        return false;
+    private void AdmitWaiting()
+    {
+        while (_waiting.First is { } first && TryEnter())
+        {
+            _waiting.RemoveFirst();
+            first.Value.SetResult();
+        }
     }
 
     private long LowestFree()
@@ -77,7 +101,20 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
         }
     }
 
-    private void Leave() => Invariant.Check(Interlocked.Decrement(ref _requests) >= 0);
+    private void Leave()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(--_requests >= 0);
+            AdmitWaiting();
+            if (_waiting.Count == 0)
+            {
+                return;
+            }
+        }
+
+        waits();
+    }
 
     internal readonly struct Request(SocketLimit limit) : IDisposable
     {

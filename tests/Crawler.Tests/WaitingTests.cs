@@ -35,7 +35,7 @@ public class WaitingTests
     [Fact]
     public void Workers_do_not_multiply_the_room_of_the_node()
     {
-        using var room = new VisitRoom(new(Parallelism: 256, SocketsMax: 100), TimeProvider.System);
+        using var room = new FetchSlots(new(Parallelism: 256, SocketsMax: 100), TimeProvider.System);
         Assert.InRange(room.Free, CrawlLimits.WorkerBodiesMax, 100);
     }
 
@@ -81,7 +81,7 @@ public class WaitingTests
     public async Task Repeated_attempts_get_half_of_the_room_and_are_never_broken_off()
     {
         var time = new FakeTimeProvider();
-        using var room = new VisitRoom(new(Parallelism: 1, SocketsMax: 0), time);
+        using var room = new FetchSlots(new(Parallelism: 1, SocketsMax: 0), time);
         using var deadline = new FetchDeadline(TimeSpan.FromMinutes(5), TimeProvider.System, default);
         var visits = new List<RunningVisit>();
         foreach (var attempts in (uint[])[2, 2, 2, 1])

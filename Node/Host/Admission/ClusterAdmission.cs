@@ -22,7 +22,7 @@ internal sealed class ClusterAdmission : IAdmission
     private readonly PeerId _self;
     private readonly string _ns;
     private readonly FrozenSet<PeerId> _listed;
-    private readonly AnswerTurns.Shared _turns;
+    private readonly ConcurrencyLimiter.Shared _permits;
     private readonly OpenRights _rights;
     private readonly TimeProvider _clock;
 
@@ -45,8 +45,8 @@ internal sealed class ClusterAdmission : IAdmission
         Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
         _listed = options.Allow.Select(PeerId.Parse).ToFrozenSet();
         Rules = new GrantRules(options, _listed);
-        _turns = new AnswerTurns.Shared(options.Budget);
-        _rights = new OpenRights(Rules, _turns);
+        _permits = new ConcurrencyLimiter.Shared(options.Budget);
+        _rights = new OpenRights(Rules, _permits);
     }
 
     /// <summary>Whether every peer that can connect belongs to the cluster.</summary>
@@ -104,8 +104,8 @@ internal sealed class ClusterAdmission : IAdmission
     public SessionRights RightsOf(in PeerId peer)
     {
         var certificate = CertificateOf(peer);
-        return peer == _self ? new SessionRights(peer, SessionGrant.All, "this node", turns: _turns)
-            : IsOpen ? new SessionRights(peer, Rules.Decide(peer, certificate), Rules.Explain(peer, certificate), turns: _turns)
+        return peer == _self ? new SessionRights(peer, SessionGrant.All, "this node", permits: _permits)
+            : IsOpen ? new SessionRights(peer, Rules.Decide(peer, certificate), Rules.Explain(peer, certificate), permits: _permits)
             : _rights.Get(peer, certificate);
     }
 

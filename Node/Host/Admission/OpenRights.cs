@@ -9,8 +9,8 @@ namespace Wetware.Host.Admission;
 /// is limited by the certificates that exist. Safe for concurrent use.
 /// </summary>
 /// <param name="rules">Decides about the rights.</param>
-/// <param name="turns">The turns that all accounts share.</param>
-internal sealed class OpenRights(GrantRules rules, AnswerTurns.Shared turns)
+/// <param name="permits">The permits that all accounts share.</param>
+internal sealed class OpenRights(GrantRules rules, ConcurrencyLimiter.Shared permits)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, Entry> _entries = [];
@@ -75,7 +75,7 @@ internal sealed class OpenRights(GrantRules rules, AnswerTurns.Shared turns)
             _ended.Add((known!.Rights, $"the rights of peer {peer} have changed; it can log in again"));
         }
 
-        return _entries[peer] = new Entry(new SessionRights(peer, grant, rule, certificate, turns), grant, policy);
+        return _entries[peer] = new Entry(new SessionRights(peer, grant, rule, certificate, permits), grant, policy);
     }
 
     private sealed record Entry(SessionRights Rights, SessionGrant Grant, ClusterPolicy? Policy);

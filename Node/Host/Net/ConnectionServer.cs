@@ -33,7 +33,7 @@ internal sealed class ConnectionServer(
 
     private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
     private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
-    private readonly Offenders _offenders = new(TimeProvider.System);
+    private readonly Tarpit _tarpit = new(TimeProvider.System);
     private readonly LogThrottle _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private readonly LogThrottle _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
     private readonly LogThrottle _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
@@ -141,7 +141,7 @@ internal sealed class ConnectionServer(
         stranger.Expect(Limits.HandshakeSecondsMax);
         try
         {
-            await _offenders.WaitAsync(stranger.Address, stranger.Token).ConfigureAwait(false);
+            await _tarpit.WaitAsync(stranger.Address, stranger.Token).ConfigureAwait(false);
             return await security.AcceptAsync(socket, stranger.Token).ConfigureAwait(false);
         }
         catch (HandshakeException refused)
@@ -239,12 +239,12 @@ internal sealed class ConnectionServer(
     /// <summary>Counts a connection that was of no use. Those that this node has dismissed do not count: they may be honest.</summary>
     private void Blame(IPAddress address)
     {
-        if (_offenders.Failed(address))
+        if (_tarpit.Failed(address))
         {
             Metrics.Backoffs.Add(1);
             if (_offences.TryTake(out _))
             {
-                Log.BacksOff(logger, address, Offenders.FailuresPerSecond);
+                Log.BacksOff(logger, address, Tarpit.FailuresPerSecond);
             }
         }
     }

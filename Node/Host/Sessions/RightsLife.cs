@@ -4,10 +4,10 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>The time during which the rights of an account are valid. Safe for concurrent use.</summary>
-/// <param name="turns">The turns that the account shares with the others of its node.</param>
+/// <param name="permits">The permits that the account shares with the others of its node.</param>
 // A source without a timer has no resources to release.
 #pragma warning disable CA1001
-internal sealed class RightsLife(AnswerTurns.Shared? turns = null)
+internal sealed class RightsLife(ConcurrencyLimiter.Shared? permits = null)
 #pragma warning restore CA1001
 {
     private readonly CancellationTokenSource _over = new();
@@ -15,7 +15,7 @@ internal sealed class RightsLife(AnswerTurns.Shared? turns = null)
     private volatile bool _isDisconnected;
 
     /// <summary>Shared by all sessions with these rights.</summary>
-    public AnswerTurns Turns { get; } = new(turns);
+    public ConcurrencyLimiter Limiter { get; } = new(permits);
 
     /// <summary>Canceled at its end.</summary>
     public CancellationToken Over => _over.Token;

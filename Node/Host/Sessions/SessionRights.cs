@@ -20,15 +20,15 @@ internal sealed class SessionRights
     /// <param name="grant">What is granted to it.</param>
     /// <param name="rule">What decided that, for people.</param>
     /// <param name="certificate">The certificate of the account; null if it has none.</param>
-    /// <param name="turns">The turns that the account shares with the others of its node.</param>
+    /// <param name="permits">The permits that the account shares with the others of its node.</param>
     public SessionRights(
         PeerId account,
         SessionGrant grant,
         string rule,
         MembershipCertificate? certificate = null,
-        AnswerTurns.Shared? turns = null
+        ConcurrencyLimiter.Shared? permits = null
     )
-        : this(account, grant, SessionGrant.All, [], rule, certificate, new RightsLife(turns)) { }
+        : this(account, grant, SessionGrant.All, [], rule, certificate, new RightsLife(permits)) { }
 
     private SessionRights(
         PeerId account,

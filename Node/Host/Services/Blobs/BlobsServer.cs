@@ -44,7 +44,9 @@ internal sealed class BlobsServer(
         var root = call.Params.Root.Span.IsEmpty ? default : Check(call.Params.Root.Span, GrantText.Read);
         var cid = Check(call.Params.Cid.Span, GrantText.Read);
         // Other nodes ask without a root. They must not wait for searches that may wait for them.
-        using AnswerTurns.Turn? turn = root.IsNone ? null : await rights.Life.Turns.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
+        using ConcurrencyLimiter.Permit? permit = root.IsNone
+            ? null
+            : await rights.Life.Limiter.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
         var block = await exchange.GetAsync(cid, root, call.Cancellation).ConfigureAwait(false);
         call.Results.SetBlock(block);
     }
@@ -73,7 +75,7 @@ internal sealed class BlobsServer(
     public async ValueTask ListAsync(CallContext<BlobStore.ListParams.Reader, BlobStore.ListResults.Builder> call)
     {
         rights.Require(ServiceNames.Blobs, GrantText.Read, "");
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var pins = await keeper.ListAsync().ConfigureAwait(false);
         var list = call.Results.InitPins(pins.Count);
         for (var i = 0; i < pins.Count; i++)

@@ -24,7 +24,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         Guarded(async () =>
         {
             _ = Rehearsal.BeginAsync();
-            using var order = rights.Life.Turns.ForOrder();
+            using var order = rights.Life.Limiter.ForOrder();
             var (request, isLoading) = (
                 CrawlSpecCodec.Read(call.Params.Spec) with
                 {
@@ -77,7 +77,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StatusAsync(CallContext<CrawlService.StatusParams.Reader, CrawlService.StatusResults.Builder> call) =>
         Guarded(async () =>
         {
-            using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+            using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
             var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true).ConfigureAwait(false);
             RequireOwn(status);
             CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0 });
@@ -86,7 +86,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask ListAsync(CallContext<CrawlService.ListParams.Reader, CrawlService.ListResults.Builder> call) =>
         Guarded(async () =>
         {
-            using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+            using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
             var crawls = await book.ListAsync().ConfigureAwait(false);
             crawls.RemoveAll(crawl => !Sees(crawl));
             var wire = call.Results.InitCrawls(crawls.Count);
@@ -192,7 +192,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
 
     private async Task OwnAsync(ulong id, Func<ulong, Task> work, CancellationToken cancellationToken)
     {
-        using var turn = await rights.Life.Turns.ForItemAsync(cancellationToken).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForItemAsync(cancellationToken).ConfigureAwait(false);
         RequireOwn((await book.FindAsync(id, isLinear: true).ConfigureAwait(false)).Status);
         await work(id).ConfigureAwait(false);
     }

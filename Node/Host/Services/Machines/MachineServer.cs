@@ -50,7 +50,7 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
 
     public async ValueTask ListAsync(CallContext<MachineService.ListParams.Reader, MachineService.ListResults.Builder> call)
     {
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var machines = await locator.ListAsync(IsKnown, call.Cancellation).ConfigureAwait(false);
         var list = call.Results.InitMachines(machines.Length);
         for (var i = 0; i < machines.Length; i++)
@@ -88,7 +88,9 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
         var isQuery = header.Kind == MachineRequestKind.Query;
         rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
         admission.Require(header.Kind == MachineRequestKind.Execute ? MemoryAlarms.Data : MemoryAlarms.None);
-        using var turn = isQuery ? await rights.Life.Turns.ForItemAsync(stop).ConfigureAwait(false) : default(AnswerTurns.Turn?);
+        using var permit = isQuery
+            ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false)
+            : default(ConcurrencyLimiter.Permit?);
         try
         {
             if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)

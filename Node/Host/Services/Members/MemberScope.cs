@@ -40,8 +40,8 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public async ValueTask GroupsAsync(CallContext<MemberAdmin.GroupsParams.Reader, MemberAdmin.GroupsResults.Builder> call)
     {
         Require(GrantText.Read);
-        using var order = rights.Life.Turns.ForOrder();
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var order = rights.Life.Limiter.ForOrder();
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         await members.GroupsAsync(call).ConfigureAwait(false);
     }
 
@@ -60,8 +60,8 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public async ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
     {
         Require(GrantText.Change);
-        using var order = rights.Life.Turns.ForOrder();
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var order = rights.Life.Limiter.ForOrder();
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         await members.SplitAsync(call).ConfigureAwait(false);
     }
 
@@ -92,13 +92,13 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public async ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
     {
         Require(GrantText.Change);
-        using var order = rights.Life.Turns.ForOrder();
+        using var order = rights.Life.Limiter.ForOrder();
         await policies.SetAsync(PeerText.Read(call.Params.Text), call.Cancellation).ConfigureAwait(false);
     }
 
     private async ValueTask AmongFewAsync(Func<ValueTask> work)
     {
-        using var order = rights.Life.Turns.ForOrder();
+        using var order = rights.Life.Limiter.ForOrder();
         await work().ConfigureAwait(false);
     }
 

@@ -40,7 +40,7 @@ internal sealed class NamesServer(NameBook book, NameKeeper keeper, SessionRight
     public async ValueTask ListAsync(CallContext<ProcessNames.ListParams.Reader, ProcessNames.ListResults.Builder> call)
     {
         var prefix = Check(PeerText.Read(call.Params.Environment), "*", GrantText.Read).Environment + "/";
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var entries = (await book.ListAsync(prefix).ConfigureAwait(false)).FindAll(static entry => entry.Counts);
         var list = call.Results.InitEntries(entries.Count);
         for (var i = 0; i < entries.Count; i++)

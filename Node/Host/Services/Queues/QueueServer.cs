@@ -74,7 +74,7 @@ internal sealed class QueueServer(
         var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
         QueueFailures.RequireName(name);
         GroupId? wanted = spreads || (asked == 0 && command.DeadLetters.Length > 0) ? null : GroupOf(asked);
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
         if (QueueCodec.DecodeReply(reply).Status is QueueStatus.QueuesFull or QueueStatus.AccountFull)
         {
@@ -96,7 +96,7 @@ internal sealed class QueueServer(
     {
         var prefix = PeerText.Read(call.Params.Prefix);
         QueueFailures.RequireName(prefix);
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var all = await homes.ListAsync(prefix).ConfigureAwait(false);
         var known = all.Where(queue => gate.IsKnown(queue.Name)).ToArray();
         var list = call.Results.InitHomes(known.Length);
@@ -111,7 +111,7 @@ internal sealed class QueueServer(
     public async ValueTask MovesAsync(CallContext<QueueService.MovesParams.Reader, QueueService.MovesResults.Builder> call)
     {
         var group = GroupOf(call.Params.Group);
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var moves = (await QueueMove.ListAsync(queues, CancellationToken.None).ConfigureAwait(false)).FindAll(move =>
             move.From.Group == group && gate.IsKnown(move.Name)
         );
@@ -170,7 +170,7 @@ internal sealed class QueueServer(
             await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
         }
 
-        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var answer = await FinishAsync(request with { WaitMilliseconds = 0 }).ConfigureAwait(false);
         call.Results.SetReply(answer.Reply.Span);
     }
@@ -206,7 +206,7 @@ internal sealed class QueueServer(
         Outcome outcome;
         if (command.IsLease)
         {
-            using var turn = await rights.Life.Turns.ForItemAsync(stop).ConfigureAwait(false);
+            using var permit = await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false);
             outcome = await FinishAsync(new(group, RequestKind.Command, command.Bytes), recipient).ConfigureAwait(false);
         }
         else
@@ -236,27 +236,27 @@ internal sealed class QueueServer(
         PeerText.Require("a query", query.Length, ExceededLimit.Of(QueryBytesMax));
         var request = new GroupRequest(group, isStale ? RequestKind.StaleQuery : RequestKind.Query, query);
         await gate.CheckQueryAsync(group, query).ConfigureAwait(false);
-        using var turn = await TurnAsync(request, stop).ConfigureAwait(false);
+        using var permit = await PermitAsync(request, stop).ConfigureAwait(false);
         return gate.Filter((await FinishAsync(request, recipient).ConfigureAwait(false)).Reply);
     }
 
-    private ValueTask<AnswerTurns.Turn> TurnAsync(GroupRequest request, CancellationToken stop) =>
+    private ValueTask<ConcurrencyLimiter.Permit> PermitAsync(GroupRequest request, CancellationToken stop) =>
         request.Kind == RequestKind.Query && request.Group != GroupInfo.First
-            ? ProbedTurnAsync(request, stop)
-            : TurnAsync(request.Bytes, stop);
+            ? ProbedPermitAsync(request, stop)
+            : PermitAsync(request.Bytes, stop);
 
-    private ValueTask<AnswerTurns.Turn> ProbedTurnAsync(GroupRequest request, CancellationToken stop) =>
-        probes.TakeTurnAsync(request.Group, () => TurnAsync(request.Bytes, stop), stop);
+    private ValueTask<ConcurrencyLimiter.Permit> ProbedPermitAsync(GroupRequest request, CancellationToken stop) =>
+        probes.TakePermitAsync(request.Group, () => PermitAsync(request.Bytes, stop), stop);
 
-    private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
-        IsForOneItem(query) ? rights.Life.Turns.ForItemAsync(stop) : rights.Life.Turns.ForListAsync(stop);
+    private ValueTask<ConcurrencyLimiter.Permit> PermitAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
+        IsForOneItem(query) ? rights.Life.Limiter.ForItemAsync(stop) : rights.Life.Limiter.ForListAsync(stop);
 
     private ValueTask<Outcome> SendAsync(GroupId group, CheckedCommand command, Recipient recipient, CancellationToken stop) =>
         command is { Opened: null, Deleted: null, Targets: null }
             ? queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), recipient, stop)
             : new(SendWithDirectoryAsync(group, command, stop));
 
-    /// <summary>Sends a request during a turn. A cancellation would end the turn, but the answer would still be made.</summary>
+    /// <summary>Sends a request during a permit. A cancellation would end the permit, but the answer would still be made.</summary>
     private ValueTask<Outcome> FinishAsync(GroupRequest request, Recipient recipient = default) =>
         queues.RequestAsync(request, recipient, CancellationToken.None);
 

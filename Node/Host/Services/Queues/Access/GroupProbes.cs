@@ -7,38 +7,42 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Access;
 
 /// <summary>
-/// Gives a query its turn only while its group answers. Otherwise, a few queries to a group without a quorum would hold all turns of their
+/// Gives a query its permit only while its group answers. Otherwise, a few queries to a group without a quorum would hold all permits of their
 /// account, and stop its queries to other groups. They wait for one small query that they share. Safe for concurrent use.
 /// </summary>
 internal sealed class GroupProbes(IGroupQueues queues)
 {
-    /// <summary>How long an answer counts. Queries that get their turn in this time after a failure hold it until they fail.</summary>
+    /// <summary>How long an answer counts. Queries that get their permit in this time after a failure hold it until they fail.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long queries that already have a turn wait for a probe. Then they give the turn back.</summary>
+    /// <summary>How long queries that already have a permit wait for a probe. Then they give the permit back.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<GroupId, Probe> _latest = [];
 
-    /// <summary>Waits until the group answers, and then for a turn.</summary>
+    /// <summary>Waits until the group answers, and then for a permit.</summary>
     /// <exception cref="WetwareException">There is no such group, or it has not answered in time.</exception>
-    public async ValueTask<AnswerTurns.Turn> TakeTurnAsync(GroupId group, Func<ValueTask<AnswerTurns.Turn>> take, CancellationToken stop)
+    public async ValueTask<ConcurrencyLimiter.Permit> TakePermitAsync(
+        GroupId group,
+        Func<ValueTask<ConcurrencyLimiter.Permit>> take,
+        CancellationToken stop
+    )
     {
         var probe = Of(group);
         while (true)
         {
             await probe.Answered.WaitAsync(stop).ConfigureAwait(false);
-            var turn = await take().ConfigureAwait(false);
-            // The group may have failed while this query waited for its turn.
+            var permit = await take().ConfigureAwait(false);
+            // The group may have failed while this query waited for its permit.
             probe = Of(group);
             await probe.Patience.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (probe.Answered.IsCompletedSuccessfully)
             {
-                return turn;
+                return permit;
             }
 
-            turn.Dispose();
+            permit.Dispose();
         }
     }
 

@@ -5,7 +5,7 @@ using Wetware.Host.Net;
 namespace Wetware.Host.Tests.Net;
 
 /// <summary>Floods of connections that fail.</summary>
-public class OffendersTests
+public class TarpitTests
 {
     private static readonly IPAddress s_flood = IPAddress.Parse("192.0.2.1");
     private readonly FakeTimeProvider _time = new();
@@ -13,8 +13,8 @@ public class OffendersTests
     [Fact]
     public async Task Only_an_address_with_many_failures_waits_and_only_for_a_while()
     {
-        var offenders = new Offenders(_time);
-        Assert.All(Enumerable.Range(0, Offenders.FailuresAtOnce), _ => Assert.False(offenders.Failed(s_flood)));
+        var offenders = new Tarpit(_time);
+        Assert.All(Enumerable.Range(0, Tarpit.FailuresAtOnce), _ => Assert.False(offenders.Failed(s_flood)));
         Assert.True(offenders.WaitAsync(s_flood, CancellationToken.None).IsCompleted);
         Assert.True(offenders.Failed(s_flood));
         Assert.False(offenders.Failed(s_flood));
@@ -23,25 +23,25 @@ public class OffendersTests
         var (first, second) = (offenders.WaitAsync(s_flood, CancellationToken.None), offenders.WaitAsync(s_flood, dismissal.Token));
         Assert.False(first.IsCompleted);
         Assert.True(offenders.WaitAsync(IPAddress.Parse("192.0.2.2"), CancellationToken.None).IsCompleted);
-        _time.Advance(Offenders.Spacing);
+        _time.Advance(Tarpit.Spacing);
         await first;
         Assert.False(second.IsCompleted);
         await dismissal.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
 
-        _time.Advance(Offenders.Penalty);
+        _time.Advance(Tarpit.Penalty);
         Assert.True(offenders.WaitAsync(s_flood, CancellationToken.None).IsCompleted);
     }
 
     [Fact]
     public void Addresses_that_have_recovered_make_room_for_others()
     {
-        var offenders = new Offenders(_time);
-        Assert.All(Enumerable.Range(1, Offenders.AddressesMax), i => offenders.Failed(new IPAddress(i)));
+        var offenders = new Tarpit(_time);
+        Assert.All(Enumerable.Range(1, Tarpit.AddressesMax), i => offenders.Failed(new IPAddress(i)));
         Assert.DoesNotContain(true, Flood());
-        _time.Advance(Offenders.Penalty);
+        _time.Advance(Tarpit.Penalty);
         Assert.Contains(true, Flood());
 
-        bool[] Flood() => [.. Enumerable.Range(0, 2 * Offenders.FailuresAtOnce).Select(_ => offenders.Failed(s_flood))];
+        bool[] Flood() => [.. Enumerable.Range(0, 2 * Tarpit.FailuresAtOnce).Select(_ => offenders.Failed(s_flood))];
     }
 }

@@ -7,7 +7,7 @@ namespace Wetware.Host.Net;
 /// Addresses whose connections often fail. A handshake costs this node about a millisecond, and a refused peer can start the next one at
 /// once. So the new connections of such an address wait in a line. Other addresses never wait. Safe for concurrent use.
 /// </summary>
-internal sealed class Offenders(TimeProvider clock)
+internal sealed class Tarpit(TimeProvider clock)
 {
     /// <summary>Failures of one address that cost nothing, at once and in each second.</summary>
     public const int FailuresAtOnce = 64;

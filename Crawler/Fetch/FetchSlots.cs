@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 /// If even the room for waiting is full, first attempts are broken off. Repeated ones get their whole time, but only half of the room. So
 /// silent hosts cannot keep out those that were not tried. Only the worker's loop uses it.
 /// </summary>
-internal sealed class VisitRoom : IDisposable
+internal sealed class FetchSlots : IDisposable
 {
     /// <summary>A host can become due without a change of the visits.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
@@ -18,7 +18,7 @@ internal sealed class VisitRoom : IDisposable
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isWanted = true;
 
-    public VisitRoom(CrawlWorkerOptions options, TimeProvider time)
+    public FetchSlots(CrawlWorkerOptions options, TimeProvider time)
     {
         (_options, _time, _seats) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
         options.Budget.AddRooms(1);

@@ -5,14 +5,14 @@ using Wetware.Host.Budget;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// Limits the answers that are being made for one account. A connection is charged for an answer only when it is complete. Without turns,
+/// Limits the answers that are being made for one account. A connection is charged for an answer only when it is complete. Without permits,
 /// many small calls could make all their large answers at once. A call waits among those of its account first, so that a flood delays
 /// other accounts little. Safe for concurrent use.
 /// </summary>
-/// <param name="shared">The turns of all accounts of the node; null for an account outside one.</param>
+/// <param name="shared">The permits of all accounts of the node; null for an account outside one.</param>
 // A semaphore without a wait handle has no resources to release.
 #pragma warning disable CA1001
-internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
+internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = null)
 #pragma warning restore CA1001
 {
     /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
@@ -24,7 +24,7 @@ internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
     /// <summary>Blocks that are searched on other nodes for an account: three quarters of all searches. Further calls wait.</summary>
     private const int BlocksMax = 24;
 
-    /// <summary>Accounts that can use all their turns at once on a node. Then calls wait.</summary>
+    /// <summary>Accounts that can use all their permits at once on a node. Then calls wait.</summary>
     private const int BusyAccountsMax = 8;
 
     /// <summary>Bytes that a call takes while it waits, and while it is canceled after the end of its connection.</summary>
@@ -45,25 +45,25 @@ internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
     /// that neither queries nor other accounts can keep an operator out.
     /// </summary>
     /// <exception cref="WetwareException">The account has too many of them in progress.</exception>
-    public Turn ForOrder() =>
+    public Permit ForOrder() =>
         _orders.Wait(0)
-            ? new Turn(_orders, all: null)
+            ? new Permit(_orders, all: null)
             : throw new WetwareException(
                 FailureReason.Exhausted,
                 $"this client has {ItemsMax} calls about the cluster in progress already"
             );
 
-    /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
-    public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, _shared.Lists, stop);
+    /// <summary>Waits until a list can be made. Its holder must not wait for another permit, or for a client.</summary>
+    public ValueTask<Permit> ForListAsync(CancellationToken stop) => TakeAsync(_lists, _shared.Lists, stop);
 
     /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
-    public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, _shared.Items, stop);
+    public ValueTask<Permit> ForItemAsync(CancellationToken stop) => TakeAsync(_items, _shared.Items, stop);
 
-    /// <summary>Waits until a block can be searched. That can take seconds, so it takes no turn from single values.</summary>
-    public ValueTask<Turn> ForBlockAsync(CancellationToken stop) => TakeAsync(_blocks, all: null, stop);
+    /// <summary>Waits until a block can be searched. That can take seconds, so it takes no permit from single values.</summary>
+    public ValueTask<Permit> ForBlockAsync(CancellationToken stop) => TakeAsync(_blocks, all: null, stop);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim? all, CancellationToken stop)
+    private async ValueTask<Permit> TakeAsync(SemaphoreSlim own, SemaphoreSlim? all, CancellationToken stop)
     {
         var (mine, total) = (Interlocked.Increment(ref _waiting), _shared.AddWaiting(1));
         try
@@ -87,7 +87,7 @@ internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
         try
         {
             await (all?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
-            return new Turn(own, all);
+            return new Permit(own, all);
         }
         catch (OperationCanceledException)
         {
@@ -96,7 +96,7 @@ internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
         }
     }
 
-    /// <summary>The turns that all accounts of a node share.</summary>
+    /// <summary>The permits that all accounts of a node share.</summary>
     public sealed class Shared(MemoryBudget budget)
     {
         private int _waiting;
@@ -111,8 +111,8 @@ internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
         public int AddWaiting(int count) => Interlocked.Add(ref _waiting, count);
     }
 
-    /// <summary>A turn. Dispose it once, when the answer is in the results of its call.</summary>
-    public readonly struct Turn(SemaphoreSlim own, SemaphoreSlim? all) : IDisposable
+    /// <summary>A permit. Dispose it once, when the answer is in the results of its call.</summary>
+    public readonly struct Permit(SemaphoreSlim own, SemaphoreSlim? all) : IDisposable
     {
         public void Dispose()
         {
