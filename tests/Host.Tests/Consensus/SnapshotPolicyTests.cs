@@ -37,6 +37,17 @@ public class SnapshotPolicyTests
     }
 
     [Fact]
+    public void A_state_that_drains_quickly_is_stored_when_that_slows_down()
+    {
+        var policy = new SnapshotPolicy(100_000, 64 * Mebi) { StoredStateBytes = 10L << 30 };
+        policy.Sample(4_100 * Mebi);
+        policy.Sample(4_000 * Mebi);
+        Assert.False(policy.IsDue(1, 0, 4_000 * Mebi, 10L << 30));
+        policy.Sample(3_999 * Mebi);
+        Assert.True(policy.IsDue(1, 0, 3_999 * Mebi, 10L << 30));
+    }
+
+    [Fact]
     public void An_idle_group_compacts_its_log_once()
     {
         var policy = new SnapshotPolicy(entriesMax: 100_000, logBytesMin: 64 * Mebi);

@@ -86,6 +86,7 @@ internal sealed class GroupSnapshots(
         if (++_ticks % MeasureTicks == 0)
         {
             Measure();
+            _policy.Sample(_stateBytes);
             _lentBytes = _lentBytes > 0 && NeededNext() is var needed && needed != LogIndex.Zero && needed <= _latest ? _lentBytes : 0;
             MaybeRenew(applied);
         }

@@ -21,6 +21,11 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>The number of entries in that time that do not count as activity, because leases and clocks always continue.</summary>
     private const ulong RestEntriesMax = 1_000;
 
+    /// <summary>A state drains if it loses one part in so many between two samples. It then halves within three minutes.</summary>
+    private const int DrainShare = 512;
+
+    private long _sampledBytes;
+    private bool _isDraining;
     private int _ticks;
     private LogIndex _windowStart;
 
@@ -42,6 +47,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         }
     }
 
+    /// <summary>Takes the size of the state, at a fixed interval.</summary>
+    public void Sample(long stateBytes) => (_isDraining, _sampledBytes) = (stateBytes < _sampledBytes - (_sampledBytes / DrainShare), stateBytes);
+
     /// <summary>Whether a snapshot is due.</summary>
     /// <param name="entries">The number of entries applied since the last snapshot.</param>
     /// <param name="logBytes">Bytes of the group's log.</param>
@@ -52,8 +60,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         && (
             (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
             || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
-            // A busy group gives the disk back too, although acks and purges add little to its log.
-            || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
+            // A busy group gives the disk back too, although acks and purges add little to its log. While it drains, most of a
+            // snapshot would be garbage at once, and writing it would delay the syncs of clients.
+            || (!_isDraining && Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot)
             || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
         );
 
