@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Brokers;
 
@@ -27,15 +26,8 @@ internal sealed class Servers : IDisposable
         return (await child.LineAsync(cancellationToken)).Split(' ')[^1].TrimStart('v');
     }
 
-    /// <summary>Returns ports that were free a moment ago.</summary>
-    public static int[] FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(static listener => listener.Start());
-        int[] ports = [.. listeners.Select(static listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        listeners.ForEach(static listener => listener.Dispose());
-        return ports;
-    }
+    /// <inheritdoc cref="Ports"/>
+    public static int[] FreePorts(int count) => [.. Enumerable.Range(0, count).Select(static _ => Ports.Take())];
 
     public void Start(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
         _all.Add(new Child(program, arguments, environment));
