@@ -27,6 +27,7 @@ internal static class Suites
     private static readonly Job s_smoke = Job
         .Default.WithWarmupCount(4)
         .WithIterationCount(2)
+        .WithEvaluateOverhead(false)
         .WithIterationTime(TimeInterval.FromMilliseconds(100));
 
     public static Command Command()
