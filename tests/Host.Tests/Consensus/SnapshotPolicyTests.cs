@@ -37,13 +37,17 @@ public class SnapshotPolicyTests
     }
 
     [Fact]
-    public void A_state_that_drains_quickly_is_stored_when_that_slows_down()
+    public void A_state_that_drains_quickly_is_stored_when_that_has_ended()
     {
         var policy = new SnapshotPolicy(100_000, 64 * Mebi) { StoredStateBytes = 10L << 30 };
-        policy.Sample(4_100 * Mebi);
+        policy.Sample(10L << 30);
         policy.Sample(4_000 * Mebi);
-        Assert.False(policy.IsDue(1, 0, 4_000 * Mebi, 10L << 30));
-        policy.Sample(3_999 * Mebi);
+        Assert.False(policy.IsDue(1, 5_000 * Mebi, 4_000 * Mebi, 10L << 30));
+        for (var i = 0; i < 4; i++)
+        {
+            policy.Sample(3_999 * Mebi);
+        }
+
         Assert.True(policy.IsDue(1, 0, 3_999 * Mebi, 10L << 30));
     }
 

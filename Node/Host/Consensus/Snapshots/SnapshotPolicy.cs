@@ -21,11 +21,15 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>The number of entries in that time that do not count as activity, because leases and clocks always continue.</summary>
     private const ulong RestEntriesMax = 1_000;
 
-    /// <summary>A state drains if it loses one part in so many between two samples. It then halves within three minutes.</summary>
-    private const int DrainShare = 512;
+    /// <summary>The size that counts for a shrinking state falls by one part in so many at each sample, and halves in three minutes.</summary>
+    private const int DecayShare = 512;
+
+    /// <summary>Samples without a decrease, after which the real size counts again.</summary>
+    private const int SteadySamples = 3;
 
     private long _sampledBytes;
-    private bool _isDraining;
+    private long _decayingBytes;
+    private int _steady;
     private int _ticks;
     private LogIndex _windowStart;
 
@@ -47,24 +51,34 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         }
     }
 
-    /// <summary>Takes the size of the state, at a fixed interval.</summary>
-    public void Sample(long stateBytes) => (_isDraining, _sampledBytes) = (stateBytes < _sampledBytes - (_sampledBytes / DrainShare), stateBytes);
+    /// <summary>
+    /// Takes the size of the state, at a fixed interval. While it drains, most of a snapshot would be garbage at once, and writing it would
+    /// delay the syncs of clients.
+    /// </summary>
+    public void Sample(long stateBytes)
+    {
+        _steady = stateBytes < _sampledBytes ? 0 : Math.Min(_steady + 1, SteadySamples);
+        _decayingBytes = _steady == SteadySamples ? 0 : Math.Max(_sampledBytes, _decayingBytes - (_decayingBytes / DecayShare));
+        _sampledBytes = stateBytes;
+    }
 
     /// <summary>Whether a snapshot is due.</summary>
     /// <param name="entries">The number of entries applied since the last snapshot.</param>
     /// <param name="logBytes">Bytes of the group's log.</param>
     /// <param name="stateBytes">The current size of the state in bytes.</param>
     /// <param name="snapshotBytes">Bytes of the last snapshot.</param>
-    public bool IsDue(ulong entries, long logBytes, long stateBytes, long snapshotBytes) =>
-        entries > 0
+    public bool IsDue(ulong entries, long logBytes, long stateBytes, long snapshotBytes)
+    {
+        stateBytes = IsAtRest ? stateBytes : Math.Max(stateBytes, _decayingBytes);
+        return entries > 0
         && (
             (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
             || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
-            // A busy group gives the disk back too, although acks and purges add little to its log. While it drains, most of a
-            // snapshot would be garbage at once, and writing it would delay the syncs of clients.
-            || (!_isDraining && Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot)
+            // A busy group gives the disk back too, although acks and purges add little to its log.
+            || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
             || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
         );
+    }
 
     /// <summary>The part of the log that remains before a snapshot: a quarter of its allowed size.</summary>
     public LogRetention Keep(long stateBytes)
