@@ -97,6 +97,7 @@ internal sealed class Heap(bool isTrimmed)
             Committed = GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes,
             Allocated = GC.GetTotalAllocatedBytes(),
             Released = Volatile.Read(ref _released),
+            Processor = Environment.CpuUsage.TotalTime,
         };
     }
 }

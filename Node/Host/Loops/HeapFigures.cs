@@ -20,4 +20,7 @@ internal readonly record struct HeapFigures
 
     /// <summary>Everything that was reported as released since the start of the process.</summary>
     public long Released { get; init; }
+
+    /// <summary>The processor time of the process.</summary>
+    public TimeSpan Processor { get; init; }
 }

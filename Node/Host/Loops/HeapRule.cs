@@ -41,6 +41,9 @@ internal sealed class HeapRule
     /// </summary>
     private static readonly long[] s_rechecks = [16, 64, 256];
 
+    /// <summary>The most processor time of a quiet process between two looks. Most commands allocate nothing.</summary>
+    private static readonly TimeSpan s_quietTime = TimeSpan.FromMilliseconds(40);
+
     private HeapFigures _before;
     private long _releasedBefore;
     private long _compactedAt;
@@ -58,7 +61,7 @@ internal sealed class HeapRule
             _releasedBefore = _before.Released;
         }
 
-        _quiet = now.Allocated - _before.Allocated <= QuietBytes ? _quiet + 1 : 0;
+        _quiet = now.Allocated - _before.Allocated <= QuietBytes && now.Processor - _before.Processor <= s_quietTime ? _quiet + 1 : 0;
         _looksSince++;
         _before = now;
         var allowed = GarbageBytesMax + (now.Live / LiveShare);

@@ -25,6 +25,19 @@ public sealed class HeapRuleTests
     }
 
     [Fact]
+    public void A_process_that_works_without_allocating_is_not_paused_for_a_large_heap()
+    {
+        _heap = _heap with { Live = 300 * Megabyte, Used = 300 * Megabyte, Committed = 500 * Megabyte, Allocated = 500 * Megabyte };
+        for (var i = 0; i < 100; i++)
+        {
+            _heap = _heap with { Processor = _heap.Processor + TimeSpan.FromMilliseconds(100) };
+            Assert.NotEqual(HeapWork.Compact, Look());
+        }
+
+        Assert.Contains(HeapWork.Compact, Enumerable.Range(0, HeapRule.QuietLooks).Select(_ => Look()).ToArray());
+    }
+
+    [Fact]
     public void What_a_connection_held_is_garbage_after_its_end()
     {
         // It was alive at the last collection.
