@@ -32,21 +32,44 @@ internal sealed class HoleTrial(ulong seed)
         {
             using var log = WriteAheadLog.Open(_disk, s_options);
             var group = log.Group(new(1));
-            LogFailure.Unless(log.Recovery.LostBatches == (ulong)count && log.Group(new(2)).IsHardStateUnknown);
-            LogFailure.Unless(group.IsHardStateUnknown == !isVoteLater && group.IsTailUncertain == (last == Entries && !isSnapshotLater));
-            LogFailure.Unless(isSnapshotLater ? !group.HasUnknown : group is { HasUnknown: true, LastIndex.Value: 1 });
+            TrialFailure.Unless(log.Recovery.LostBatches == (ulong)count && log.Group(new(2)).IsHardStateUnknown);
+            TrialFailure.Unless(group.IsHardStateUnknown == !isVoteLater && group.IsTailUncertain == (last == Entries && !isSnapshotLater));
+            TrialFailure.Unless(isSnapshotLater ? !group.HasUnknown : group is { HasUnknown: true, LastIndex.Value: 1 });
             // Nothing is replayed that the links skip: it may not be on the disk.
-            LogFailure.Unless(log.Recovery.Bytes == (2 * s_options.SegmentBytes) - Sector);
+            TrialFailure.Unless(log.Recovery.Bytes == (2 * s_options.SegmentBytes) - Sector);
             if (!isSnapshotLater)
             {
                 // A leader fills the hole. What is stored behind it may not follow these entries.
                 group.DoubtBehindLost();
                 group.Append(2, 2, (ulong)last);
-                LogFailure.Unless(group.LastIndex.Value == (ulong)last);
+                TrialFailure.Unless(group.LastIndex.Value == (ulong)last);
             }
 
             _disk.Crash();
         }
+
+        if (!isSnapshotLater)
+        {
+            Refill((ulong)last, doubts: _random.Chance(0.5));
+        }
+    }
+
+    /// <summary>A restart remembers whether the entries behind a filled hole were doubted.</summary>
+    private void Refill(ulong last, bool doubts)
+    {
+        using (var log = WriteAheadLog.Open(_disk, s_options))
+        {
+            if (doubts)
+            {
+                log.Group(new(1)).DoubtBehindLost();
+            }
+
+            log.Group(new(1)).Append(1, 2, last);
+            log.Commit();
+        }
+
+        using var again = WriteAheadLog.Open(_disk, s_options);
+        TrialFailure.Unless(again.Group(new(1)).LastIndex.Value == (doubts ? last : Entries));
     }
 
     private void Write(bool isVoteLater, bool isSnapshotLater)

@@ -54,9 +54,11 @@ internal static class LogFuzz
             new HoleTrial(seed).Run();
             new SnapshotTrial(seed).Run();
             new LongLogTrial(seed).Run();
+            new FolderTrial(seed).Run();
+            new TransferTrial(seed).Run();
             return Crash(seed) ?? FailSync(seed);
         }
-        catch (LogFailure failure)
+        catch (TrialFailure failure)
         {
             return failure.Message;
         }

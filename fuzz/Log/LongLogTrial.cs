@@ -37,7 +37,7 @@ internal sealed class LongLogTrial(ulong seed)
         {
             using var log = WriteAheadLog.Open(_disk, options);
             var group = log.Group(new(1));
-            LogFailure.Unless(log.Format == format && log.Groups.Count == 1);
+            TrialFailure.Unless(log.Format == format && log.Groups.Count == 1);
             log.RaiseFormat(format = _random.Between(format, IdentityFile.VersionMax));
             for (var turns = life == 0 ? 2 : 5; turns > 0; turns--)
             {
@@ -104,13 +104,13 @@ internal sealed class LongLogTrial(ulong seed)
 
     private void Compare(GroupLog group)
     {
-        LogFailure.Unless((group.FirstIndex, group.LastIndex) == (At(_first), At(Last)) && group.DurableIndex <= At(_durable));
-        LogFailure.Unless(group.Bytes == BytesOf(_first, Last + 1));
-        LogFailure.Unless(group.Term(At(_first - 1), out var term) == LogRead.Ok && term == _entries[_first - 1].Term);
-        LogFailure.Unless(group.Entries(At(_first - 1), At(_first), 0, new()) == LogRead.Compacted);
-        LogFailure.Unless(group.Entries(At(_first), At(Last + 2), 0, new()) == LogRead.Unavailable);
-        LogFailure.Unless(group.Entries(At(Last), At(Last), 0, new()) != LogRead.Ok);
-        LogFailure.Unless(group.FirstWithin(default, At(Last + 1), group.Bytes) == At(_first));
+        TrialFailure.Unless((group.FirstIndex, group.LastIndex) == (At(_first), At(Last)) && group.DurableIndex <= At(_durable));
+        TrialFailure.Unless(group.Bytes == BytesOf(_first, Last + 1));
+        TrialFailure.Unless(group.Term(At(_first - 1), out var term) == LogRead.Ok && term == _entries[_first - 1].Term);
+        TrialFailure.Unless(group.Entries(At(_first - 1), At(_first), 0, new()) == LogRead.Compacted);
+        TrialFailure.Unless(group.Entries(At(_first), At(Last + 2), 0, new()) == LogRead.Unavailable);
+        TrialFailure.Unless(group.Entries(At(Last), At(Last), 0, new()) != LogRead.Ok);
+        TrialFailure.Unless(group.FirstWithin(default, At(Last + 1), group.Bytes) == At(_first));
         int[] starts = _first > Last ? [] : [_first, _random.Between(_first, Last), (int)group.FirstCached.Value - 2, Last];
         foreach (var from in starts.Select(start => Math.Clamp(start, _first, Last)))
         {
@@ -123,16 +123,16 @@ internal sealed class LongLogTrial(ulong seed)
         // Reads from the disk do not count the prefixes of lengths. For three entries, these are less than another entry.
         var (read, wanted) = (new EntryBuffer(), _entries[from.._random.Between(from + 1, Math.Min(from + 3, until))]);
         var limit = wanted.Count == 1 ? 0 : (ulong)wanted.Sum(static entry => (long)entry.EncodedBytes);
-        LogFailure.Unless(group.Entries(At(from), At(until), limit, read) == LogRead.Ok && read.Count == wanted.Count);
+        TrialFailure.Unless(group.Entries(At(from), At(until), limit, read) == LogRead.Ok && read.Count == wanted.Count);
         foreach (var (i, entry) in wanted.Index())
         {
-            LogFailure.Unless((read[i].Index, read[i].Term, read[i].Type) == (entry.Index, entry.Term, entry.Type));
-            LogFailure.Unless(read[i].Data.Span.SequenceEqual(entry.Data.Span));
+            TrialFailure.Unless((read[i].Index, read[i].Term, read[i].Type) == (entry.Index, entry.Term, entry.Type));
+            TrialFailure.Unless(read[i].Data.Span.SequenceEqual(entry.Data.Span));
         }
 
         var change = _entries.FindIndex(from, until - from, static entry => entry.IsConfChange);
-        LogFailure.Unless(group.FindConfChange(At(from), At(until)) == At(change < 0 ? until : change));
-        LogFailure.Unless(group.FirstWithin(default, At(until - 1), BytesOf(from, until)) == At(from));
+        TrialFailure.Unless(group.FindConfChange(At(from), At(until)) == At(change < 0 ? until : change));
+        TrialFailure.Unless(group.FirstWithin(default, At(until - 1), BytesOf(from, until)) == At(from));
     }
 
     private long BytesOf(int from, int until) => _entries.Take(from..until).Sum(static entry => RecordHeader.Occupied(entry.Data.Length));

@@ -23,7 +23,7 @@ internal sealed class RepairTrial(ulong seed)
             {
                 group.Append(1, 1, Last, Bytes);
                 group.Compact(new(2));
-                LogFailure.Unless(group.Locate(default, long.MaxValue) is null && group.ReadStored(new(Last)) is null);
+                TrialFailure.Unless(group.Locate(default, long.MaxValue) is null && group.ReadStored(new(Last)) is null);
                 log.Commit();
                 group.SetHardState(new(new(1), default, new(Last)));
                 log.Commit();
@@ -33,18 +33,18 @@ internal sealed class RepairTrial(ulong seed)
         Live(
             (log, group) =>
             {
-                LogFailure.Unless(
+                TrialFailure.Unless(
                     group.Unknown().SequenceEqual(victims.Select(static index => new UnknownEntry(new(index), new(1), Bytes)))
                 );
-                LogFailure.Unless(log.Recovery.DamagedRecords == victims.Length && group.StoredLast.Value == Last);
-                LogFailure.Unless(group.LastIndex.Value == victims[0] - 1 && group.Term(new(victims[0]), out _) == LogRead.Unavailable);
-                LogFailure.Unless(log.Recovery.LostBatches == 0);
+                TrialFailure.Unless(log.Recovery.DamagedRecords == victims.Length && group.StoredLast.Value == Last);
+                TrialFailure.Unless(group.LastIndex.Value == victims[0] - 1 && group.Term(new(victims[0]), out _) == LogRead.Unavailable);
+                TrialFailure.Unless(log.Recovery.LostBatches == 0);
                 Repair(log, group, victims);
                 first = group.FirstIndex;
                 log.Commit();
             }
         );
-        Live((_, group) => LogFailure.Unless(!group.HasUnknown && Logs.Dump(group).Count == Last + 1 - (int)first.Value));
+        Live((_, group) => TrialFailure.Unless(!group.HasUnknown && Logs.Dump(group).Count == Last + 1 - (int)first.Value));
     }
 
     private void Live(Action<WriteAheadLog, GroupLog> life)
@@ -57,60 +57,60 @@ internal sealed class RepairTrial(ulong seed)
     private void Scrub(GroupLog group, ulong[] victims)
     {
         var (name, all) = (FileNames.Segment(1), group.Locate(default, long.MaxValue)!);
-        LogFailure.Unless(all.Next.Value == Last + 1 && all.Bytes == group.Bytes && all.FindDamaged() is null);
+        TrialFailure.Unless(all.Next.Value == Last + 1 && all.Bytes == group.Bytes && all.FindDamaged() is null);
         foreach (var index in victims)
         {
             _disk.CorruptAt(name, _disk.Contents(name).AsSpan().IndexOf(Logs.Payload(1, index, Bytes)) + _random.Between(0, Bytes - 1));
-            LogFailure.Unless(all.FindDamaged()?.Value == index);
-            LogFailure.Unless(group.Locate(new(index), 0) is { } one && one.Next.Value == index + 1 && one.FindDamaged()?.Value == index);
+            TrialFailure.Unless(all.FindDamaged()?.Value == index);
+            TrialFailure.Unless(group.Locate(new(index), 0) is { } one && one.Next.Value == index + 1 && one.FindDamaged()?.Value == index);
         }
 
         for (var index = 0UL; index <= Last + 1; index++)
         {
-            LogFailure.Unless(group.ReadStored(new(index)).HasValue == (index is > 2 and <= Last && !victims.Contains(index)));
+            TrialFailure.Unless(group.ReadStored(new(index)).HasValue == (index is > 2 and <= Last && !victims.Contains(index)));
         }
 
         if (new LogIndex(victims[0]) is var cold && cold < group.FirstCached)
         {
-            LogFailure.Unless(group.Entries(cold, cold.Next, 0, new()) == LogRead.Unavailable && group.LastIndex == cold.Previous);
-            LogFailure.Unless(group.Unknown().Any(entry => entry.Index == cold));
+            TrialFailure.Unless(group.Entries(cold, cold.Next, 0, new()) == LogRead.Unavailable && group.LastIndex == cold.Previous);
+            TrialFailure.Unless(group.Unknown().Any(entry => entry.Index == cold));
         }
     }
 
     private void Repair(WriteAheadLog log, GroupLog group, ulong[] victims)
     {
-        LogFailure.Unless(group.CorrectBits(Bytes - 1) == 0);
-        LogFailure.Unless(!group.TryRestore(new(victims[0]), new byte[Bytes]) && !group.TryRestore(new(victims[0]), new byte[Bytes + 1]));
+        TrialFailure.Unless(group.CorrectBits(Bytes - 1) == 0);
+        TrialFailure.Unless(!group.TryRestore(new(victims[0]), new byte[Bytes]) && !group.TryRestore(new(victims[0]), new byte[Bytes + 1]));
         switch (_random.Below(4))
         {
             case 0:
-                LogFailure.Unless(group.CorrectBits(Bytes) == victims.Length);
+                TrialFailure.Unless(group.CorrectBits(Bytes) == victims.Length);
                 break;
             case 1:
                 for (var index = 0UL; index <= Last + 1; index++)
                 {
-                    LogFailure.Unless(group.TryRestore(new(index), Logs.Payload(1, index, Bytes)) == victims.Contains(index));
+                    TrialFailure.Unless(group.TryRestore(new(index), Logs.Payload(1, index, Bytes)) == victims.Contains(index));
                 }
 
                 break;
             case 2:
                 foreach (var index in victims)
                 {
-                    LogFailure.Unless(group.LastIndex.Value == index - 1);
+                    TrialFailure.Unless(group.LastIndex.Value == index - 1);
                     using var writer = log.Snapshots.Begin(group.Id, new(new(index), new(1), ConfState.Empty));
                     group.CompactUnder(writer.Complete());
                 }
 
-                LogFailure.Unless(group.LastIndex.Value == Last && !group.LacksSnapshot);
+                TrialFailure.Unless(group.LastIndex.Value == Last && !group.LacksSnapshot);
                 break;
             default:
                 foreach (var index in victims)
                 {
-                    LogFailure.Unless(group.LastIndex.Value == index - 1);
+                    TrialFailure.Unless(group.LastIndex.Value == index - 1);
                     group.Append(1, index, index, Bytes);
                 }
 
-                LogFailure.Unless(group.LastIndex.Value == Last && group.Bytes == group.Locate(default, long.MaxValue)!.Bytes);
+                TrialFailure.Unless(group.LastIndex.Value == Last && group.Bytes == group.Locate(default, long.MaxValue)!.Bytes);
                 break;
         }
     }

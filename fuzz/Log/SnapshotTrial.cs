@@ -33,10 +33,10 @@ internal sealed class SnapshotTrial(ulong seed)
         Store(metadata);
         using var log = WriteAheadLog.Open(_disk, Logs.Small);
         var snapshot = log.Group(s_group).LatestSnapshot;
-        LogFailure.Unless(
+        TrialFailure.Unless(
             snapshot is { Metadata: { Index.Value: 10, Term.Value: 2 } } && snapshot.Metadata.ConfState.IsEquivalentTo(members)
         );
-        LogFailure.Unless(!log.Group(new(2)).LacksSnapshot);
+        TrialFailure.Unless(!log.Group(new(2)).LacksSnapshot);
         using var reader = log.Snapshots.Open(s_group, snapshot!);
         Read(reader);
         Export(reader);
@@ -90,7 +90,7 @@ internal sealed class SnapshotTrial(ulong seed)
         log.Commit();
         using var rival = log.Snapshots.Begin(s_group, metadata with { Term = new(1) });
         log.Snapshots.Drop(s_group, rival.Complete());
-        LogFailure.Unless(log.Snapshots.Find(s_group, metadata.Index, metadata.Term) is not null);
+        TrialFailure.Unless(log.Snapshots.Find(s_group, metadata.Index, metadata.Term) is not null);
         log.Snapshots.Prune(log.Group(s_group));
         _disk.Crash();
     }
@@ -107,21 +107,21 @@ internal sealed class SnapshotTrial(ulong seed)
     {
         var verified = 0L;
         reader.Verify(bytes => verified = bytes);
-        LogFailure.Unless(verified == _data.Length && reader.Reference == new SnapshotReference(_data.Length, Crc32C.Of(_data)));
-        LogFailure.Unless(IsSound(reader) && reader.ReadChunk(_data.Length).IsEmpty && reader.ReadChunk(-1).IsEmpty);
+        TrialFailure.Unless(verified == _data.Length && reader.Reference == new SnapshotReference(_data.Length, Crc32C.Of(_data)));
+        TrialFailure.Unless(IsSound(reader) && reader.ReadChunk(_data.Length).IsEmpty && reader.ReadChunk(-1).IsEmpty);
         foreach (var (at, bytes) in Ranges(_data.Length))
         {
             var (read, unverified) = (new byte[bytes], new byte[bytes]);
             reader.Read(at, read);
-            LogFailure.Unless(_data.AsSpan(at, bytes).SequenceEqual(read));
-            LogFailure.Unless(reader.TryReadUnverified(at, unverified) && unverified.SequenceEqual(read));
-            LogFailure.Unless(reader.ReadChunk(at).SequenceEqual(_data.AsSpan(at..Math.Min(_data.Length, ((at / Chunk) + 1) * Chunk))));
+            TrialFailure.Unless(_data.AsSpan(at, bytes).SequenceEqual(read));
+            TrialFailure.Unless(reader.TryReadUnverified(at, unverified) && unverified.SequenceEqual(read));
+            TrialFailure.Unless(reader.ReadChunk(at).SequenceEqual(_data.AsSpan(at..Math.Min(_data.Length, ((at / Chunk) + 1) * Chunk))));
         }
 
         foreach (var (at, bytes) in _parts)
         {
             using var part = reader.OpenPart(at);
-            LogFailure.Unless(part?.Length == bytes);
+            TrialFailure.Unless(part?.Length == bytes);
         }
     }
 
@@ -130,14 +130,14 @@ internal sealed class SnapshotTrial(ulong seed)
     {
         var (file, framed) = (FileOf(s_group, reader.Metadata), FileOf(BackupAttachment.Group, new(default, default, ConfState.Empty)));
         var attachment = new BackupAttachment(reader.Reference);
-        LogFailure.Unless(reader.FileBytes == file.Length && attachment.FileBytes == file.Length);
-        LogFailure.Unless(reader.ReadFile(new byte[2], file.Length - 1) == 1);
+        TrialFailure.Unless(reader.FileBytes == file.Length && attachment.FileBytes == file.Length);
+        TrialFailure.Unless(reader.ReadFile(new byte[2], file.Length - 1) == 1);
         foreach (var (at, bytes) in Ranges(file.Length).Append((SnapshotHeader.Bytes, 1)))
         {
             var (read, source) = (new byte[bytes], attachment.DataFor(at, bytes));
-            LogFailure.Unless(reader.ReadFile(read, at) == bytes && file.AsSpan(at, bytes).SequenceEqual(read));
+            TrialFailure.Unless(reader.ReadFile(read, at) == bytes && file.AsSpan(at, bytes).SequenceEqual(read));
             attachment.Frame(at, _data.AsSpan((int)source.Start, source.Bytes), read);
-            LogFailure.Unless(framed.AsSpan(at, bytes).SequenceEqual(read));
+            TrialFailure.Unless(framed.AsSpan(at, bytes).SequenceEqual(read));
         }
     }
 
@@ -166,16 +166,16 @@ internal sealed class SnapshotTrial(ulong seed)
     {
         var name = FileNames.Snapshot(s_group, snapshot.Metadata.Index, snapshot.Metadata.Term);
         var whole = _disk.Contents(name);
-        LogFailure.Unless(!log.Snapshots.CorrectBits(s_group, snapshot));
+        TrialFailure.Unless(!log.Snapshots.CorrectBits(s_group, snapshot));
         _disk.CorruptAt(
             name,
             _random.Chance(0.3) ? SnapshotHeader.Bytes + _random.Between(0, 7) : _random.Between(SnapshotHeader.Bytes, whole.Length - 1)
         );
-        LogFailure.Unless(!IsSound(reader) && log.Snapshots.Parts.DamagedFiles.Count == 1);
-        LogFailure.Unless(log.Snapshots.CorrectBits(s_group, snapshot) && _disk.Contents(name).SequenceEqual(whole));
+        TrialFailure.Unless(!IsSound(reader) && log.Snapshots.Parts.DamagedFiles.Count == 1);
+        TrialFailure.Unless(log.Snapshots.CorrectBits(s_group, snapshot) && _disk.Contents(name).SequenceEqual(whole));
         _disk.CorruptAt(name, _random.Between(0, SnapshotHeader.Bytes - 1));
-        LogFailure.Unless(!IsSound(reader));
+        TrialFailure.Unless(!IsSound(reader));
         using var again = log.Snapshots.Open(s_group, snapshot);
-        LogFailure.Unless(again.Reference == reader.Reference && again.Metadata.ConfState.IsEquivalentTo(snapshot.Metadata.ConfState));
+        TrialFailure.Unless(again.Reference == reader.Reference && again.Metadata.ConfState.IsEquivalentTo(snapshot.Metadata.ConfState));
     }
 }

@@ -29,6 +29,11 @@ internal static class Worlds
             throw new SimulationFailure($"a log alone: {failure}");
         }
 
+        if (kind == World.Mix && Members.MemberFuzz.Try(seed) is { } broken)
+        {
+            throw new SimulationFailure($"a member alone: {broken}");
+        }
+
         var agenda = new Agenda(seed);
         var drawn = Draw(kind == World.Mix ? s_mix[seed % (ulong)s_mix.Length] : kind, ref agenda.Random);
         return new(agenda, options ?? drawn with { ChecksRules = true }, () => workload ?? DrawWorkload(ref agenda.Random));

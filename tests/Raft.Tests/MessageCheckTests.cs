@@ -99,6 +99,14 @@ public sealed class MessageCheckTests
         Assert.Equal(StepResult.Ok, raft.Step(SnapshotAt(Limits.NumberMax, 3)));
     }
 
+    [Fact]
+    public void EveryNumberCanBeAtItsLimit()
+    {
+        var (index, term) = (new LogIndex(Limits.NumberMax), new Term(Limits.NumberMax));
+        var append = s_append with { Term = term, LogTerm = term, Index = index, Commit = index, RejectHint = index };
+        Assert.Equal(StepResult.Ok, new TestCluster(3)[1].Raft.Step(append));
+    }
+
     [Theory]
     [InlineData(Limits.MembersMax, 5)]
     [InlineData(Limits.MembersMax + 1, 1)]

@@ -39,6 +39,10 @@ public sealed class BackupFileTests : IDisposable
         Expect([.. _attachment[..^1], (byte)~_attachment[^1], .. _first], "damaged", SnapshotHeader.Bytes);
         Expect([.. _second[..^1], (byte)~_second[^1], .. _first], "damaged", SnapshotChunk.OffsetOf(1));
         Expect([1, 2, 3], "not a backup", 0);
+        Expect(_second[..(SnapshotHeader.Bytes - 1)], "it was cut", 0);
+        var header = new SnapshotHeader(new(1), new(new(1), new(1), ConfState.Empty), 0, 0, IsComplete: false);
+        Expect(header.Encode(), "not a backup", 0);
+        Expect((header with { IsComplete = true, DataBytes = 1, PartBytes = 1, PartCount = 1 }).Encode(), "not a backup", 0);
     }
 
     [Fact]
@@ -47,6 +51,8 @@ public sealed class BackupFileTests : IDisposable
         var attachment = new BackupAttachment(new(10, 0));
         Assert.Throws<ArgumentOutOfRangeException>(() => attachment.DataFor(-1, 1));
         Assert.Throws<ArgumentOutOfRangeException>(() => attachment.DataFor(attachment.FileBytes, 1));
+        Assert.Equal(default, attachment.DataFor(1, SnapshotHeader.Bytes - 1));
+        Assert.Equal(default, attachment.DataFor(SnapshotHeader.Bytes + 1, 0));
     }
 
     private static byte[] FileOf(GroupId group, int bytes)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Format;
@@ -17,6 +18,66 @@ public sealed class FormatEdgeTests
             Enumerable.Range(0, bytes.Length + 1).Where(length => RecordHeader.IsIntact(bytes.AsSpan(0, length), salt))
         );
         Assert.False(RecordHeader.IsIntact(bytes, SegmentHeader.Salt(2, 1)) || RecordHeader.IsIntact(bytes, SegmentHeader.Salt(1, 2)));
+    }
+
+    [Fact]
+    public void A_slot_keeps_each_field_and_its_checksum_covers_those_in_use()
+    {
+        for (var flags = 0; flags < 8; flags++)
+        {
+            var (sector, lost) = (new byte[512], (ulong)flags / 4);
+            var slot = new StateSlot
+            {
+                Group = new(1),
+                Sequence = 2,
+                Batch = 3,
+                OldestSegment = 4,
+                HardState = new(new(5), new(6), new(7)) { LostUpTo = new(10 * lost), LostIn = new(11 * lost) },
+                Offset = new(8),
+                OffsetTerm = new(9),
+                IsHardStateUnknown = (flags & 1) != 0,
+                IsTailUncertain = (flags & 2) != 0,
+            };
+            slot.Write(sector, 1);
+            for (var at = 0; at <= StateSlot.Bytes; at++)
+            {
+                sector[at] ^= 1;
+                Assert.Equal(at >= 88 + (16 * (int)lost), StateSlot.TryRead(sector, 1, out var read) && read == slot);
+                sector[at] ^= 1;
+            }
+        }
+    }
+
+    /// <summary>The frame has a right checksum. It is in the third sector of segment 1, where batch 5 is expected.</summary>
+    [Theory]
+    [InlineData(5, 1, 512, 0, 96, true)]
+    [InlineData(4, 1, 512, 0, 96, false)]
+    [InlineData(5, 2, 512, 0, 96, false)]
+    [InlineData(5, 1, 0, 512, 608, false)]
+    [InlineData(5, 1, 1024, 0, 96, false)]
+    [InlineData(5, 1, 512, 8, 96, false)]
+    [InlineData(5, 1, 512, -8, 88, false)]
+    public void A_frame_stands_in_only_for_the_batch_of_its_place(
+        ulong sequence,
+        ulong number,
+        int start,
+        int payload,
+        int bytes,
+        bool counts
+    )
+    {
+        var segment = new byte[8 * 512];
+        var frame = segment.AsSpan(1024, FrameHeader.LengthOf(1));
+        MemoryMarshal.Write(frame[FrameHeader.Bytes..], new RecordHeader { Type = RecordType.Entry, Length = payload });
+        new FrameHeader
+        {
+            Sequence = sequence,
+            Segment = number,
+            Start = start,
+            RecordBytes = bytes,
+            Count = 1,
+        }.Write(frame, 1);
+        Assert.Equal(counts ? 1 : 0, new SegmentScanner(segment, 1, 1, 512, 5, isLast: false, new LinkFinder()).Run(0).Batches);
     }
 
     [Theory]

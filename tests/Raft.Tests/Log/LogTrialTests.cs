@@ -17,6 +17,12 @@ public sealed class LogTrialTests
     [Fact]
     public void Lost_batches_are_reported() => Repeat(static seed => new HoleTrial(seed).Run());
 
+    [Fact]
+    public void Changes_from_outside_cost_nothing_in_silence() => Repeat(static seed => new FolderTrial(seed).Run());
+
+    [Fact]
+    public void A_resumed_snapshot_has_its_own_data() => Repeat(static seed => new TransferTrial(seed).Run());
+
     private static void Repeat(Action<ulong> trial)
     {
         var seed = Property.Seed();

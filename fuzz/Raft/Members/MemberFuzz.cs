@@ -1,0 +1,38 @@
+using Wetware.Core;
+using Wetware.Fuzz.Log;
+
+namespace Wetware.Fuzz.Raft.Members;
+
+/// <summary>Tries a member alone, in the states that a short run of a cluster rarely reaches.</summary>
+internal static class MemberFuzz
+{
+    private const int Rounds = 10;
+
+    /// <summary>A voter's trial makes one decision, and the others make dozens.</summary>
+    private const int VotersPerRound = 10;
+
+    /// <summary>Returns the failure, or null.</summary>
+    public static string? Try(ulong seed)
+    {
+        var random = new Prng(seed);
+        try
+        {
+            for (var round = 0; round < Rounds; round++)
+            {
+                new CoreLogTrial(random.Next()).Run();
+                new ChangeTrial(random.Next()).Run();
+                new LeaderTrial(random.Next()).Run();
+                for (var voter = 0; voter < VotersPerRound; voter++)
+                {
+                    new VoterTrial(random.Next()).Run();
+                }
+            }
+
+            return null;
+        }
+        catch (TrialFailure failure)
+        {
+            return failure.Message;
+        }
+    }
+}

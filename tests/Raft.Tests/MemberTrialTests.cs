@@ -1,0 +1,14 @@
+using Wetware.Fuzz.Raft.Members;
+using Wetware.Testing;
+
+namespace Wetware.Raft.Tests;
+
+public sealed class MemberTrialTests
+{
+    [Fact]
+    public void AMemberAloneAgreesWithItsModels()
+    {
+        var seed = Property.Seed();
+        Assert.All(Enumerable.Range(0, 10), i => Assert.Null(MemberFuzz.Try(seed + (ulong)i)));
+    }
+}
