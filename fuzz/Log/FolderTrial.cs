@@ -15,7 +15,8 @@ internal sealed class FolderTrial(ulong seed)
     private const int Sector = 512;
     private const int BatchBytes = 2 * Sector;
 
-    private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 128 * Sector, StartsSmall = true, CacheBytes = 0 };
+    // With smaller segments, the second one would be made at its full size before the format is raised.
+    private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 384 * Sector, StartsSmall = true, CacheBytes = 0 };
 
     private SimulatedDisk _disk = new(seed);
     private Prng _random = new(seed);
@@ -24,7 +25,7 @@ internal sealed class FolderTrial(ulong seed)
 
     public void Run()
     {
-        (_last, _format) = ((ulong)_random.Between(4, 24), _random.Between(IdentityFile.Version, IdentityFile.VersionMax));
+        (_last, _format) = ((ulong)_random.Between(4, 40), _random.Between(IdentityFile.Version, IdentityFile.VersionMax));
         Live(Write);
         var whole = _disk;
         Action[] cases =
@@ -106,7 +107,7 @@ internal sealed class FolderTrial(ulong seed)
     {
         var name = BatchOf(_random.Chance(0.7) ? _last : 1 + _random.Below(_last)).Name;
         var bytes = _disk.Contents(name);
-        int[] sectors = [8, 8, 32, _random.Between(0, 127)];
+        int[] sectors = [24, 24, 96, _random.Between(0, 383)];
         // Where small segments exist, only the header tells them from cut ones.
         bytes[0] ^= (byte)(_format < SegmentSizes.FormatMin ? 1 : 0);
         _disk.Replace(name, bytes.AsSpan(0, Math.Min(bytes.Length, sectors[_random.Below(4)] * Sector)));
