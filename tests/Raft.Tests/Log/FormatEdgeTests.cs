@@ -38,7 +38,9 @@ public sealed class FormatEdgeTests
                 IsHardStateUnknown = (flags & 1) != 0,
                 IsTailUncertain = (flags & 2) != 0,
             };
+            Array.Fill(sector, byte.MaxValue);
             slot.Write(sector, 1);
+            Assert.False(sector.AsSpan(StateSlot.Bytes).ContainsAnyExcept((byte)0));
             for (var at = 0; at <= StateSlot.Bytes; at++)
             {
                 sector[at] ^= 1;
@@ -106,6 +108,7 @@ public sealed class FormatEdgeTests
     [InlineData("1x", 1)]
     [InlineData("x2", 2)]
     [InlineData("1", 1)]
+    [InlineData("-2", 2)]
     [InlineData("x-", 0)]
     [InlineData("-x", 0)]
     [InlineData("xx", -1)]
@@ -134,5 +137,6 @@ public sealed class FormatEdgeTests
 
         using var log = WriteAheadLog.Open(disk, Logs.Small);
         Assert.Equal((ulong)term, log.Group(new(1)).HardState.Term.Value);
+        Assert.Equal(slots is "1x" or "x2" ? 1 : 0, log.Recovery.DamagedSlots);
     }
 }

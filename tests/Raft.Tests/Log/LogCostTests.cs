@@ -70,6 +70,7 @@ public sealed class LogCostTests
         }
 
         Assert.True(log.Room.MoveOldest());
+        Assert.False(log.Room.MoveOldest());
         log.Commit();
         Assert.Equal((4, false), (log.Room.Reclaim(), log.Room.IsSparse));
     }
@@ -95,5 +96,45 @@ public sealed class LogCostTests
         loader.Return(buffer);
         loader.Start(_disk.Open("any"), 1, 512, 512);
         Assert.Equal(isReused, loader.Take() == buffer);
+    }
+
+    [Fact]
+    public void Recovery_needs_less_memory_than_half_of_a_long_log()
+    {
+        const int Segments = 200;
+        using (var log = WriteAheadLog.Open(_disk, Logs.Small))
+        {
+            log.Group(new(1)).Append(1, 1, Segments, log.EntryBytesMax);
+            log.Commit();
+        }
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        WriteAheadLog.Open(_disk, Logs.Small).Dispose();
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Segments * Logs.Small.SegmentBytes / 2);
+    }
+
+    [Fact]
+    public void A_look_shows_the_current_room()
+    {
+        var files = new WatchedDisk(_disk, 1);
+        using var log = WriteAheadLog.Open(files, Logs.Small);
+        files.FreeBytes = 1000;
+        log.Room.Look();
+        Assert.Equal(1000, log.Room.FreeBytes);
+    }
+
+    [Fact]
+    public void A_segment_that_fails_at_any_step_leaves_no_file_open()
+    {
+        const int Steps = 6;
+        for (var step = 0; step < Steps; step++)
+        {
+            var (disk, left) = (new SimulatedDisk(1), step);
+            disk.Stepping = _ => left = left > 0 ? left - 1 : throw new IOException("broken");
+            var files = new WatchedDisk(disk, 1);
+            var maker = new SegmentMaker(files, Logs.Identity, new(Logs.Small), 512);
+            Assert.Throws<IOException>(() => maker.Take(1, Logs.Small.SegmentBytes));
+            Assert.Equal(0, files.OpenFiles);
+        }
     }
 }

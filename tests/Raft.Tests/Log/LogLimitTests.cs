@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Format;
@@ -17,8 +18,12 @@ public sealed class LogLimitTests
     [InlineData(1 << 30, 1 << 16, true)]
     [InlineData(1 << 30, 1 << 17, false)]
     [InlineData((1 << 30) + 512, 512, false)]
-    public void Sizes_are_checked(int segment, int sector, bool isValid) =>
+    public void Sizes_are_checked(int segment, int sector, bool isValid)
+    {
         Assert.Equal(isValid, !TrialFailure.Throws<ArgumentOutOfRangeException>(() => LogLimits.Check(segment, sector)));
+        var stored = new IdentityFile(Logs.Identity, segment, sector).Encode();
+        Assert.Equal(isValid, !TrialFailure.Throws<LogFormatException>(() => IdentityFile.Decode(stored)));
+    }
 
     [Fact]
     public void Invalid_arguments_are_refused()
@@ -82,5 +87,39 @@ public sealed class LogLimitTests
             Assert.Equal(0, disk.OpenFiles);
             disk.Lock(FileNames.Lock).Dispose();
         });
+    }
+
+    [Theory]
+    [InlineData(8 * 512, 512)]
+    [InlineData(8 * 4096, 4096)]
+    [InlineData(1 << 20, 512)]
+    [InlineData((1 << 20) + 512, 512)]
+    public void The_largest_entry_survives_a_restart(int segment, int sector)
+    {
+        var (disk, options) = (new SimulatedDisk(1, sector), Logs.Small with { SegmentBytes = segment, SectorBytes = sector });
+        using (var log = WriteAheadLog.Open(disk, options))
+        {
+            log.Group(new(1)).Append(1, 1, 1, log.EntryBytesMax);
+            log.Commit();
+        }
+
+        using var again = WriteAheadLog.Open(disk, options);
+        Assert.Equal([(1UL, 1UL, again.EntryBytesMax)], Logs.Dump(again.Group(new(1))));
+    }
+
+    [Fact]
+    public void A_snapshot_keeps_the_most_nodes_in_every_role()
+    {
+        var nodes = ConfState.OfVoters([.. Enumerable.Range(1, LogLimits.ConfStateNodesMax).Select(id => new NodeId((ulong)id))]).Voters;
+        var members = new ConfState
+        {
+            Voters = nodes,
+            VotersOutgoing = nodes,
+            Learners = nodes,
+            LearnersNext = nodes,
+            Witnesses = nodes,
+        };
+        var header = new SnapshotHeader(new(1), new(new(1), new(1), members), 0, 0, IsComplete: true);
+        Assert.True(SnapshotHeader.TryRead(header.Encode(), out var read) && read.Metadata.ConfState.IsEquivalentTo(members));
     }
 }

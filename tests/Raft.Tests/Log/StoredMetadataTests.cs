@@ -44,6 +44,38 @@ public sealed class StoredMetadataTests
         Assert.Equal(1, log.Recovery.DamagedSlots);
     }
 
+    [Theory]
+    [InlineData(FileNames.Identity)]
+    [InlineData(FileNames.State)]
+    public void A_repair_that_misses_a_file_stops_the_log_and_all_later_repairs(string name)
+    {
+        var disk = Fill();
+        using var log = WriteAheadLog.Open(new WatchedDisk(disk, 1), Logs.Small);
+        disk.CorruptAt(FileNames.Identity, 20);
+        disk.CorruptAt(FileNames.State, 20);
+        disk.Delete(name);
+        var steps = disk.Steps;
+        foreach (var piece in log.LocateMetadata())
+        {
+            var failure = Assert.Throws<LogFailedException>(() => piece.Repair());
+            Assert.Contains($"because its file {name} was deleted", failure.Message, StringComparison.Ordinal);
+        }
+
+        Assert.Equal((true, steps), (log.IsFailed, disk.Steps));
+    }
+
+    [Fact]
+    public void The_record_of_a_vote_is_verified_until_a_slot_has_it()
+    {
+        using var log = WriteAheadLog.Open(Fill(), Logs.Small);
+        log.Group(s_one).Append(7, 101, 200, 1000);
+        log.Group(s_one).Compact(new(200));
+        log.Commit();
+        Assert.Contains(log.LocateMetadata(), static piece => piece.Name == "the vote of group 1");
+        Assert.True(log.Room.Reclaim() > 0);
+        Assert.DoesNotContain(log.LocateMetadata(), static piece => piece.Name == "the vote of group 1");
+    }
+
     private static SimulatedDisk Fill()
     {
         var disk = new SimulatedDisk(1);

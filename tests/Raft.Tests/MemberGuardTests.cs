@@ -1,0 +1,160 @@
+using Wetware.Raft.Consensus;
+
+namespace Wetware.Raft.Tests;
+
+/// <summary>What a member may confirm, and what it must forget, in states that a healthy group rarely reaches.</summary>
+public sealed class MemberGuardTests
+{
+    [Theory]
+    [InlineData(ReadMode.Safe, 0)]
+    [InlineData(ReadMode.LeaseBased, 1)]
+    public void ALeaderIsForgottenOnlyWithoutLeases(ReadMode mode, ulong leader)
+    {
+        var raft = new TestCluster(3, config => config with { ReadMode = mode })[2].Raft;
+        raft.Step(From(1, MessageType.MsgHeartbeat));
+        raft.ForgetLeader();
+        Assert.Equal(leader, raft.SoftState.Leader.Value);
+    }
+
+    [Theory]
+    [InlineData(false, 0, 1)]
+    [InlineData(false, 1, 1)]
+    [InlineData(true, 0, 0)]
+    [InlineData(true, 1, 1)]
+    public void OnlyAnEmptyAppendCanWaiveItsAnswer(bool waives, int count, int answers)
+    {
+        var cluster = Start();
+        var append = Append(from: 1, term: 2, after: 2, afterTerm: 2);
+        cluster[2].Raft.Step(append with { Entries = append.Entries[..count], Context = waives ? Message.NoAnswer : 0 });
+        cluster.Collect();
+        Assert.Equal(answers, cluster.Messages.Count);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 2)]
+    public void AForwardedReadKeepsItsRequesterWhoAloneConfirmsTheTerm(bool confirms, ulong term)
+    {
+        var cluster = Start(confirms);
+        cluster[2].Raft.ReadIndex(7);
+        cluster[2].Raft.Step(From(3, MessageType.MsgReadIndex, term: 0) with { Context = 8, Index = new(1) });
+        cluster.Collect();
+        Assert.Equal([(2UL, 7UL, term), (3UL, 8UL, 0UL)], cluster.Messages.Select(one => (one.From.Value, one.Context, one.Index.Value)));
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    [InlineData(3, 0)]
+    public void NeitherAnEarlierNorAnUnsentRoundConfirmsARead(ulong round, int reads)
+    {
+        var cluster = Start();
+        cluster.Tick(1);
+        cluster[1].Raft.ReadIndex(7);
+        cluster[1].Raft.Step(From(2, MessageType.MsgHeartbeatResp) with { Context = round });
+        cluster.Collect();
+        Assert.Equal(reads, cluster[1].Reads.Count);
+    }
+
+    [Fact]
+    public void AReadOfADeposedLeaderIsNotAnsweredWhenItLeadsAgain()
+    {
+        var cluster = Start();
+        cluster.Cut(1);
+        cluster.Elect(2);
+        cluster[1].Raft.ReadIndex(7);
+        cluster.Settle();
+        cluster.Heal();
+        cluster.Tick(1, only: 2);
+        cluster.Elect(1);
+        cluster[1].Raft.ReadIndex(8);
+        cluster.Tick(3);
+        Assert.Equal([new ReadState(cluster[1].Raft.LastIndex, 8)], cluster[1].Reads);
+    }
+
+    [Fact]
+    public void PostponedAndWaitingReadsCountUntilAReset()
+    {
+        var reads = new ReadIndexes();
+        Action[] additions = [() => reads.Postpone(default, 7), () => reads.Wait(default, 7, default)];
+        foreach (var add in additions)
+        {
+            Assert.Equal(1UL, reads.StartRound(0));
+            add();
+            Assert.False(reads.IsIdle);
+            reads.Reset();
+            Assert.True(reads.IsIdle);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void AnEntryThatIsReplacedBeforeItsReadyIsNotStored(bool bySnapshot)
+    {
+        var cluster = Start();
+        var raft = cluster[1].Raft;
+        cluster.Cut(1);
+        cluster.Propose(1, "stored");
+        raft.Propose("replaced"u8.ToArray());
+        if (bySnapshot)
+        {
+            raft.Step(From(2, MessageType.MsgSnap, term: 3) with { Snapshot = new(new(new(3), new(3), raft.ConfState), default) });
+        }
+
+        raft.Step(Append(from: 2, term: 3, after: 3, afterTerm: bySnapshot ? 3UL : 2));
+        cluster.Collect();
+        Assert.Equal((LogRead.Ok, 3UL), (cluster[1].Storage.Term(new(4), out var term), term.Value));
+    }
+
+    [Fact]
+    public void AMemberWithoutItsCommittedEntriesStartsOnlyToRepair()
+    {
+        var storage = Start()[2].Storage;
+        storage.SetHardState(storage.HardState with { Commit = new(3) });
+        Assert.Throws<InconsistentStorageException>(() => new TestNode(2, storage, config => config));
+        var raft = new TestNode(2, storage, config => config with { LostUpTo = new(3) }).Raft;
+        Assert.Equal((true, 2UL), (raft.IsRepairing, raft.HardState.Commit.Value));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void OnlyAnUnconfirmedDiskMayLackVotesAfterALongSilence(bool isConfirmed)
+    {
+        var cluster = new TestCluster(3, config => config with { AsksAfterRestart = true, SkipsTerms = true });
+        cluster.Elect(1);
+        cluster.Restart(2);
+        cluster.Cut(isConfirmed ? [] : [2]);
+        cluster.Propose(1, "x");
+        cluster.Cut(2);
+        cluster.Tick(200, only: 2);
+        Assert.Equal(!isConfirmed, cluster[2].Raft.Core.MayLackVotes);
+    }
+
+    /// <summary>Member 1 leads term 2, and all have committed index 2.</summary>
+    private static TestCluster Start(bool confirms = false)
+    {
+        var cluster = new TestCluster(3, config => config with { CheckQuorum = false, ReadsConfirmLeader = confirms });
+        cluster[1].Storage.SetHardState(new(new(1), default, new(1)));
+        cluster.Restart(1);
+        cluster.Elect(1);
+        return cluster;
+    }
+
+    private static Message From(ulong from, MessageType type, ulong term = 2) =>
+        new()
+        {
+            Type = type,
+            From = new(from),
+            Term = new(term),
+        };
+
+    private static Message Append(ulong from, ulong term, ulong after, ulong afterTerm) =>
+        From(from, MessageType.MsgApp, term) with
+        {
+            Index = new(after),
+            LogTerm = new(afterTerm),
+            Entries = new Entry[] { new(new(term), new(after + 1), EntryType.Normal, default) },
+        };
+}
