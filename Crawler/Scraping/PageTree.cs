@@ -13,7 +13,7 @@ namespace Wetware.Crawler.Scraping;
 internal sealed class PageTree : IDisposable
 {
     private readonly List<Place> _places = [];
-    private readonly IDocument _document;
+    private readonly Document _document;
     private readonly CanonicalUrl _url;
     private readonly CancellationToken _stop;
     private readonly long _allocated = GC.GetAllocatedBytesForCurrentThread();

@@ -71,13 +71,13 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     {
         stateBytes = IsAtRest ? stateBytes : Math.Max(stateBytes, _decayingBytes);
         return entries > 0
-        && (
-            (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
-            || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
-            // A busy group gives the disk back too, although acks and purges add little to its log.
-            || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
-            || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
-        );
+            && (
+                (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
+                || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
+                // A busy group gives the disk back too, although acks and purges add little to its log.
+                || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
+                || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
+            );
     }
 
     /// <summary>The part of the log that remains before a snapshot: a quarter of its allowed size.</summary>
