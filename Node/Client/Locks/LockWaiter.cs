@@ -45,6 +45,29 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         }
     }
 
+    /// <summary>Waits with a stored ticket, which others may wait with too. The ticket stays, whatever the result.</summary>
+    /// <returns>The renewed ticket, or null if it is gone; and whether it has got the lock in time.</returns>
+    public async Task<(Ticket? Ticket, bool IsHeld)> ResumeAsync(string id, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(wait, time);
+        var (sent, found) = (time.GetTimestamp(), await store.FindAsync(id, cancellationToken).ConfigureAwait(false));
+        if (await store.RenewAsync(found, cancellationToken).ConfigureAwait(false) is not { } ticket)
+        {
+            return default;
+        }
+
+        var keeper = new TicketKeeper(store, ticket, sent, time);
+        try
+        {
+            var isHeld = await AwaitTurnAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false);
+            return keeper.IsAlive ? (await store.RenewAsync(keeper.Ticket, cancellationToken).ConfigureAwait(false), isHeld) : default;
+        }
+        finally
+        {
+            await keeper.StopAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Removes a ticket if the cluster answers soon. Otherwise, the attempt continues until the ticket has expired.</summary>
     /// <param name="lease">The ticket.</param>
     /// <param name="adding">The command that stores it. The removal must not overtake that.</param>

@@ -126,16 +126,53 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
         var deleted = (await cluster.Nodes.Session.Queues.FindAsync("spared", stop)).Id;
         await A.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
 
-        // A node that dies after the deletion leaves a record with the hash of the request, status 0 and the queue.
-        var record = (await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop)).Keys.MaxBy(static key =>
-            key.Revision
-        );
-        byte[] claim = [.. record.Value.Span[..16], 0, 0, .. BitConverter.GetBytes((deleted.Group.Value << 32) | deleted.Value)];
-        await router.ExecuteAsync(QueueCommand.Transact(QueueOperation.Put(record.Key, claim)), stop);
+        var record = await LoseResponseAsync(BitConverter.GetBytes((deleted.Group.Value << 32) | deleted.Value));
         await A.ExpectAsync(200, "PUT /queues/spared");
         await B.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
         await B.ExpectAsync(200, "GET /queues/spared");
         Assert.Equal(record.Value.ToArray(), (await router.AskAsync(QueueQuery.Get(record.Key), stop)).Keys[0].Value.ToArray());
+    }
+
+    [Fact]
+    public async Task Attempts_of_a_receive_or_an_acquisition_share_one_lease()
+    {
+        await A.ExpectAsync(200, "PUT /queues/shared");
+        Assert.Empty((await A.ExpectAsync(200, "POST /queues/shared/receive", "Idempotency-Key: empty"))["messages"].AsArray());
+        await A.ExpectAsync(200, """POST /queues/shared/batch {"messages":[{"text":"a"},{"text":"b"}]}""");
+        Assert.Equal("a", (string?)(await OnceAsync(200, "POST /queues/shared/receive?visibility=1h"))["messages"][0]!["text"]);
+        Assert.Equal(
+            "b",
+            (string?)(await B.ExpectAsync(200, "POST /queues/shared/receive", "Idempotency-Key: empty"))["messages"][0]!["text"]
+        );
+
+        var holder = await OnceAsync(201, "POST /locks/shared?ttl=1h");
+        await Task.WhenAll(Both(2).Select(static node => node.ExpectAsync(409, "POST /locks/shared?ttl=1h", "Idempotency-Key: late")));
+        await A.ExpectAsync(204, $"DELETE /locks/shared/{holder["id"]}");
+        Assert.Empty((await B.ExpectAsync(200, "GET /locks/shared"))["holders"].AsArray());
+    }
+
+    [Fact]
+    public async Task An_acquisition_whose_response_was_never_stored_gets_its_own_lock()
+    {
+        var first = await A.ExpectAsync(201, "POST /locks/resumed?ttl=1h", "Idempotency-Key: resumed");
+        await LoseResponseAsync(Convert.FromHexString((string)first["id"]!));
+        Assert.Equal(first.Text, (await B.ExpectAsync(201, "POST /locks/resumed?ttl=1h", "Idempotency-Key: resumed")).Text);
+    }
+
+    [Fact]
+    public async Task A_receive_whose_response_was_never_stored_gets_its_own_messages()
+    {
+        var (queues, stop) = (cluster.Nodes.Session.Queues, TestContext.Current.CancellationToken);
+        var queue = (await queues.OpenAsync("unanswered", cancellationToken: stop)).Id;
+        await A.ExpectAsync(200, """POST /queues/unanswered/batch {"messages":[{"text":"lost"},{"text":"b"},{"text":"c"}]}""");
+        var session = await queues.Commands.Current.OpenSessionAsync(queue.Group, 7, stop);
+        await queues.Commands.Current.TryLeaseAtAsync(QueueCommand.Lease(queue, 1, 3_600_000), new(session, 1), 0, stop);
+
+        await A.ExpectAsync(200, "POST /queues/unanswered/receive?visibility=1h", "Idempotency-Key: unanswered");
+        await LoseResponseAsync([.. new[] { queue.Group.Value, queue.Value, session, 1UL }.SelectMany(BitConverter.GetBytes)]);
+        var repeat = await B.ExpectAsync(200, "POST /queues/unanswered/receive?visibility=1h", "Idempotency-Key: unanswered");
+        Assert.Equal("lost", (string?)repeat["messages"][0]!["text"]);
+        await A.ExpectAsync(204, $"POST /receipts/{repeat["messages"][0]!["receipt"]}/ack");
     }
 
     [Fact]
@@ -271,6 +308,17 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
 
     private static async Task<JsonArray> ReceiveAsync(ApiApp node, string queue, string query) =>
         (await node.ExpectAsync(200, $"POST /queues/{queue}/receive?{query}"))["messages"].AsArray();
+
+    /// <summary>Returns the newest record, and leaves what a node that dies would: the request's hash, status 0 and an intent.</summary>
+    private async Task<KeyValue> LoseResponseAsync(byte[] intent)
+    {
+        var (router, stop) = (cluster.Nodes.Nodes[0].Running!.Services.Router, TestContext.Current.CancellationToken);
+        var records = await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop);
+        var record = records.Keys.MaxBy(static key => key.Revision);
+        byte[] claim = [.. record.Value.Span[..16], 0, 0, .. intent];
+        await router.ExecuteAsync(QueueCommand.Transact(QueueOperation.Put(record.Key, claim)), stop);
+        return record;
+    }
 
     private IEnumerable<ApiApp> Both(int times) => Enumerable.Repeat(A, times).Concat(Enumerable.Repeat(B, times));
 

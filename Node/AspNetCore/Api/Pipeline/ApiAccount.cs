@@ -24,6 +24,7 @@ internal sealed class ApiAccount
     private readonly LruCache<string, (PartitionedQueue Queue, long Found)> _queues = new(HttpLimits.HandlesMax);
     private readonly LruCache<QueueId, GroupId[]> _formerGroups = new(HttpLimits.HandlesMax);
     private readonly LruCache<string, MachineHandle> _machines = new(HttpLimits.HandlesMax);
+    private readonly LruCache<GroupId, CommandPlaces> _places = new(HttpLimits.HandlesMax);
 
     public ApiAccount(NodeRun run, SessionRights rights)
     {
@@ -97,6 +98,24 @@ internal sealed class ApiAccount
         }
 
         return [.. groups];
+    }
+
+    /// <summary>The free command places for the queues of a placement group.</summary>
+    public CommandPlaces PlacesIn(GroupId group)
+    {
+        lock (_lock)
+        {
+            if (!_places.TryGet(group, out var places))
+            {
+                _places.Set(
+                    group,
+                    places = new((secret, stop) => Session.Queues.Commands.Current.OpenSessionAsync(group, secret, stop)),
+                    1
+                );
+            }
+
+            return places;
+        }
     }
 
     /// <summary>Returns a machine, if the account has a right to it. The session's own client would remember every name.</summary>

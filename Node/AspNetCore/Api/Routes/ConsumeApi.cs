@@ -38,7 +38,7 @@ internal static class ConsumeApi
                 HttpMethods.Post,
                 "/v1/queues/{name}/receive",
                 "Lease messages. The list is empty if none arrives in time.",
-                Idempotency.Remembered(ReceiveAsync)
+                ReceiveAsync
             )
             {
                 Parameters = [s_max, Parameter.Wait, s_visibility],
@@ -95,24 +95,29 @@ internal static class ConsumeApi
         long? began = null;
         for (var next = partitions[0]; next is not null; )
         {
-            var leased = await call.Commands.ExecuteAsync(QueueCommand.Lease(next.Id, max, visibility), call.Stop);
-            QueueFailures.ThrowUnlessOk(leased.Status, next.Name, next.Options);
-            if (leased.Messages.Count > 0)
+            var lease = new IdempotentLease(call, (queue, leased) => Respond(next, queue, leased));
+            if (await lease.RunAsync(next.Id, max, visibility) is { } reply)
             {
-                return Deliver(call, next.Id, leased.Messages) with { Lifetime = TimeSpan.FromMilliseconds(visibility) };
+                return reply;
             }
 
             var left = wait - Stopwatch.GetElapsedTime(began ??= Stopwatch.GetTimestamp());
-            next =
-                leased.Damaged is [var damage, ..] ? throw damage
-                : left > TimeSpan.Zero ? await AwaitReadyAsync(call, partitions, left)
-                : null;
+            next = left > TimeSpan.Zero ? await AwaitReadyAsync(call, partitions, left) : null;
         }
 
-        return Reply.Json(new Deliveries([])) with
+        return Reply.Json(new Deliveries([]));
+
+        Reply? Respond(MessageQueue asked, QueueId queue, QueueReply leased)
         {
-            Lifetime = TimeSpan.Zero,
-        };
+            QueueFailures.ThrowUnlessOk(leased.Status, asked.Name, asked.Options);
+            return leased.Messages.Count > 0
+                    ? Deliver(call, queue, leased.Messages) with
+                    {
+                        Lifetime = TimeSpan.FromMilliseconds(visibility),
+                    }
+                : leased.Damaged is [var damage, ..] ? throw damage
+                : null;
+        }
     }
 
     /// <summary>Returns a partition that may have a message; null when the wait is over. Writes nothing to the log.</summary>

@@ -32,13 +32,7 @@ internal static class LockApi
                 Parameters = [Parameter.PlacementGroup],
                 Returns = typeof(LockHolders),
             },
-            new(
-                "acquireLock",
-                HttpMethods.Post,
-                "/v1/locks/{name}",
-                "Acquire a lock. The status is 409 if others keep it.",
-                Idempotency.Remembered(AcquireAsync)
-            )
+            new("acquireLock", HttpMethods.Post, "/v1/locks/{name}", "Acquire a lock. The status is 409 if others keep it.", AcquireAsync)
             {
                 Parameters = [Parameter.Wait, s_ttl, s_permits, s_owner, Parameter.PlacementGroup],
                 Returns = typeof(LockHolder),
@@ -78,13 +72,25 @@ internal static class LockApi
             Owner = call.Get(s_owner) ?? $"{call.Context.Connection.RemoteIpAddress}",
         };
         using var waiting = call.BeginWaiting();
-        var lease = await locks.TryLeaseAsync(name, call.Get(Parameter.Wait) ?? default, options, waiting.Token)
-            ?? throw new WetwareException(FailureReason.Conflict, $"lock '{name}' is held by others");
-        return Reply.Json(LockHolder.Of(lease), StatusCodes.Status201Created) with
-        {
-            Lifetime = lease.TimeToLive,
-            Undo = () => locks.ReleaseAsync(name, lease.Id, call.Stop),
-        };
+        var wait = call.Get(Parameter.Wait) ?? default;
+        var acquiring = IdempotencyRecord.Of(call) is { } record
+            ? new IdempotentLock(call, record, options).AcquireAsync(wait, Respond, waiting.Token)
+            : LeaseAsync();
+        return await acquiring ?? throw new WetwareException(FailureReason.Conflict, $"lock '{name}' is held by others");
+
+        async Task<Reply?> LeaseAsync() =>
+            await locks.TryLeaseAsync(name, wait, options, waiting.Token) is { } lease
+                ? Respond(lease) with
+                {
+                    Undo = () => locks.ReleaseAsync(name, lease.Id, call.Stop),
+                }
+                : null;
+
+        static Reply Respond(LockLease lease) =>
+            Reply.Json(LockHolder.Of(lease), StatusCodes.Status201Created) with
+            {
+                Lifetime = lease.TimeToLive,
+            };
     }
 
     private static async Task<Reply> RenewAsync(ApiCall call)

@@ -11,10 +11,7 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <summary>Idempotency keys for the requests that cannot share a command with their record. That is in the first group.</summary>
 internal static class Idempotency
 {
-    /// <summary>
-    /// Stores the response of a request that does no harm if it runs twice at the same time: it either sets a state, or takes leases.
-    /// Of two attempts with leases, the later one gives its own back.
-    /// </summary>
+    /// <summary>Stores the response of a request that sets a state, and so does no harm if it runs twice at the same time.</summary>
     public static Func<ApiCall, Task<Reply>> Remembered(Func<ApiCall, Task<Reply>> serve) =>
         call => IdempotencyRecord.Of(call) is { } record ? RememberAsync(call, record, serve) : serve(call);
 
@@ -57,11 +54,11 @@ internal static class Idempotency
 
         async Task<ulong[]> TakeAsync()
         {
-            var place = await handle.TakeAsync(call.Stop);
+            var place = await handle.Places.TakeAsync(call.Stop);
             return [place.Session, place.Number];
         }
 
-        void Release(ulong[] place) => handle.Release(new(place[0], place[1]));
+        void Release(ulong[] place) => handle.Places.Release(new(place[0], place[1]));
     }
 
     /// <summary>
@@ -106,7 +103,8 @@ internal static class Idempotency
         return reply with { IsReplayed = !isOwn };
     }
 
-    private static async Task<(Recorded Known, bool IsOwn)> ClaimAsync(
+    /// <summary>Returns the record of a request. If there is none, this attempt chooses the intent.</summary>
+    public static async Task<(Recorded Known, bool IsOwn)> ClaimAsync(
         ApiCall call,
         IdempotencyRecord record,
         Func<Task<ulong[]>> choose,
@@ -136,11 +134,19 @@ internal static class Idempotency
                 throw;
             }
 
-            var claim = await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Claim(GroupInfo.First, intent)), call.Stop);
-            if (claim.Status != QueueStatus.KeyChanged)
+            try
             {
-                QueueFailures.ThrowUnlessOk(claim.Status, Parameter.IdempotencyKey.Name);
-                return (new(claim.Outcomes[^1].Offset, null, intent), true);
+                var claim = await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Claim(GroupInfo.First, intent)), call.Stop);
+                if (claim.Status != QueueStatus.KeyChanged)
+                {
+                    QueueFailures.ThrowUnlessOk(claim.Status, Parameter.IdempotencyKey.Name);
+                    return (new(claim.Outcomes[^1].Offset, null, intent), true);
+                }
+            }
+            catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
+            {
+                release?.Invoke(intent);
+                throw;
             }
 
             release?.Invoke(intent);
@@ -172,14 +178,10 @@ internal static class Idempotency
                 throw;
             }
 
-            var status = reply.Lifetime > TimeSpan.Zero ? await record.StoreAsync(GroupInfo.First, reply, isNew: true) : QueueStatus.Ok;
-            if (status != QueueStatus.KeyChanged)
+            if (await record.StoreAsync(GroupInfo.First, reply, revision: 0) != QueueStatus.KeyChanged)
             {
-                // The leases of a stored response belong to the next attempt too.
-                return status is QueueStatus.Ok or null ? reply with { Undo = null } : reply;
+                return reply;
             }
-
-            await reply.DiscardAsync();
         }
     }
 }

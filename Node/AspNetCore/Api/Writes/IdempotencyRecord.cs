@@ -14,7 +14,7 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
 /// <param name="Revision">The revision of the record.</param>
 /// <param name="Reply">The response; null until it is stored.</param>
-/// <param name="Intent">Until then, what the first attempt has chosen, and all attempts must use: a command place, or queues.</param>
+/// <param name="Intent">Until then, what the first attempt has chosen, and all attempts must use: a place, a ticket, queues.</param>
 internal sealed record Recorded(ulong Revision, Reply? Reply, ulong[] Intent);
 
 /// <summary>
@@ -34,6 +34,9 @@ internal sealed class IdempotencyRecord
         (_call, _request) = (call, HashOf(call));
         _name = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(call.Account.Rights) + Base64Url.EncodeToString(hash));
     }
+
+    /// <summary>How long a record without a response lasts.</summary>
+    public TimeSpan IntentLifetime { get; set; } = HttpLimits.IdempotencyTime;
 
     /// <summary>Returns null if the request has no idempotency key.</summary>
     public static IdempotencyRecord? Of(ApiCall call) => call.Get(Parameter.IdempotencyKey) is { } key ? new(call, key) : null;
@@ -75,9 +78,9 @@ internal sealed class IdempotencyRecord
     /// <summary>Stores the response. The request has taken effect, so it must not fail because of that.</summary>
     /// <param name="group">The placement group of the record.</param>
     /// <param name="reply">The response.</param>
-    /// <param name="isNew">Whether there must be no record yet.</param>
+    /// <param name="revision">The revision that the record must have: 0 for none, or null for any.</param>
     /// <returns>The status; null if it is unknown.</returns>
-    public async Task<QueueStatus?> StoreAsync(GroupId group, Reply reply, bool isNew = false)
+    public async Task<QueueStatus?> StoreAsync(GroupId group, Reply reply, ulong? revision = null)
     {
         if (reply.Body.Length > QueueLimits.ValueBytesMax)
         {
@@ -87,7 +90,9 @@ internal sealed class IdempotencyRecord
         try
         {
             var put = Put(reply, []).In(group);
-            var command = isNew ? QueueCommand.Transact(Claim(group)[0], put) : QueueCommand.Transact(put);
+            var command = revision is { } expected
+                ? QueueCommand.Transact(QueueOperation.Expect(_name, expected).In(group), put)
+                : QueueCommand.Transact(put);
             return (await _call.Commands.ExecuteAsync(command, _call.Stop)).Status;
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
@@ -139,6 +144,6 @@ internal sealed class IdempotencyRecord
             output.Write(reply.Body.Span);
         }
 
-        return QueueOperation.Put(_name, value.ToArray(), (ulong)(reply?.Lifetime ?? HttpLimits.IdempotencyTime).TotalMilliseconds);
+        return QueueOperation.Put(_name, value.ToArray(), (ulong)(reply?.Lifetime ?? IntentLifetime).TotalMilliseconds);
     }
 }

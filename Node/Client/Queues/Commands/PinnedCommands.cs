@@ -68,6 +68,19 @@ internal sealed class PinnedCommands : IQueueCommands
             : reply;
     }
 
+    /// <summary>Opens a command session whose places the caller manages.</summary>
+    public async Task<ulong> OpenSessionAsync(GroupId group, ulong secret, CancellationToken cancellationToken) =>
+        (await SenderOf(group).SendAloneAsync(PooledCommand.OpenSession(secret), cancellationToken).ConfigureAwait(false)).Session;
+
+    /// <summary>Like <see cref="TrySendAsync"/>, for a lease at a given place. Whoever repeats that gets the same messages.</summary>
+    public async Task<QueueReply?> TryLeaseAtAsync(QueueCommand lease, CommandPlace place, long since, CancellationToken cancellationToken)
+    {
+        var reply = await SenderOf(lease.Group).SendAloneAsync(PooledCommand.At(lease, place), cancellationToken).ConfigureAwait(false);
+        return await IsRedirectedAsync(reply.Status, lease, since, cancellationToken).ConfigureAwait(false)
+            ? null
+            : await FetchLeftOutAsync(lease, reply, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <inheritdoc cref="QueueCommands.QueryAsync"/>
     public async Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
     {

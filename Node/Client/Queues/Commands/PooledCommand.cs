@@ -25,7 +25,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private QueueCommand? _given;
     private PooledBuffer? _copies;
     private PooledBuffer? _encoded;
-    private ulong? _secret;
+    private CommandPlace? _place;
     private bool _isStable;
 
     public PooledCommand() => _transaction = QueueCommand.Transact(_few);
@@ -36,7 +36,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// <summary>The operations of a transaction in one group; empty for other commands.</summary>
     public List<QueueOperation> Operations => _batch?.Operations ?? _few;
 
-    public override bool IsIdempotent => _secret is not null;
+    public override bool IsIdempotent => _place is not null;
 
     /// <inheritdoc cref="QueueReply.Status"/>
     public QueueStatus Status { get; private set; }
@@ -87,10 +87,13 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     }
 
     /// <summary>The command that opens a session.</summary>
-    public static PooledCommand OpenSession(ulong secret)
+    public static PooledCommand OpenSession(ulong secret) => At(QueueCommand.OpenSession, new(0, secret));
+
+    /// <summary>A command whose caller has chosen its session and number.</summary>
+    public static PooledCommand At(QueueCommand command, CommandPlace place)
     {
-        var pending = Of(QueueCommand.OpenSession);
-        pending._secret = secret;
+        var pending = Of(command);
+        pending._place = place;
         return pending;
     }
 
@@ -138,7 +141,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     {
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
-        QueueCodec.EncodePooled(Command, session, _secret ?? number, _encoded);
+        QueueCodec.EncodePooled(Command, _place?.Session ?? session, _place?.Number ?? number, _encoded);
         PeerText.Require("a command", _encoded.Written.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         return _encoded.Written;
     }
@@ -197,7 +200,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _copies?.Return();
         _encoded?.Return();
         _batch?.Return();
-        (_batch, _given, _copies, _encoded, _secret) = (null, null, null, null, null);
+        (_batch, _given, _copies, _encoded, _place) = (null, null, null, null, null);
         (Reply, Messages) = (default, 0);
         Reset();
         Pool<PooledCommand>.Return(this);

@@ -43,14 +43,17 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
             ? SendAsync(command, cancellationToken)
             : (TransactionBatcher.IsPut(command) ? _puts : _messages).JoinAsync(command, cancellationToken);
 
-    protected override async Task<ulong> OpenSessionAsync(ulong secret)
+    /// <summary>Sends a command outside any batch, and returns it to its pool.</summary>
+    public async Task<QueueReply> SendAloneAsync(PooledCommand command, CancellationToken cancellationToken)
     {
-        var command = PooledCommand.OpenSession(secret);
-        await SendAsync(command, CancellationToken.None).ConfigureAwait(false);
-        var session = command.CopyReply().Session;
+        await SendAsync(command, cancellationToken).ConfigureAwait(false);
+        var reply = command.CopyReply();
         command.Return();
-        return session;
+        return reply;
     }
+
+    protected override async Task<ulong> OpenSessionAsync(ulong secret) =>
+        (await SendAloneAsync(PooledCommand.OpenSession(secret), CancellationToken.None).ConfigureAwait(false)).Session;
 
     protected override bool IsSessionUnknown(QueueStatus status) => status == QueueStatus.SessionUnknown;
 

@@ -1,0 +1,87 @@
+using System.Diagnostics;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Writes;
+
+/// <summary>
+/// Leases messages once for all attempts of a request. The first attempt records a queue and a command place, and all send their lease
+/// there. A lease without messages had no effect, so its record is deleted.
+/// </summary>
+/// <param name="call">The request.</param>
+/// <param name="deliver">Makes the response from a reply of a queue; null if there are no messages.</param>
+internal sealed class IdempotentLease(ApiCall call, Func<QueueId, QueueReply, Reply?> deliver)
+{
+    /// <summary>Returns null if no message is ready.</summary>
+    public async Task<Reply?> RunAsync(QueueId wanted, int max, uint visibility)
+    {
+        var record = IdempotencyRecord.Of(call);
+        record?.IntentLifetime = TimeSpan.FromMilliseconds(visibility);
+        for (var since = Stopwatch.GetTimestamp(); record is not null && await TryClaimAsync(record, wanted) is var (known, isOwn); )
+        {
+            if (known.Reply is { } stored)
+            {
+                return stored;
+            }
+
+            var queue = new QueueId((uint)known.Intent[1]) { Group = new(known.Intent[0]) };
+            var leased = await call.Commands.TryLeaseAtAsync(
+                QueueCommand.Lease(queue, max, visibility),
+                PlaceOf(known.Intent),
+                since,
+                call.Stop
+            );
+            if (leased is { Messages.Count: > 0 })
+            {
+                // The leases belong to the next attempt too, so none gives them back.
+                var reply = deliver(queue, leased)! with { Undo = null, IsReplayed = !isOwn };
+                if (isOwn && await record.StoreAsync(GroupInfo.First, reply, known.Revision) is not null)
+                {
+                    Release(known.Intent);
+                }
+
+                return reply;
+            }
+
+            await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Forget(known.Revision)), call.Stop);
+            if (isOwn && leased?.Status != QueueStatus.SessionUnknown)
+            {
+                Release(known.Intent);
+                if (leased is not null)
+                {
+                    return deliver(queue, leased);
+                }
+            }
+        }
+
+        var unrecorded = await call.Commands.ExecuteAsync(QueueCommand.Lease(wanted, max, visibility), call.Stop);
+        return deliver(call.Commands.Moves.Follow(wanted), unrecorded);
+    }
+
+    private static CommandPlace PlaceOf(ulong[] intent) => new(intent[2], intent[3]);
+
+    /// <summary>Returns null if there is no room for a record. Consumers must go on then, because they are what frees room.</summary>
+    private async Task<(Recorded Known, bool IsOwn)?> TryClaimAsync(IdempotencyRecord record, QueueId wanted)
+    {
+        try
+        {
+            return await Idempotency.ClaimAsync(call, record, TakeAsync, Release);
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
+        {
+            return null;
+        }
+
+        async Task<ulong[]> TakeAsync()
+        {
+            var queue = call.Commands.Moves.Follow(wanted);
+            var place = await call.Account.PlacesIn(queue.Group).TakeAsync(call.Stop);
+            return [queue.Group.Value, queue.Value, place.Session, place.Number];
+        }
+    }
+
+    private void Release(ulong[] intent) => call.Account.PlacesIn(new(intent[0])).Release(PlaceOf(intent));
+}
