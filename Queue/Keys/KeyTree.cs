@@ -153,7 +153,7 @@ internal sealed class KeyTree
         _leaves.Replace(leaf, _cursor.At, old.Length, 0);
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
         {
-            SetDue(leaf, DueOf(leaf));
+            SetDue(leaf, DueOf(leaf, oldDue));
         }
 
         if (oldEnd == _leaves[leaf].End)
@@ -291,10 +291,11 @@ internal sealed class KeyTree
         }
     }
 
-    private ulong DueOf(int leaf)
+    /// <summary>The earliest expiry of the keys of a leaf, none of which expires before a limit; 0 for never.</summary>
+    private ulong DueOf(int leaf, ulong limit = 1)
     {
         var due = 0UL;
-        for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists; entry = entry.Next)
+        for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists && due != limit; entry = entry.Next)
         {
             due = Times.Earliest(due, entry.Record.Expires);
         }

@@ -14,7 +14,7 @@ internal static class DeadlineBench
     private const int SmokeItems = 20_000;
 
     /// <summary>The items per second that the set-up reaches on a slow machine.</summary>
-    private const int SetUpRate = 100_000;
+    private const int SetUpRate = 70_000;
 
     public static Command Command()
     {

@@ -49,7 +49,13 @@ internal static class Limits
     /// <summary>The cost of applying an entry besides its payload, in bytes of payload.</summary>
     public const int EntryEffortBytes = 1 << 10;
 
-    /// <summary>Bytes of old entries that the loop copies at once to free a segment: about a millisecond of work.</summary>
+    /// <summary>
+    /// Bytes of old entries that the loop copies with a small batch, to free a segment. Small entries can have a sector each, so this can
+    /// read a megabyte from the disk.
+    /// </summary>
+    public const long LogMoveBytesMin = 32L << 10;
+
+    /// <summary>The most bytes that it copies with a larger batch, to keep up with writers; and the step if the disk is short.</summary>
     public const long LogMoveBytesMax = 1L << 20;
 
     /// <summary>

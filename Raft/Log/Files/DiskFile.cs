@@ -6,9 +6,13 @@ namespace Wetware.Raft.Log.Files;
 /// <summary>A file of a real disk.</summary>
 internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
 {
+    /// <summary>The size from which on the system can take longer than a heartbeat to free a file.</summary>
+    public const long LargeBytes = 32 << 20;
+
     // A second handle that bypasses the kernel's cache. Its writes are on disk when they return. Null if the system does not support it.
     private SafeFileHandle? _direct;
     private bool _isDirectTried;
+    private bool _isDisposed;
     private FileLink? _link;
 
     public long Length => RandomAccess.GetLength(handle);
@@ -69,7 +73,20 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
     public void Dispose()
     {
         _direct?.Dispose();
-        handle.Dispose();
+        if (Interlocked.Exchange(ref _isDisposed, true))
+        {
+            return;
+        }
+
+        // The last close of a deleted file frees its blocks.
+        if (FileLink.IsDeleted(handle) && Length >= LargeBytes)
+        {
+            _ = new DiskWork(handle.Dispose);
+        }
+        else
+        {
+            handle.Dispose();
+        }
     }
 
     private bool TryWriteDirect(ReadOnlySpan<byte> source, long offset)

@@ -86,7 +86,11 @@ public sealed class DiskFileSystem : IFileSystem
     public void Rename(string from, string to) => Change(from, path => DiskSync.Replace(path, PathOf(to)));
 
     /// <inheritdoc/>
-    public void Delete(string name) => Change(name, static path => BusyFile.Change(() => File.Delete(path)));
+    public void Delete(string name) => Change(name, static path =>
+        {
+            using var held = HoldIfLarge(path);
+            BusyFile.Change(() => File.Delete(path));
+        });
 
     /// <inheritdoc/>
     public void SyncFolder() => DiskSync.SyncFolder(_folder);
@@ -110,6 +114,21 @@ public sealed class DiskFileSystem : IFileSystem
 
     /// <inheritdoc/>
     public IBackgroundWork Start(Action work) => new DiskWork(work);
+
+    /// <summary>Opens a file that is about to be deleted, so that <see cref="DiskFile.Dispose"/> frees it in the background.</summary>
+    private static IFile? HoldIfLarge(string path)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && new FileInfo(path) is { Exists: true, Length: >= DiskFile.LargeBytes }
+                ? OpenToRead(path)
+                : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static SafeFileHandle Own(SafeFileHandle file)
     {

@@ -18,6 +18,10 @@ internal sealed unsafe partial class FileLink
     private const int InodeOffset = 32;
     private const int AccessDenied = 13;
 
+    // STATX_NLINK, and the offset of stx_nlink.
+    private const uint LinksField = 0x4;
+    private const int LinksOffset = 16;
+
     private readonly string _path;
     private readonly byte[] _nativePath;
 
@@ -46,6 +50,22 @@ internal sealed unsafe partial class FileLink
         _inode == 0 ? File.Exists(_path)
         : InodeOf(CurrentFolder, _nativePath, 0) is var found and not 0 ? found == _inode
         : Marshal.GetLastPInvokeError() == AccessDenied || File.Exists(_path);
+
+    /// <summary>Whether an open file is known to have no name any more.</summary>
+    public static bool IsDeleted(SafeFileHandle file)
+    {
+        var status = stackalloc ulong[StatusBytes / sizeof(ulong)];
+        try
+        {
+            return OperatingSystem.IsLinux()
+                && StatX((int)file.DangerousGetHandle(), [0], EmptyPath, LinksField, status) == 0
+                && ((uint*)status)[LinksOffset / sizeof(uint)] == 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Asks for no times: after such a query, Linux would update the inode at the next write. Returns zero on failure.</summary>
     private static ulong InodeOf(int descriptor, ReadOnlySpan<byte> path, int flags)

@@ -51,6 +51,18 @@ public class SnapshotPolicyTests
         Assert.True(policy.IsDue(1, 0, 3_999 * Mebi, 10L << 30));
     }
 
+    [Theory]
+    [InlineData(0, 864, 864)]
+    [InlineData(1, 864, 964)]
+    [InlineData(2, 864, 1_064)]
+    [InlineData(2, 64, 64)]
+    public void Voters_store_a_large_state_at_different_times(int rank, long stateMebi, long logMebi)
+    {
+        var policy = new SnapshotPolicy(100_000, 64 * Mebi) { Rank = rank };
+        Assert.False(policy.IsDue(1, (logMebi * Mebi) - 1, stateMebi * Mebi, 0));
+        Assert.True(policy.IsDue(1, logMebi * Mebi, stateMebi * Mebi, 0));
+    }
+
     [Fact]
     public void An_idle_group_compacts_its_log_once()
     {

@@ -87,6 +87,7 @@ internal sealed class GroupSnapshots(
         {
             Measure();
             _policy.Sample(_stateBytes);
+            _policy.Rank = Math.Max(0, node.ConfState.Voters.IndexOf(node.Id));
             _lentBytes = _lentBytes > 0 && NeededNext() is var needed && needed != LogIndex.Zero && needed <= _latest ? _lentBytes : 0;
             MaybeRenew(applied);
         }

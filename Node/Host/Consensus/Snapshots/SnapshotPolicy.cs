@@ -27,6 +27,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>Samples without a decrease, after which the real size counts again.</summary>
     private const int SteadySamples = 3;
 
+    /// <summary>For each <see cref="Rank"/>, a large state counts one part in so many more.</summary>
+    private const int StaggerShare = 8;
+
     private long _sampledBytes;
     private long _decayingBytes;
     private int _steady;
@@ -41,6 +44,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
 
     /// <summary>The size of the state at the last snapshot, in bytes.</summary>
     public long StoredStateBytes { get; set; }
+
+    /// <summary>The member's position among the voters. It staggers large snapshots, so that they do not slow a majority at once.</summary>
+    public int Rank { get; set; }
 
     public void Tick(LogIndex applied)
     {
@@ -69,7 +75,12 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <param name="snapshotBytes">Bytes of the last snapshot.</param>
     public bool IsDue(ulong entries, long logBytes, long stateBytes, long snapshotBytes)
     {
-        stateBytes = IsAtRest ? stateBytes : Math.Max(stateBytes, _decayingBytes);
+        if (!IsAtRest)
+        {
+            stateBytes = Math.Max(stateBytes, _decayingBytes);
+            stateBytes += Math.Max(0, stateBytes - SharedBytes - Limits.LogBytesBeforeSnapshot) / StaggerShare * Rank;
+        }
+
         return entries > 0
             && (
                 (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)

@@ -226,7 +226,8 @@ internal sealed class LogWriter : ILogWriter
 
         // A move that frees a segment can use a part of the reserve. Otherwise, the disk could stay full because of that segment.
         var mayMove = Space == LogSpace.Enough || (Space == LogSpace.Short && ReserveBytes > 2L * Limits.LogMoveBytesMax);
-        var isAnyUrgent = _isFlushDue || (mayMove && _log.Room.IsSparse && _log.Room.MoveOldest(Limits.LogMoveBytesMax));
+        var step = Math.Clamp(Space == LogSpace.Enough ? _log.PendingBytes : long.MaxValue, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax);
+        var isAnyUrgent = _isFlushDue || (mayMove && _log.Room.IsSparse && _log.Room.MoveOldest(step));
         foreach (var job in _waiting)
         {
             isAnyUrgent |= job.Ready.MustSync || job.Ready.Snapshot is not null;
