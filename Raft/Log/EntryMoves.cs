@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
@@ -22,7 +23,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
     /// Copies entries from a segment to the open batch, up to <paramref name="bytesMax"/> bytes. Unreadable entries stay, and so does the
     /// segment, until they are repaired.
     /// </summary>
-    /// <returns>Bytes said again, headers included.</returns>
+    /// <returns>Bytes copied, headers included.</returns>
     /// <exception cref="DiskFullException">There is no room for another segment.</exception>
     public long OutOf(Segment segment, long bytesMax)
     {
@@ -36,14 +37,8 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
         for (; index <= entries.StoredLast && bytes < bytesMax; index = index.Next)
         {
             var from = entries[index];
-            if (
-                from.Offset != 0
-                && from.Segment == (uint)segment.Number
-                && from.State == EntryState.Known
-                && log.TryRead(group.Id, index, from, out var entry)
-            )
+            if (from.Offset != 0 && from.Segment == (uint)segment.Number && from.State == EntryState.Known && TryCopy(index, from))
             {
-                Say(entry, from);
                 bytes += RecordHeader.Padded(from.Length);
             }
 
@@ -66,6 +61,19 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
         }
 
         _flushing.Clear();
+    }
+
+    private bool TryCopy(LogIndex index, in EntryPosition from)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(RecordHeader.Bytes + from.Length);
+        var isRead = log.TryRead(group.Id, index, from, out var entry, buffer);
+        if (isRead)
+        {
+            Say(entry, from);
+        }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+        return isRead;
     }
 
     private void Say(in Entry entry, in EntryPosition old)

@@ -57,12 +57,20 @@ internal static class SegmentRecords
         }
     }
 
-    /// <summary>Reads an entry.</summary>
+    /// <summary>Reads an entry, into new memory or a buffer that is large enough for its record.</summary>
     /// <returns>Whether the record is that entry, undamaged.</returns>
-    public static bool TryRead(Segment segment, GroupId group, LogIndex index, in EntryPosition position, out Entry entry)
+    public static bool TryRead(
+        Segment segment,
+        GroupId group,
+        LogIndex index,
+        in EntryPosition position,
+        out Entry entry,
+        byte[]? buffer = null
+    )
     {
         entry = default;
-        var bytes = new byte[RecordHeader.Bytes + position.Length];
+        buffer ??= new byte[RecordHeader.Bytes + position.Length];
+        var bytes = buffer.AsSpan(0, RecordHeader.Bytes + position.Length);
         try
         {
             if (segment.File.ReadAt(bytes, position.Offset) < bytes.Length)
@@ -87,7 +95,7 @@ internal static class SegmentRecords
             return false;
         }
 
-        entry = new(header.Term, header.Index, header.EntryType, bytes.AsMemory(RecordHeader.Bytes));
+        entry = new(header.Term, header.Index, header.EntryType, buffer.AsMemory(RecordHeader.Bytes, position.Length));
         return true;
     }
 }

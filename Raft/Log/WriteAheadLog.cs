@@ -265,8 +265,8 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>Reads an entry from its segment.</summary>
     /// <returns>Whether the record is that entry, undamaged.</returns>
-    internal bool TryRead(GroupId group, LogIndex index, in EntryPosition position, out Entry entry) =>
-        SegmentRecords.TryRead(_segments[position.Segment], group, index, position, out entry);
+    internal bool TryRead(GroupId group, LogIndex index, in EntryPosition position, out Entry entry, byte[]? buffer = null) =>
+        SegmentRecords.TryRead(_segments[position.Segment], group, index, position, out entry, buffer);
 
     /// <summary>Adds a segment file that the chain does not need, for reuse.</summary>
     internal void Reuse(string name, bool isWanted) => _maker.Reuse(name, isWanted);
