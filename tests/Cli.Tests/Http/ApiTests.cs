@@ -152,6 +152,20 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
     }
 
     [Fact]
+    public async Task Copies_of_a_waiting_receive_all_get_its_message()
+    {
+        await A.ExpectAsync(200, "PUT /queues/awaited");
+        await A.ExpectAsync(201, "POST /queues/awaited/messages?delay=500ms late");
+        var answers = await Task.WhenAll(
+            Both(2)
+                .Select(static node =>
+                    node.ExpectAsync(200, "POST /queues/awaited/receive?wait=8s&visibility=1h", "Idempotency-Key: awaited")
+                )
+        );
+        Assert.All(answers, static answer => Assert.Equal("late", (string?)Assert.Single(answer["messages"].AsArray())!["text"]));
+    }
+
+    [Fact]
     public async Task An_acquisition_whose_response_was_never_stored_gets_its_own_lock()
     {
         var first = await A.ExpectAsync(201, "POST /locks/resumed?ttl=1h", "Idempotency-Key: resumed");

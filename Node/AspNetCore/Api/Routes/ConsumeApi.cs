@@ -102,7 +102,14 @@ internal static class ConsumeApi
             }
 
             var left = wait - Stopwatch.GetElapsedTime(began ??= Stopwatch.GetTimestamp());
-            next = left > TimeSpan.Zero ? await AwaitReadyAsync(call, partitions, left) : null;
+            var ready = left > TimeSpan.Zero ? await AwaitReadyAsync(call, partitions, left) : null;
+            // A message wakes only one of the waiting attempts of a request.
+            if (ready is null && await lease.IsRecordedAsync() && await lease.RunAsync(next.Id, max, visibility) is { } shared)
+            {
+                return shared;
+            }
+
+            next = ready;
         }
 
         return Reply.Json(new Deliveries([]));

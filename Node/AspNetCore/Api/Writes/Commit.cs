@@ -3,6 +3,7 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -180,6 +181,7 @@ internal sealed class Commit(ApiCall call)
     /// <summary>The response to an earlier attempt; null if a placement group has no record of one.</summary>
     private async Task<Reply?> ReplayAsync(GroupId group, Func<Committed, Reply> respond)
     {
+        var retry = new Retry(s_pause);
         for (var looks = 1; _record is not null && await _record.ReadAsync(group) is { } known; looks++)
         {
             if (known.Reply is not null || !HasOutcomes() || looks == LooksMax)
@@ -192,7 +194,7 @@ internal sealed class Commit(ApiCall call)
                     };
             }
 
-            await Task.Delay(s_pause, call.Stop);
+            await retry.DelayAsync(call.Stop);
         }
 
         return null;

@@ -45,6 +45,9 @@ internal sealed class IdempotencyRecord
     public QueueOperation[] Claim(GroupId group, params ulong[] intent) =>
         [QueueOperation.Expect(_name, 0).In(group), Put(null, intent).In(group)];
 
+    /// <summary>The operations that give a record a new revision, so that earlier attempts cannot forget it.</summary>
+    public QueueOperation[] TakeOver(Recorded known) => [QueueOperation.Expect(_name, known.Revision), Put(null, known.Intent)];
+
     /// <summary>The operations that forget a request without an effect.</summary>
     public QueueOperation[] Forget(ulong revision) => [QueueOperation.Expect(_name, revision), QueueOperation.Delete(_name)];
 

@@ -15,6 +15,10 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <param name="deliver">Makes the response from a reply of a queue; null if there are no messages.</param>
 internal sealed class IdempotentLease(ApiCall call, Func<QueueId, QueueReply, Reply?> deliver)
 {
+    /// <summary>Whether an attempt has leased messages, or is about to.</summary>
+    public async Task<bool> IsRecordedAsync() =>
+        IdempotencyRecord.Of(call) is { } record && await record.ReadAsync(GroupInfo.First) is not null;
+
     /// <summary>Returns null if no message is ready.</summary>
     public async Task<Reply?> RunAsync(QueueId wanted, int max, uint visibility)
     {

@@ -12,9 +12,11 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <summary>
 /// Acquires a lock once for all attempts of a request, which wait with one ticket. The record is created with the ticket, in its placement
 /// group. An attempt either stores the response, or deletes both. Each expects the record's revision, so only one of the two happens.
+/// A new attempt takes the record over, so that the end of an earlier one does not cost it its place.
 /// </summary>
 internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, LockOptions options)
 {
+    private const int IdBytes = 16;
     private readonly string _name = call.Name();
 
     /// <summary>Returns null if others keep the lock for longer than the wait.</summary>
@@ -28,9 +30,10 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
         }
 
         var waiter = new LockWaiter(call.Session.Locks.In(call.Group).StoreOf(_name), TimeProvider.System);
-        for (var began = Stopwatch.GetTimestamp(); ; )
+        var began = Stopwatch.GetTimestamp();
+        for (var isNew = true; ; isNew = false)
         {
-            var known = await ClaimAsync();
+            var known = await ClaimAsync(takesOver: isNew);
             if (known.Reply is { } stored)
             {
                 return stored;
@@ -42,8 +45,9 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
             {
                 turn = await waiter.ResumeAsync(IdOf(known.Intent), left > TimeSpan.Zero ? left : TimeSpan.Zero, waiting);
             }
-            catch
+            catch when (!call.Draining.IsCancellationRequested)
             {
+                // Only the client of a node that stops is sure to retry.
                 await ((Task)TryWithdrawAsync(known)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 throw;
             }
@@ -57,41 +61,47 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
                     return reply;
                 }
             }
-            else if (await TryWithdrawAsync(known) && turn.Ticket is not null)
+            else
             {
-                return null;
+                await TryWithdrawAsync(known);
+                if (turn.Ticket is not null)
+                {
+                    return (await record.ReadAsync(call.Group))?.Reply;
+                }
             }
         }
     }
 
     private static string IdOf(ulong[] intent) => Convert.ToHexStringLower(MemoryMarshal.AsBytes(intent.AsSpan()));
 
-    private async Task<Recorded> ClaimAsync()
+    private async Task<Recorded> ClaimAsync(bool takesOver)
     {
         while (true)
         {
-            if (await record.ReadAsync(call.Group) is { } known)
+            var known = await record.ReadAsync(call.Group);
+            if (known is not null && (known.Reply is not null || !takesOver))
             {
                 return known;
             }
 
-            var intent = new ulong[2];
-            RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(intent.AsSpan()));
-            await TryCommitAsync([
-                .. record.Claim(call.Group, intent),
-                .. Ticket.New(call.Group, _name, IdOf(intent), options).Write.Operations,
-            ]);
+            var intent = known?.Intent ?? MemoryMarshal.Cast<byte, ulong>(RandomNumberGenerator.GetBytes(IdBytes)).ToArray();
+            var reply = await CommitAsync(
+                known is null
+                    ? [.. record.Claim(call.Group, intent), .. Ticket.New(call.Group, _name, IdOf(intent), options).Write.Operations]
+                    : record.TakeOver(known)
+            );
+            if (HasSucceeded(reply.Status))
+            {
+                return new(reply.Outcomes[^1].Offset, null, intent);
+            }
         }
     }
 
-    private Task<bool> TryWithdrawAsync(Recorded known) =>
-        TryCommitAsync([.. record.Forget(known.Revision), QueueOperation.Delete(KeyNames.Encode(Ticket.KeyOf(_name, IdOf(known.Intent))))]);
+    private Task<QueueReply> TryWithdrawAsync(Recorded known) =>
+        CommitAsync([.. record.Forget(known.Revision), QueueOperation.Delete(KeyNames.Encode(Ticket.KeyOf(_name, IdOf(known.Intent))))]);
 
-    private async Task<bool> TryCommitAsync(QueueOperation[] operations)
-    {
-        var command = QueueCommand.Transact(Array.ConvertAll(operations, operation => operation.In(call.Group)));
-        return HasSucceeded((await call.Commands.ExecuteAsync(command, call.Stop)).Status);
-    }
+    private async Task<QueueReply> CommitAsync(QueueOperation[] operations) =>
+        await call.Commands.ExecuteAsync(QueueCommand.Transact(Array.ConvertAll(operations, one => one.In(call.Group))), call.Stop);
 
     /// <summary>Returns false if another attempt was faster.</summary>
     private bool HasSucceeded(QueueStatus status)
