@@ -13,7 +13,7 @@ jobs:
         with: { fetch-depth: 50 }
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
+      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish redis-server zsh
       - run: bash .ci/run
   platforms:
     strategy:

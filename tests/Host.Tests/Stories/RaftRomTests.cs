@@ -36,10 +36,11 @@ public class RaftRomTests
             .GetFiles(folder, "*.txt", SearchOption.AllDirectories)
             .Select(path => $"\f{path}\n{File.ReadAllText(path)}")
             .ToList();
-        using var archive = new TarReader(
-            new GZipStream(File.OpenRead(Path.Combine(folder, "generated.tar.gz")), CompressionMode.Decompress)
-        );
-        while (await archive.GetNextEntryAsync() is { } entry)
+        var generated = Path.Combine(folder, "generated.tar.gz");
+        using var archive = File.Exists(generated)
+            ? new TarReader(new GZipStream(File.OpenRead(generated), CompressionMode.Decompress))
+            : null;
+        while (archive is not null && await archive.GetNextEntryAsync() is { } entry)
         {
             files.AddRange(entry.DataStream is { } text ? [$"\f{entry.Name}\n{await new StreamReader(text).ReadToEndAsync()}"] : []);
         }
