@@ -33,6 +33,8 @@ internal sealed class Interruption : IDisposable
         [
             PosixSignalRegistration.Create(PosixSignal.SIGINT, Hear),
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, Hear),
+            // Supervisors on Windows stop a process with Ctrl+Break. SIGTERM there means only that the system shuts down.
+            .. OperatingSystem.IsWindows() ? [PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Hear)] : (PosixSignalRegistration[])[],
         ];
     }
 

@@ -112,34 +112,41 @@ internal sealed class BootSocket : IDisposable
 
     private static void JoinGroup(Socket socket, IPEndPoint group, string name)
     {
-        var index = InterfaceIndex(name, group.AddressFamily);
-        // Every node of a machine is in the group, each with its own socket on the same port. A socket that is bound to the group receives
-        // only its datagrams.
+        var properties = FindInterface(name).GetIPProperties();
+        // Every node of a machine is in the group, each with its own socket on the same port. On Linux, a socket that is not bound to the
+        // group would also receive the groups that other sockets have joined.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
-        socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(AnyAddress(socket), group.Port) : group);
-        if (group.AddressFamily == AddressFamily.InterNetwork)
+        socket.Bind(OperatingSystem.IsLinux() ? group : new IPEndPoint(AnyAddress(socket), group.Port));
+        var own = properties.UnicastAddresses.FirstOrDefault(one => one.Address.AddressFamily == group.AddressFamily)?.Address;
+        if (OperatingSystem.IsMacOS() && own is { AddressFamily: AddressFamily.InterNetwork })
         {
+            // macOS does not select an IPv4 interface reliably by its index (dotnet/corefx#25699).
+            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(group.Address, own));
+            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastInterface, BitConverter.ToInt32(own.GetAddressBytes()));
+        }
+        else if (group.AddressFamily == AddressFamily.InterNetwork)
+        {
+            var index = properties.GetIPv4Properties().Index;
             socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(group.Address, index));
             socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastInterface, IPAddress.HostToNetworkOrder(index));
         }
         else
         {
+            var index = properties.GetIPv6Properties().Index;
             socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.AddMembership, new IPv6MulticastOption(group.Address, index));
             socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.MulticastInterface, index);
         }
     }
 
-    private static int InterfaceIndex(string name, AddressFamily family)
+    /// <summary>The name "lo" stands for the loopback interface of any system.</summary>
+    private static NetworkInterface FindInterface(string name)
     {
-        var found = NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(candidate => candidate.Name == name);
-        if (found is null)
-        {
-            var names = string.Join(", ", NetworkInterface.GetAllNetworkInterfaces().Select(candidate => candidate.Name));
-            throw new WetwareException($"there is no network interface '{name}'; there are {names}");
-        }
-
-        var properties = found.GetIPProperties();
-        return family == AddressFamily.InterNetwork ? properties.GetIPv4Properties().Index : properties.GetIPv6Properties().Index;
+        var all = NetworkInterface.GetAllNetworkInterfaces();
+        return Array.Find(all, one => one.Name == name)
+            ?? Array.Find(all, one => name == "lo" && one.NetworkInterfaceType == NetworkInterfaceType.Loopback)
+            ?? throw new WetwareException(
+                $"there is no network interface '{name}'; there are {string.Join(", ", all.Select(static one => one.Name))}"
+            );
     }
 
     private static bool TryBind(Socket socket, IPEndPoint endPoint)
