@@ -85,7 +85,7 @@ internal static class AnchorCommand
                         }
                         else if (value.Kind == AnchorKind.Data)
                         {
-                            using var output = Console.OpenStandardOutput();
+                            using var output = new ProgramOutput();
                             await output.WriteAsync(value.Data, stop).ConfigureAwait(false);
                         }
                         else

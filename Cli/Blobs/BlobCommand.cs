@@ -95,11 +95,7 @@ internal static class BlobCommand
             }
 
             // On a terminal, the progress would erase lines of the content.
-            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(
-                parsed.GetValue(id),
-                Console.OpenStandardOutput(),
-                stop
-            );
+            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(parsed.GetValue(id), new ProgramOutput(), stop);
         });
     }
 

@@ -1,28 +1,13 @@
 using System.Buffers;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
 /// A pipe or a terminal. The system cannot cancel a read from them, so a cancelled one is left behind, and ends with the process.
 /// </summary>
-internal sealed class InterruptibleInput(Stream input) : Stream
+internal sealed class InterruptibleInput(Stream input) : SequentialStream(FileAccess.Read)
 {
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
     public override int Read(Span<byte> buffer)
     {
         using var blocking = Interruption.Blocking();
@@ -45,17 +30,6 @@ internal sealed class InterruptibleInput(Stream input) : Stream
         ArrayPool<byte>.Shared.Return(own);
         return count;
     }
-
-    public override void Flush()
-    {
-        // Nothing is written.
-    }
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

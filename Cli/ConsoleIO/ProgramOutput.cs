@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.ConsoleIO;
 
@@ -7,27 +8,13 @@ namespace Wetware.Cli.ConsoleIO;
 /// Standard output or error for a program. The stream of the console hides a broken pipe, so a program before <c>| head</c> would never
 /// end. Here it ends this process, like SIGPIPE.
 /// </summary>
-internal sealed partial class ProgramOutput(bool isError = false) : Stream
+internal sealed class ProgramOutput(bool isError = false) : SequentialStream(FileAccess.Write)
 {
     private const int BrokenPipe = 32;
     private const int BrokenPipeExit = 141;
 
     private static readonly ProgramOutput s_output = new();
     private static readonly byte[] s_lineEnd = Encoding.UTF8.GetBytes(Environment.NewLine);
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     private Stream Fallback => field ??= isError ? Console.OpenStandardError() : Console.OpenStandardOutput();
 
@@ -51,20 +38,7 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
         }
     }
 
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-        // Nothing is buffered.
-    }
-
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private static bool IsBrokenPipe(int error) => OperatingSystem.IsWindows() ? WindowsConsole.IsBrokenPipe(error) : error == BrokenPipe;
 
@@ -73,17 +47,21 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
         using var blocking = Interruption.Blocking();
         while (!buffer.IsEmpty)
         {
-            var written = OperatingSystem.IsWindows()
-                ? WindowsConsole.Write(isError, buffer)
-                : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);
+            var written = OperatingSystem.IsWindows() ? WindowsConsole.Write(isError, buffer) : UnixConsole.Write(isError, buffer);
             if (written < 0 && IsBrokenPipe(Marshal.GetLastPInvokeError()))
             {
                 return false;
             }
 
+            if (written < 0 && !OperatingSystem.IsWindows() && UnixConsole.IsTransient(Marshal.GetLastPInvokeError()))
+            {
+                _ = UnixConsole.WaitUntilWritable(isError, Timeout.Infinite);
+                continue;
+            }
+
             if (written <= 0)
             {
-                // The console repeats, waits and reports errors.
+                // The console reports other errors.
                 Fallback.Write(buffer);
                 break;
             }
@@ -93,8 +71,4 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
 
         return true;
     }
-
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial nint WriteFile(int file, ReadOnlySpan<byte> bytes, nint count);
 }

@@ -1,3 +1,4 @@
+using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Export;
@@ -5,7 +6,7 @@ namespace Wetware.Cli.Export;
 /// <summary>Writes results to standard output, after the header of their format.</summary>
 internal sealed class StreamSink : IResultSink
 {
-    private readonly Stream _output = Console.OpenStandardOutput();
+    private readonly ProgramOutput _output = new();
 
     public StreamSink(byte[] header) => _output.Write(header);
 

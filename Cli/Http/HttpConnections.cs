@@ -13,7 +13,6 @@ namespace Wetware.Cli.Http;
 /// </summary>
 internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnectionListenerFactory
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly Strangers _strangers = new(PortLimits.StrangersPerAddressMax, Math.Min(PortLimits.StrangersMax, Descriptors.Max / 16));
     private readonly Strangers _idle = new(int.MaxValue, Math.Min(PortLimits.IdleMax, Descriptors.Max / 8));
 
@@ -62,12 +61,12 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
-            while (!_isUnbound && Descriptors.AreScarce(Descriptors.Reserve * 3 / 4))
+            for (var retry = Descriptors.NewRetry(); !_isUnbound && Descriptors.AreScarce(Descriptors.Reserve * 3 / 4); )
             {
                 var age = TimeSpan.FromSeconds(Host.Net.Limits.StrangerSecondsScarce);
                 all._strangers.DismissOlderThan(age);
                 all._idle.DismissOlderThan(age);
-                await Task.Delay(s_pause, cancellationToken);
+                await retry.DelayAsync(cancellationToken);
             }
 
             return await inner.AcceptAsync(cancellationToken);

@@ -1,11 +1,12 @@
 using System.Text;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Programs;
 
 /// <summary>
 /// Writes whole lines to a console that several programs share, each with a label. Not safe for concurrent use.
 /// </summary>
-internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string> label) : Stream
+internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string> label) : SequentialStream(FileAccess.Write)
 {
     /// <summary>
     /// The longest line in bytes. A longer one is printed in parts, so that a program without line breaks does not fill the memory.
@@ -13,22 +14,6 @@ internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string
     private const int LineBytesMax = 64 << 10;
 
     private readonly MemoryStream _line = new();
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -56,12 +41,6 @@ internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string
     {
         // A line is written when it is complete.
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -61,7 +61,7 @@ internal static class CompileCommand
     {
         if (options.Output == "-")
         {
-            using var output = Console.OpenStandardOutput();
+            using var output = new ProgramOutput();
             output.Write(request);
             return [];
         }

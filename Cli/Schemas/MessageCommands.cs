@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Capnp;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Compiler;
 using Wetware.Compiler.Tools;
@@ -64,7 +65,7 @@ internal static class MessageCommands
         Conflicts.Refuse(command, format, json);
         return CapnpCommand.With(command, parsed =>
         {
-            using var output = Console.OpenStandardOutput();
+            using var output = new ProgramOutput();
             var to = parsed.GetValue(json) ? "json" : Format(parsed.GetValue(format)!);
             var converter = new MessageConverter(
                 null,
@@ -99,7 +100,7 @@ internal static class MessageCommands
             var (from, to) = formats(parsed);
             var type = parsed.GetValue(name) is { } root ? Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Struct(root) : null;
             using var input = Console.OpenStandardInput();
-            using var output = new BufferedStream(Console.OpenStandardOutput());
+            using var output = new BufferedStream(new ProgramOutput());
             var bytes = SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax);
             new MessageConverter(type, to, parsed.GetValue(oneLine) || parsed.GetValue(json), output, parsed.GetValue(limit)).Convert(
                 from,

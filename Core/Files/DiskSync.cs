@@ -21,6 +21,11 @@ internal static unsafe partial class DiskSync
     private const int CloseOnExecMac = 0x1000000;
     private const int AccessDeniedWindows = 5;
 
+    /// <summary>Whether a disk or quota is full: ERROR_DISK_FULL, ERROR_HANDLE_DISK_FULL, ENOSPC, or EDQUOT of Linux or macOS.</summary>
+    public static bool IsFull(IOException failure) =>
+        failure.HResult is unchecked((int)0x80070070) or unchecked((int)0x80070027)
+        || (!OperatingSystem.IsWindows() && failure.HResult is 28 or 122 or 69);
+
     /// <summary>Writes the buffer of a stream, and syncs its file.</summary>
     public static void Sync(FileStream file)
     {

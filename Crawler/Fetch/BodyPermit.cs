@@ -58,7 +58,7 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
     /// <summary>Waits until a body that has arrived may be held and decoded. The visit must make no further request.</summary>
     public async Task HoldAsync(bool isLarge)
     {
-        await (Visit?.TakeSeatAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
+        await (Visit?.AcquireBodyAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
         if (isLarge && !_isDecoding)
         {
             await budget.Decoder.WaitAsync(stop).ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal sealed class CrawlBudget
     private long _bytes;
     private long _spilledBytes;
     private int _visits;
-    private int _rooms;
+    private int _partitions;
 
     /// <summary>The turn for a large body.</summary>
     public SemaphoreSlim Decoder { get; } = new(1);
@@ -26,11 +26,11 @@ internal sealed class CrawlBudget
     public int Visits => Volatile.Read(ref _visits);
 
     /// <summary>The number of partitions on which the node works.</summary>
-    public int Rooms => Volatile.Read(ref _rooms);
+    public int Partitions => Volatile.Read(ref _partitions);
 
     public void AddVisits(int count) => Invariant.Check(Interlocked.Add(ref _visits, count) >= 0);
 
-    public void AddRooms(int count) => Invariant.Check(Interlocked.Add(ref _rooms, count) >= 0);
+    public void AddPartitions(int count) => Invariant.Check(Interlocked.Add(ref _partitions, count) >= 0);
 
     /// <summary>Counts bytes in temporary files, or with a negative number, those that are gone.</summary>
     /// <returns>Whether all of them are within the limit.</returns>

@@ -108,7 +108,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             var (asked, count) = (_time.GetTimestamp(), Math.Min(slots.Workers, slots.Free));
             if (count <= 0)
             {
-                slots.BreakOff(slots.Workers);
+                slots.Preempt(slots.Workers);
                 return true;
             }
 
@@ -204,7 +204,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
 
         var turn = plan.TurnOf(message, task) with { Partition = Partition };
-        if (visit.IsPutOff)
+        if (visit.IsDeferred)
         {
             return visitor.PutOff(turn);
         }

@@ -3,9 +3,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The visits of a crawl's partition on one node. One that waits for a server lends its worker to a host without a request.
-/// If even the room for waiting is full, first attempts are broken off. Repeated ones get their whole time, but only half of the room. So
-/// silent hosts cannot keep out those that were not tried. Only the worker's loop uses it.
+/// Limits the concurrent fetches of a crawl's partition on one node. A fetch that waits for a server keeps its slot, but frees its worker
+/// for another host. When all slots are taken, slow first attempts are preempted. Retries get their whole timeout, but only half of the
+/// slots. So silent hosts cannot starve those that were not tried. Only the worker's loop uses it.
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
@@ -14,14 +14,14 @@ internal sealed class FetchSlots : IDisposable
     private readonly List<RunningVisit> _visits = [];
     private readonly CrawlWorkerOptions _options;
     private readonly TimeProvider _time;
-    private readonly SemaphoreSlim _seats;
+    private readonly SemaphoreSlim _bodies;
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isWanted = true;
 
     public FetchSlots(CrawlWorkerOptions options, TimeProvider time)
     {
-        (_options, _time, _seats) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
-        options.Budget.AddRooms(1);
+        (_options, _time, _bodies) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
+        options.Budget.AddPartitions(1);
     }
 
     /// <summary>Whether each worker has a visit, or no more fit. Then only hosts without a request get another one.</summary>
@@ -35,14 +35,14 @@ internal sealed class FetchSlots : IDisposable
     /// <summary>The number of further visits that fit.</summary>
     public int Free => VisitsMax - _visits.Count;
 
-    /// <summary>What the others leave of the room of the node. A quarter more is kept for those below their equal shares.</summary>
+    /// <summary>The slots that other partitions leave. A quarter more is kept for those below their equal shares.</summary>
     private int VisitsMax
     {
         get
         {
             var all = Math.Min(_options.SocketsMax, CrawlLimits.ProcessVisitsMax);
             var left = _visits.Count + all - _options.Budget.Visits;
-            var share = Math.Min(CrawlLimits.WorkerBodiesMax * _options.Parallelism, all / _options.Budget.Rooms);
+            var share = Math.Min(CrawlLimits.WorkerBodiesMax * _options.Parallelism, all / _options.Budget.Partitions);
             return Math.Clamp(
                 Math.Max(left, Math.Min(share, left + (all / 4))),
                 CrawlLimits.WorkerBodiesMax,
@@ -70,10 +70,10 @@ internal sealed class FetchSlots : IDisposable
     /// <summary>Starts a visit on another thread.</summary>
     public void Start(LeasedMessage message, Func<RunningVisit, Task> run)
     {
-        var visit = new RunningVisit(message, _time.GetTimestamp(), _seats, Lend)
+        var visit = new RunningVisit(message, _time.GetTimestamp(), _bodies, Lend)
         {
-            IsPutOff =
-                message.Attempts > 1 && _visits.Count(static other => other is { IsRepeated: true, IsPutOff: false }) >= VisitsMax / 2,
+            IsDeferred =
+                message.Attempts > 1 && _visits.Count(static other => other is { IsRepeated: true, IsDeferred: false }) >= VisitsMax / 2,
         };
         _options.Budget.AddVisits(1);
         _visits.Add(visit);
@@ -81,8 +81,8 @@ internal sealed class FetchSlots : IDisposable
         visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Wake);
     }
 
-    /// <summary>Breaks off the oldest first attempts. Those without any answer go first.</summary>
-    public void BreakOff(int count)
+    /// <summary>Preempts the oldest first attempts. Those without any answer go first.</summary>
+    public void Preempt(int count)
     {
         var slow = _visits.Where(visit =>
             visit is { IsWaiting: true, IsRepeated: false }
@@ -90,14 +90,14 @@ internal sealed class FetchSlots : IDisposable
         );
         foreach (var visit in slow.OrderBy(static visit => visit.HasAnswer).Take(count))
         {
-            visit.BreakOff();
+            visit.Preempt();
         }
     }
 
     public void Dispose()
     {
-        _seats.Dispose();
-        _options.Budget.AddRooms(-1);
+        _bodies.Dispose();
+        _options.Budget.AddPartitions(-1);
     }
 
     private async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)
@@ -108,7 +108,7 @@ internal sealed class FetchSlots : IDisposable
         }
         finally
         {
-            visit.LeaveSeat();
+            visit.ReleaseBody();
             _options.Budget.AddVisits(-1);
         }
     }

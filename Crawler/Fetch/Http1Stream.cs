@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Crawler.Pages;
 
 namespace Wetware.Crawler.Fetch;
@@ -9,25 +10,11 @@ namespace Wetware.Crawler.Fetch;
 /// Stands between the base library's client and a server of HTTP/1. It mends the status line and drops malformed header lines, as browsers
 /// do. It turns a close without a response into a failure, because the library would repeat the request at once, whatever the delay.
 /// </summary>
-internal sealed class Http1Stream(Stream inner) : Stream
+internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.ReadWrite)
 {
     private ReadOnlyMemory<byte> _unread;
     private volatile bool _awaitsHead;
     private bool _isReused;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -66,14 +53,6 @@ internal sealed class Http1Stream(Stream inner) : Stream
     }
 
     public override void Flush() => inner.Flush();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -5,13 +5,13 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>A visit as its worker sees it. The visit tells when it waits for a server, and the worker can break that wait off.</summary>
 /// <param name="message">Its lease.</param>
 /// <param name="started">The timestamp of its start.</param>
-/// <param name="seats">For the visits of its worker that hold a whole body.</param>
+/// <param name="bodies">For the visits of its worker that hold a whole body.</param>
 /// <param name="lend">Called when it begins to wait.</param>
-internal sealed class RunningVisit(LeasedMessage message, long started, SemaphoreSlim seats, Action lend)
+internal sealed class RunningVisit(LeasedMessage message, long started, SemaphoreSlim bodies, Action lend)
 {
     private readonly Lock _gate = new();
     private volatile FetchDeadline? _request;
-    private bool _hasSeat;
+    private bool _hasBody;
 
     public LeasedMessage Message => message;
 
@@ -19,8 +19,8 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
 
     public Task Task { get; set; } = Task.CompletedTask;
 
-    /// <summary>Whether it must give its URL back, because repeated attempts have used up their part of the room.</summary>
-    public bool IsPutOff { get; init; }
+    /// <summary>Whether it must give its URL back, because repeated attempts have used up their share of the slots.</summary>
+    public bool IsDeferred { get; init; }
 
     public bool IsRepeated => message.Attempts > 1;
 
@@ -50,7 +50,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     }
 
     /// <summary>Lets its request time out now, if it still waits.</summary>
-    public void BreakOff()
+    public void Preempt()
     {
         lock (_gate)
         {
@@ -60,22 +60,22 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     }
 
     /// <summary>Waits until it may hold a whole body. It keeps this right until its outcome is stored.</summary>
-    public async Task TakeSeatAsync(CancellationToken cancellationToken)
+    public async Task AcquireBodyAsync(CancellationToken cancellationToken)
     {
         EndRequest();
-        if (!_hasSeat)
+        if (!_hasBody)
         {
-            await seats.WaitAsync(cancellationToken).ConfigureAwait(false);
-            _hasSeat = true;
+            await bodies.WaitAsync(cancellationToken).ConfigureAwait(false);
+            _hasBody = true;
         }
     }
 
-    public void LeaveSeat()
+    public void ReleaseBody()
     {
-        if (_hasSeat)
+        if (_hasBody)
         {
-            _hasSeat = false;
-            seats.Release();
+            _hasBody = false;
+            bodies.Release();
         }
     }
 }

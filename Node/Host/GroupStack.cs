@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
@@ -232,7 +233,8 @@ internal sealed class GroupStack : IAsyncDisposable
             if (plan is not null && _consensus.Group.Status.IsLeader && _directory.Places.GetValueOrDefault(plan.Target)?.IsFounded == true)
             {
                 await _levels.AlignAsync([plan.Source, plan.Target], leading.Token).ConfigureAwait(false);
-                await Splitter.RunAsync(Router, () => Task.Delay(50, leading.Token), logger, leading.Token).ConfigureAwait(false);
+                var retry = new Retry(TimeSpan.FromMilliseconds(50));
+                await Splitter.RunAsync(Router, () => retry.DelayAsync(leading.Token), logger, leading.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (leading.IsCancellationRequested)

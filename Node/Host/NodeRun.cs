@@ -7,6 +7,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Admission;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
@@ -365,9 +366,10 @@ internal sealed class NodeRun : IAsyncDisposable
             }
 
             Log.ConsensusEnded(_logger, failure.Message, "repair the disk, then the node restarts by itself");
+            var retry = new Retry(s_diskPause);
             do
             {
-                await Task.Delay(s_diskPause, _stop.Token).ConfigureAwait(false);
+                await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
             } while (!_folder.CanWrite(needsRoom: failure is DiskFullException));
             throw new RestartException($"the disk of {_folder.FullPath} can be written again", failure);
         }

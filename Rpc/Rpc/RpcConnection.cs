@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Rpc.Hooks;
 using Wetware.Rpc.Link;
 using Wetware.Rpc.Transport;
@@ -114,13 +115,16 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// holds one of those, it must also be quiet for two seconds, because a stream has no call in progress between its items.
     /// </summary>
     /// <param name="cancellationToken">The deadline. It closes the connection at once, and does not throw.</param>
-    public async Task DrainAsync(CancellationToken cancellationToken)
+    public Task DrainAsync(CancellationToken cancellationToken) => DrainByAsync(TimeProvider.System, cancellationToken);
+
+    /// <summary>Like <see cref="DrainAsync"/>, with a clock for the quiet time.</summary>
+    internal async Task DrainByAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         using var deadline = cancellationToken.Register(Dispose);
         _core.Effects.Refuse(_bootstrap);
         do
         {
-            await WhenQuietAsync().ConfigureAwait(false);
+            await WhenQuietAsync(time).ConfigureAwait(false);
 
             // A peer that has sent no message, such as a check of the port, waits for no answer and would give none.
             if (!_core.HasSpoken)
@@ -187,15 +191,19 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         End(reason);
     }
 
-    private async Task WhenQuietAsync()
+    private async Task WhenQuietAsync(TimeProvider time)
     {
-        var (received, since) = (_core.Received, Environment.TickCount64);
-        while (IsBusy() || (Environment.TickCount64 - since < Limits.DrainQuietMilliseconds && PeerHoldsObjects()))
+        var quiet = new Retry(TimeSpan.FromMilliseconds(Limits.DrainPauseMilliseconds), time)
         {
-            await Task.Delay(Limits.DrainPauseMilliseconds).ConfigureAwait(false);
+            Timeout = TimeSpan.FromMilliseconds(Limits.DrainQuietMilliseconds),
+        };
+        for (var received = _core.Received; IsBusy() || (!quiet.HasExpired && PeerHoldsObjects()); )
+        {
+            await quiet.DelayAsync(CancellationToken.None).ConfigureAwait(false);
             if (_core.Received != received || IsBusy())
             {
-                (received, since) = (_core.Received, Environment.TickCount64);
+                received = _core.Received;
+                quiet.Reset();
             }
         }
     }

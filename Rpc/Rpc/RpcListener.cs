@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc;
@@ -72,7 +73,7 @@ public sealed class RpcListener : IDisposable
     /// <param name="cancellationToken">Stops accepting, and closes the accepted connections.</param>
     public async Task ServeAsync(RpcOptions options, CancellationToken cancellationToken = default)
     {
-        while (true)
+        for (var retry = new Retry(TimeSpan.FromMilliseconds(Limits.AcceptPauseMilliseconds)); ; )
         {
             try
             {
@@ -81,7 +82,7 @@ public sealed class RpcListener : IDisposable
             catch (SocketException)
             {
                 // The peer has gone already, or the process has no free descriptor. Clients wait in the backlog meanwhile.
-                await Task.Delay(Limits.AcceptPauseMilliseconds, CancellationToken.None).ConfigureAwait(false);
+                await retry.DelayAsync(CancellationToken.None).ConfigureAwait(false);
             }
             catch (OperationCanceledException)
             {

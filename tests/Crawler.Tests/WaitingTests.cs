@@ -92,13 +92,13 @@ public class WaitingTests
             visits[^1].BeginRequest(deadline);
         }
 
-        room.BreakOff(4);
+        room.Preempt(4);
         Assert.Equal((0, false), (room.Free, deadline.Token.IsCancellationRequested));
         time.Advance(TimeSpan.FromSeconds(1));
-        room.BreakOff(4);
+        room.Preempt(4);
         Assert.Equal(
             [(false, true), (false, true), (true, true), (false, false)],
-            visits.Select(visit => (visit.IsPutOff, visit.IsWaiting))
+            visits.Select(visit => (visit.IsDeferred, visit.IsWaiting))
         );
     }
 
@@ -125,8 +125,8 @@ public class WaitingTests
     {
         using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", "<p>"));
         using var fetcher = new HttpFetcher(Patient);
-        using var seats = new SemaphoreSlim(0);
-        var visit = new RunningVisit(default, 0, seats, static () => { });
+        using var bodies = new SemaphoreSlim(0);
+        var visit = new RunningVisit(default, 0, bodies, static () => { });
         using var permit = new BodyPermit(new(), Limit) { Visit = visit };
         var fetch = fetcher.FetchAsync(new(server.Url()) { Permit = permit }, Limit).AsTask();
         while (!visit.HasAnswer || visit.IsWaiting)
@@ -135,8 +135,8 @@ public class WaitingTests
         }
 
         Assert.False(fetch.IsCompleted);
-        seats.Release();
-        Assert.Equal((3, 0), ((await fetch).Body.Length, seats.CurrentCount));
+        bodies.Release();
+        Assert.Equal((3, 0), ((await fetch).Body.Length, bodies.CurrentCount));
     }
 
     [Fact]

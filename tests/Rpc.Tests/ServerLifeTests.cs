@@ -91,15 +91,14 @@ public sealed class ServerLifeTests : IDisposable
     }
 
     [Fact]
-    [Long]
     public async Task A_drain_waits_for_the_next_item_of_a_peer_that_holds_a_sink()
     {
         await using var pair = Pair.InMemory(new BenchServer());
         using var bench = pair.Client.Bootstrap<Bench.Client>();
         using var sink = await bench.Next().ThenAsync(static results => results.Node.AddRef());
-        var started = Environment.TickCount64;
-        await pair.Server.DrainAsync(CancellationToken.None).WaitAsync(s_patience);
-        Assert.True(Environment.TickCount64 - started >= Limits.DrainQuietMilliseconds);
+        var clock = new SteppingClock();
+        await pair.Server.DrainByAsync(clock, CancellationToken.None).WaitAsync(s_patience);
+        Assert.True(clock.Steps > SteppingClock.StepsUntilQuiet);
     }
 
     [Theory]
@@ -118,4 +117,22 @@ public sealed class ServerLifeTests : IDisposable
     }
 
     private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+
+    /// <summary>Advances by a step whenever somebody waits.</summary>
+    private sealed class SteppingClock : TimeProvider
+    {
+        public const int StepsUntilQuiet = 4;
+
+        public int Steps { get; private set; }
+
+        public override long TimestampFrequency => 1_000;
+
+        public override long GetTimestamp() => Steps * (Limits.DrainQuietMilliseconds / StepsUntilQuiet);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Steps++;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
+    }
 }

@@ -1,13 +1,13 @@
+using Wetware.Core.Files;
+
 namespace Wetware.Client.Identity;
 
 /// <summary>Explains why a file or folder cannot be used, by the error of the operating system, and what to do.</summary>
 internal static class StorageFault
 {
     // The error codes in exceptions of the base library: errno (Linux, macOS) or HRESULT (Windows).
-    private const int NoSpace = 28;
     private const int ReadOnlyFileSystem = 30;
     private const int WindowsSharingViolation = unchecked((int)0x80070020);
-    private const int WindowsDiskFull = unchecked((int)0x80070070);
 
     /// <summary>Whether the only reason is another process's lock.</summary>
     public static bool IsHeld(IOException failure) => failure.HResult == WouldBlock;
@@ -17,7 +17,7 @@ internal static class StorageFault
         failure switch
         {
             UnauthorizedAccessException => "permission denied; the user that runs this node must be able to write there",
-            IOException { HResult: NoSpace or WindowsDiskFull } =>
+            IOException io when DiskSync.IsFull(io) =>
                 "no space is left on the disk; free some, or choose a folder on another disk with --data",
             IOException { HResult: ReadOnlyFileSystem } => "the file system is read-only; check the disk, and mount it for writing",
             _ => failure.Message,

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -9,7 +10,7 @@ namespace Wetware.Client.Net;
 /// A connection through a relay, as a stream of bytes to and from the peer behind the relay. Owns its reference to the relay, and the
 /// connection to it if that was opened for this purpose.
 /// </summary>
-internal sealed class Circuit : Stream
+internal sealed class Circuit : SequentialStream
 {
     /// <summary>The number of received bytes that can wait to be read. Beyond it, the relay waits, and the peer too.</summary>
     private const int BufferedBytesMax = 256 << 10;
@@ -22,22 +23,8 @@ internal sealed class Circuit : Stream
     private readonly IAsyncDisposable? _owned;
     private int _isDisposed;
 
-    private Circuit(Stream incoming, Relay.Bytes.Client forth, IAsyncDisposable? owned) =>
-        (_incoming, _forth, _owned) = (incoming, forth, owned);
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
+    private Circuit(Stream incoming, Relay.Bytes.Client forth, IAsyncDisposable? owned)
+        : base(FileAccess.ReadWrite) => (_incoming, _forth, _owned) = (incoming, forth, owned);
 
     /// <summary>Asks a relay to connect to a peer.</summary>
     /// <param name="relay">The relay. The caller still owns it.</param>
@@ -94,22 +81,12 @@ internal sealed class Circuit : Stream
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("a circuit supports only asynchronous reads");
-
-    public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("a circuit supports only asynchronous writes");
-
     public override void Flush()
     {
         // Writes are sent at once, so there is nothing to flush.
     }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

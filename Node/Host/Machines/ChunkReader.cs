@@ -1,31 +1,18 @@
 using System.Buffers.Binary;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Host.Machines;
 
 /// <summary>Reads a section that a <see cref="ChunkWriter"/> has written.</summary>
 /// <param name="bytes">The snapshot, which stays open.</param>
 /// <param name="from">The start of the section.</param>
-internal sealed class ChunkReader(IStoredBytes bytes, long from) : Stream
+internal sealed class ChunkReader(IStoredBytes bytes, long from) : SequentialStream(FileAccess.Read)
 {
     private byte[] _chunk = [];
     private long _next = from;
     private int _at;
     private int _filled;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Returns the position after a section.</summary>
     /// <exception cref="InvalidDataException">It is truncated.</exception>
@@ -53,17 +40,7 @@ internal sealed class ChunkReader(IStoredBytes bytes, long from) : Stream
         return done;
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
     public override int ReadByte() => _at < _filled || ReadChunk() ? _chunk[_at++] : -1;
-
-    public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     private static int LengthAt(IStoredBytes bytes, long position)
     {

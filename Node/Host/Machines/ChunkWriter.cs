@@ -1,22 +1,17 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Wetware.Core.Files;
 
 namespace Wetware.Host.Machines;
 
 /// <summary>Writes a section of unknown length: chunks that follow their lengths, and then a length of zero.</summary>
 /// <param name="output">Receives the section.</param>
-internal sealed class ChunkWriter(IBufferWriter<byte> output) : Stream
+internal sealed class ChunkWriter(IBufferWriter<byte> output) : SequentialStream(FileAccess.Write)
 {
     private readonly byte[] _chunk = new byte[Limits.ChunkBytes];
     private int _filled;
     private long _length;
     private bool _hasEnded;
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
 
     public override long Length => _length;
 
@@ -42,8 +37,6 @@ internal sealed class ChunkWriter(IBufferWriter<byte> output) : Stream
         }
     }
 
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
     public override void WriteByte(byte value) => Write([value]);
 
     /// <summary>Ends the section. Disposing does not, because the application may do that.</summary>
@@ -57,14 +50,6 @@ internal sealed class ChunkWriter(IBufferWriter<byte> output) : Stream
         WriteChunk();
         _hasEnded = true;
     }
-
-    public override void Flush() { }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private void WriteChunk()
     {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 using Wetware.Rpc;
 
@@ -28,9 +29,7 @@ internal sealed class ConnectionServer(
     ILogger logger
 )
 {
-    /// <summary>The pause before the next attempt while the process has too few file descriptors.</summary>
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
-
+    private readonly Retry _retry = Descriptors.NewRetry();
     private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
     private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
     private readonly Tarpit _tarpit = new(TimeProvider.System);
@@ -62,7 +61,7 @@ internal sealed class ConnectionServer(
                 catch (SocketException failure)
                 {
                     Refuse("a peer", $"the system could not accept it: {failure.Message}");
-                    await Task.Delay(s_pause, stop).ConfigureAwait(false);
+                    await _retry.DelayAsync(stop).ConfigureAwait(false);
                 }
             }
         }
@@ -100,7 +99,7 @@ internal sealed class ConnectionServer(
             }
 
             _strangers.DismissOlderThan(TimeSpan.FromSeconds(Limits.StrangerSecondsScarce));
-            await Task.Delay(s_pause, stop).ConfigureAwait(false);
+            await _retry.DelayAsync(stop).ConfigureAwait(false);
         }
     }
 

@@ -1,5 +1,6 @@
-using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Net;
 
@@ -7,10 +8,11 @@ namespace Wetware.Host.Net;
 /// Tracks how close this process is to its limit of file descriptors. Without free ones, a process cannot open the next file of its log,
 /// connect to a peer or load a library, and fails. So connections from outside must leave some.
 /// </summary>
-internal static class Descriptors
+internal static partial class Descriptors
 {
-    private const string LimitsFile = "/proc/self/limits";
-    private const string LimitLine = "Max open files";
+    // RLIMIT_NOFILE.
+    private const int OpenFilesLinux = 7;
+    private const int OpenFilesMac = 8;
 
     /// <summary>The limit of the process; very large if the system does not report one.</summary>
     public static int Max { get; } = ReadMax();
@@ -40,19 +42,17 @@ internal static class Descriptors
         }
     }
 
+    /// <summary>The retry policy of a listener. The system does not announce that a descriptor has become free.</summary>
+    public static Retry NewRetry() => new(TimeSpan.FromMilliseconds(100));
+
     private static int ReadMax()
     {
-        try
-        {
-            var line = File.Exists(LimitsFile)
-                ? File.ReadLines(LimitsFile).FirstOrDefault(static line => line.StartsWith(LimitLine, StringComparison.Ordinal))
-                : null;
-            var words = line?[LimitLine.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            return words is [var soft, ..] && int.TryParse(soft, CultureInfo.InvariantCulture, out var max) ? max : int.MaxValue;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return int.MaxValue;
-        }
+        Span<ulong> softAndHard = [0, 0];
+        return !OperatingSystem.IsWindows() && GetLimit(OperatingSystem.IsLinux() ? OpenFilesLinux : OpenFilesMac, softAndHard) == 0
+            ? int.CreateSaturating(softAndHard[0])
+            : int.MaxValue;
     }
+
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimit(int resource, Span<ulong> limits);
 }

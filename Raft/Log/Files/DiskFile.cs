@@ -122,7 +122,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
         {
             RandomAccess.Write(to, source, offset);
         }
-        catch (IOException failure) when (NativeDisk.IsFull(failure))
+        catch (IOException failure) when (DiskSync.IsFull(failure))
         {
             throw new DiskFullException($"no room for {source.Length} bytes at {offset} of {path}", failure);
         }

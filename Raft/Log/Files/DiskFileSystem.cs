@@ -72,7 +72,7 @@ public sealed class DiskFileSystem : IFileSystem
             return new DiskFile(Own(file), PathOf(name));
         }
         // The base library does not report why a file's room could not be reserved.
-        catch (IOException failure) when (NativeDisk.IsFull(failure) || FreeBytes < bytes)
+        catch (IOException failure) when (DiskSync.IsFull(failure) || FreeBytes < bytes)
         {
             throw new DiskFullException($"no room for {name} ({bytes} bytes) in {_folder}", failure);
         }

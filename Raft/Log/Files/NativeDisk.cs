@@ -3,14 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>Functions that the base library lacks: writing past the cache, and detecting a full disk.</summary>
+/// <summary>Functions that the base library lacks: writing past the cache, and detecting a bad sector.</summary>
 internal static partial class NativeDisk
 {
-    // ENOSPC and EDQUOT of Linux, EDQUOT of macOS, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL of Windows.
-    private const int NoSpace = 28;
-    private const int QuotaLinux = 122;
-    private const int QuotaMac = 69;
-
     // EINVAL on Linux; O_RDWR, O_DSYNC and O_CLOEXEC on Linux, and O_DIRECT for its two architectures.
     private const int Invalid = 22;
     private const int DirectAlignment = 512;
@@ -19,15 +14,9 @@ internal static partial class NativeDisk
     private const int CloseOnExec = 0x80000;
     private const int DirectX64 = 0x4000;
     private const int DirectArm64 = 0x10000;
-    private const int DiskFullWindows = unchecked((int)0x80070070);
-    private const int HandleDiskFullWindows = unchecked((int)0x80070027);
 
     /// <summary>Whether the disk cannot read a sector: EIO, or ERROR_CRC of Windows.</summary>
     public static bool IsUnreadable(IOException failure) => failure.HResult is 5 or unchecked((int)0x80070017);
-
-    public static bool IsFull(IOException failure) =>
-        failure.HResult is DiskFullWindows or HandleDiskFullWindows
-        || (!OperatingSystem.IsWindows() && failure.HResult is NoSpace or QuotaLinux or QuotaMac);
 
     /// <summary>
     /// Opens a file a second time, so that writes bypass the kernel's cache and are on disk when they return. This takes one call instead

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Rpc.Transport;
 
@@ -8,7 +9,7 @@ namespace Wetware.Rpc.Transport;
 /// no large one.
 /// </summary>
 /// <param name="stream">Owned.</param>
-internal sealed class ReadAheadStream(Stream stream) : Stream
+internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAccess.Read)
 {
     /// <summary>Bytes that most calls fit in. Frames are whole words, so more bytes follow when this odd number is reached.</summary>
     private const int AheadBytes = 1023;
@@ -16,20 +17,6 @@ internal sealed class ReadAheadStream(Stream stream) : Stream
     private readonly byte[] _ahead = new byte[AheadBytes];
     private Memory<byte>? _unread;
     private bool _expectsMore;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -56,16 +43,6 @@ internal sealed class ReadAheadStream(Stream stream) : Stream
         _unread = null;
         return unread.Length;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     public override async ValueTask DisposeAsync()
     {

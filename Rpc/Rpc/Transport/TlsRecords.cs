@@ -1,5 +1,7 @@
 using System.Threading.Tasks.Sources;
 using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 
@@ -7,7 +9,7 @@ namespace Wetware.Rpc.Transport;
 /// The encrypted side of a TLS stream. After the handshake, its owner moves the bytes: a read waits for <see cref="Receive"/>, and written
 /// bytes wait for <see cref="TrySend"/>. It holds buffers only while they contain bytes. For one receiver and one sender at a time.
 /// </summary>
-internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource<int>
+internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAccess.ReadWrite), IValueTaskSource<int>
 {
     private readonly List<ArraySegment<byte>> _sending = [default];
     private ArraySegment<byte> _unsent;
@@ -23,20 +25,6 @@ internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource
 
     /// <summary>Whether everything has been sent.</summary>
     public bool IsEmpty => _unsent.Count == 0;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     private bool IsReadable => _unread.Count > 0 || _hasEnded;
 
@@ -89,8 +77,6 @@ internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource
         return true;
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
     public override int Read(Span<byte> buffer)
     {
         if (!IsReadable)
@@ -121,8 +107,6 @@ internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource
         return new(this, _read.Version);
     }
 
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         if (!buffer.IsEmpty)
@@ -148,19 +132,13 @@ internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource
         }
 
         Write(buffer.Span);
-        while (!TrySend())
+        for (var retry = new Retry(TimeSpan.FromMilliseconds(Limits.HandshakePauseMilliseconds)); !TrySend(); )
         {
-            await Task.Delay(Limits.HandshakePauseMilliseconds, cancellationToken).ConfigureAwait(false);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
-    public override void Flush() { }
-
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     int IValueTaskSource<int>.GetResult(short token) => _read.GetResult(token);
 

@@ -1,28 +1,15 @@
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
+using Wetware.Core.Files;
 
 namespace Wetware.Rpc.Transport;
 
 /// <summary>Sends each frame as one binary message. The C++ implementation fails at a part of a frame, and ignores a second one.</summary>
 /// <param name="socket">Borrowed.</param>
-internal sealed class WebSocketOutput(WebSocket socket) : Stream
+internal sealed class WebSocketOutput(WebSocket socket) : SequentialStream(FileAccess.Write)
 {
     // The bytes that the current frame still lacks. A write never ends inside a segment table.
     private long _missing;
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -42,14 +29,4 @@ internal sealed class WebSocketOutput(WebSocket socket) : Stream
     }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

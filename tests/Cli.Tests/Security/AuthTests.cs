@@ -58,8 +58,8 @@ public sealed class AuthTests : IDisposable
     [Fact]
     public async Task A_node_on_a_public_address_needs_an_access_policy()
     {
-        string[] start = ["start", "--listen", "/ip4/0.0.0.0/tcp/0", "--data", _folder.File("b")];
-        (await Ww.RunAsync(start)).Refused(2, "/ip4/0.0.0.0/tcp/0", "--authority", "--allow", "--open");
+        string[] check = ["config", "check", "--listen", "/ip4/0.0.0.0/tcp/0", "--data", _folder.File("b")];
+        (await Ww.RunAsync(check)).Refused(2, "/ip4/0.0.0.0/tcp/0", "--authority", "--allow", "--open");
         Assert.False(Directory.Exists(_folder.File("b")));
     }
 

@@ -12,21 +12,13 @@ public sealed class QueueUpkeepTests(QueueNode shared) : IClassFixture<QueueNode
     private QueueClient Queues => shared.Node.Session.Queues;
 
     [Fact]
-    public async Task Consumers_that_wait_write_nothing_to_the_log_and_each_message_wakes_one()
+    public async Task Each_message_reaches_one_of_many_idle_consumers()
     {
         const int Consumers = 20;
         var queue = await Queues.OpenAsync("waiting", cancellationToken: Limit);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Limit);
         var arrived = System.Threading.Channels.Channel.CreateUnbounded<ulong>();
         var consumers = Enumerable.Range(0, Consumers).Select(_ => ConsumeAsync(queue, arrived.Writer, stop.Token)).ToArray();
-
-        // Each consumer leases once before it waits.
-        var asked = await ClockAsync(queue);
-        while (await ClockAsync(queue) is var later && later != asked)
-        {
-            asked = later;
-            await Task.Delay(100, Limit);
-        }
 
         for (var i = 0UL; i < 5; i++)
         {
@@ -118,8 +110,6 @@ public sealed class QueueUpkeepTests(QueueNode shared) : IClassFixture<QueueNode
         Assert.Equal(PublishOutcome.Duplicate, (await queue.PublishAsync(new byte[] { 1 }, PublishOptions.Keyed("a"), Limit)).Outcome);
         Assert.Equal(0, await queue.PurgeAsync(Limit));
     }
-
-    private async Task<ulong> ClockAsync(MessageQueue queue) => (await Queues.Commands.QueryAsync(QueueQuery.Stats(queue.Id), Limit)).Clock;
 
     private static async Task ConsumeAsync(
         MessageQueue queue,

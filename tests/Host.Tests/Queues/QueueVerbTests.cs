@@ -46,12 +46,12 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
         var queue = await Queues.OpenAsync("long work", cancellationToken: Limit);
         await queue.PublishAsync(Bytes("a"), default, Limit);
         await using var lease = await TakeAsync(queue, s_brief);
-        var stats = await queue.StatsAsync(Limit);
-        for (var clock = System.Diagnostics.Stopwatch.StartNew(); clock.Elapsed < s_brief.Visibility * 2; )
+        var clock = (await Queues.Commands.ExecuteAsync(QueueCommand.Tick, Limit)).Clock;
+        for (var end = clock + (ulong)(2 * s_brief.Visibility.TotalMilliseconds); clock < end; )
         {
             // Commands advance the replicated clock, which ends leases.
-            await Queues.Commands.ExecuteAsync(QueueCommand.Tick, Limit);
-            stats = await queue.StatsAsync(Limit);
+            clock = (await Queues.Commands.ExecuteAsync(QueueCommand.Tick, Limit)).Clock;
+            var stats = await queue.StatsAsync(Limit);
             Assert.Equal((1UL, 0UL), (stats.Leased, stats.Expired));
         }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using Org.BouncyCastle.Tls;
+using Wetware.Core.Files;
 
 namespace Wetware.Client.Net.Managed;
 
@@ -11,7 +12,7 @@ namespace Wetware.Client.Net.Managed;
 /// </summary>
 /// <param name="inner">Owned. Its reads of no bytes should wait too.</param>
 /// <param name="isServer">The role in the handshake.</param>
-internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
+internal sealed class ManagedTlsStream(Stream inner, bool isServer) : SequentialStream(FileAccess.ReadWrite)
 {
     /// <summary>The most plain bytes in a record (RFC 8446, 5.1). Taking no more at once limits the protocol's own buffers.</summary>
     private const int RecordBytesMax = 1 << 14;
@@ -23,20 +24,6 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
     private readonly Lock _lock = new();
     private readonly RecordCrypto _crypto = new();
     private TlsProtocol _protocol = null!;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     private bool IsReadable
     {
@@ -83,8 +70,6 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
         return Read(buffer.Span);
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
     /// <summary>Takes decrypted bytes. It cannot wait, so a read of no bytes must have completed before.</summary>
     public override int Read(Span<byte> buffer)
     {
@@ -93,8 +78,6 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
             return IsReadable ? _protocol.ReadApplicationData(buffer) : throw new NotSupportedException("only asynchronous reads can wait");
         }
     }
-
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -119,10 +102,6 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
     public override void Flush() => inner.Flush();
 
     public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

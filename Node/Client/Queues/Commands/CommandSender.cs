@@ -47,6 +47,7 @@ internal abstract class CommandSender<TStatus>
     {
         cancellationToken.ThrowIfCancellationRequested();
         CommandSessions.Place? place = null;
+        Retry? retry = null;
         var (bytes, attempts) = (ReadOnlyMemory<byte>.Empty, default(Attempts));
         try
         {
@@ -64,7 +65,7 @@ internal abstract class CommandSender<TStatus>
                 {
                     attempts.CountFailure(outcome);
                     // Jitter would reorder commands.
-                    await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+                    await (retry ??= new(s_pause) { HasJitter = false }).DelayAsync(cancellationToken).ConfigureAwait(false);
                     continue;
                 }
 

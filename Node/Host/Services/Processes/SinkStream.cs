@@ -1,27 +1,16 @@
+using Wetware.Core.Files;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>Writes to a sink. Flow control makes a fast writer wait. Owns the reference.</summary>
-internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTail tail) : Stream, OutputPump.IDestination
+internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTail tail)
+    : SequentialStream(FileAccess.Write),
+        OutputPump.IDestination
 {
     private readonly CancellationTokenSource _closed = new();
     private volatile Exception? _lost;
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -49,8 +38,7 @@ internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTa
         }
     }
 
-    public override void Write(byte[] buffer, int offset, int count) =>
-        WriteAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
+    public override void Write(ReadOnlySpan<byte> buffer) => WriteAsync(buffer.ToArray()).AsTask().GetAwaiter().GetResult();
 
     public override void Flush()
     {
@@ -72,12 +60,6 @@ internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTa
             Metrics.OutputsLost.Add(1);
         }
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

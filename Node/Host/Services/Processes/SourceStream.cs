@@ -1,25 +1,12 @@
+using Wetware.Core.Files;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>Reads from a source, with one call per read. Owns the reference.</summary>
-internal sealed class SourceStream(ByteSource.Client source) : Stream
+internal sealed class SourceStream(ByteSource.Client source) : SequentialStream(FileAccess.Read)
 {
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (buffer.IsEmpty)
@@ -46,16 +33,13 @@ internal sealed class SourceStream(ByteSource.Client source) : Stream
         }
     }
 
-    public override int Read(byte[] buffer, int offset, int count) =>
-        ReadAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override int Read(Span<byte> buffer)
+    {
+        var bytes = new byte[buffer.Length];
+        var count = ReadAsync(bytes).AsTask().GetAwaiter().GetResult();
+        bytes.AsSpan(0, count).CopyTo(buffer);
+        return count;
+    }
 
     protected override void Dispose(bool disposing)
     {

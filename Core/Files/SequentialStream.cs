@@ -1,0 +1,33 @@
+namespace Wetware.Core.Files;
+
+/// <summary>A stream that cannot seek. It supports a synchronous read or write only if it overrides the method that takes a span.</summary>
+internal abstract class SequentialStream(FileAccess access) : Stream
+{
+    public override bool CanRead => access != FileAccess.Write;
+
+    public override bool CanWrite => access != FileAccess.Read;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override int Read(Span<byte> buffer) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void Write(ReadOnlySpan<byte> buffer) => throw new NotSupportedException();
+
+    public override void Flush() { }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+}

@@ -1,0 +1,89 @@
+using Wetware.Capnp;
+using Wetware.Protocol.Wire;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Services.Channels;
+
+/// <summary>The operations on a channel. Each subclass is a permission: RPC reaches only the methods of its interface.</summary>
+internal abstract class ChannelServer(LiveChannel channel) : IDisposable
+{
+    private readonly LiveChannel _channel = channel.Use();
+
+    public ValueTask SendAsync(
+        CallContext<Sender.SendParams.Reader<PointerReader, PointerBuilder>, Sender.SendResults.Builder<PointerReader, PointerBuilder>> call
+    )
+    {
+        var value = HeldValue.From(call.Params.Value);
+        // From here on, the channel counts the value.
+        call.Untyped.ReleaseParams();
+        return _channel.SendAsync(value, call.Cancellation);
+    }
+
+    public ValueTask RecvAsync(
+        CallContext<Recver.RecvParams.Reader<PointerReader, PointerBuilder>, Recver.RecvResults.Builder<PointerReader, PointerBuilder>> call
+    ) => _channel.ReceiveAsync(value => value.Write(call.Results.InitValue()), call.Cancellation);
+
+    public ValueTask CloseAsync(CallContext<Closer.CloseParams.Reader, Closer.CloseResults.Builder> call)
+    {
+        _channel.Close();
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask NewSenderAsync(
+        CallContext<
+            SendCloser.NewSenderParams.Reader<PointerReader, PointerBuilder>,
+            SendCloser.NewSenderResults.Builder<PointerReader, PointerBuilder>
+        > call
+    )
+    {
+        using var sender = Sender.Client<PointerReader, PointerBuilder>.Serve(new SenderServer(_channel));
+        call.Results.SetSender(sender);
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask NewCloserAsync(
+        CallContext<
+            SendCloser.NewCloserParams.Reader<PointerReader, PointerBuilder>,
+            SendCloser.NewCloserResults.Builder<PointerReader, PointerBuilder>
+        > call
+    )
+    {
+        using var closer = Closer.Client.Serve(new CloserServer(_channel));
+        call.Results.SetCloser(closer);
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask NewSendCloserAsync(
+        CallContext<
+            Chan.NewSendCloserParams.Reader<PointerReader, PointerBuilder>,
+            Chan.NewSendCloserResults.Builder<PointerReader, PointerBuilder>
+        > call
+    )
+    {
+        using var both = SendCloser.Client<PointerReader, PointerBuilder>.Serve(new SendCloserServer(_channel));
+        call.Results.SetSendCloser(both);
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask NewRecverAsync(
+        CallContext<
+            Chan.NewRecverParams.Reader<PointerReader, PointerBuilder>,
+            Chan.NewRecverResults.Builder<PointerReader, PointerBuilder>
+        > call
+    )
+    {
+        using var recver = Recver.Client<PointerReader, PointerBuilder>.Serve(new RecverServer(_channel));
+        call.Results.SetRecver(recver);
+        return ValueTask.CompletedTask;
+    }
+
+    public void Dispose() => _channel.Release();
+
+    private sealed class SenderServer(LiveChannel channel) : ChannelServer(channel), Sender.IServer<PointerReader, PointerBuilder>;
+
+    private sealed class RecverServer(LiveChannel channel) : ChannelServer(channel), Recver.IServer<PointerReader, PointerBuilder>;
+
+    private sealed class CloserServer(LiveChannel channel) : ChannelServer(channel), Closer.IServer;
+
+    private sealed class SendCloserServer(LiveChannel channel) : ChannelServer(channel), SendCloser.IServer<PointerReader, PointerBuilder>;
+}
