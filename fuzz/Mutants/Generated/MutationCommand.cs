@@ -15,6 +15,7 @@ internal sealed class MutationCommand : Command
     private readonly CountOption _steps = new("--steps", 10_000, "The events of each seed.", min: 1);
     private readonly MinutesOption _minutes = new(100) { Description = "Stops after this time, with exit code 3." };
     private readonly Option<bool> _alone = new("--simulator-only") { Description = "Does not run the tests of Raft on the survivors." };
+    private readonly Option<bool> _unreached = new("--unreached") { Description = "Only lists all mutants that no seed reaches." };
     private readonly Option<bool> _resume = new("--resume")
     {
         Description = "Keeps the kills of the last run, and skips what the same build has passed.",
@@ -23,12 +24,12 @@ internal sealed class MutationCommand : Command
     public MutationCommand()
         : base("generated", "A sample of mechanical changes of Raft, for the simulator and the tests.")
     {
-        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _resume], Options.Add);
+        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _unreached, _resume], Options.Add);
         SetAction(parsed =>
         {
             try
             {
-                return Run(parsed);
+                return parsed.GetValue(_unreached) ? ListUnreached(parsed) : Run(parsed);
             }
             catch (MutantException failure)
             {
@@ -38,10 +39,28 @@ internal sealed class MutationCommand : Command
         });
     }
 
+    private static string Folder(string name) =>
+        Directory.CreateDirectory(Path.Combine(Sources.Root(), "artifacts", "mutants", name)).FullName;
+
+    private int ListUnreached(ParseResult parsed)
+    {
+        var schemata = Schemata.Build(seed: 0, count: null, Folder("all"));
+        using var process = new TrialProcess(schemata.Image, parsed.GetValue(_steps));
+        var runs = Enumerable.Range(1, parsed.GetValue(_seeds)).Select(seed => process.Measure($"seed {seed}")).ToList();
+        var unreached = schemata.Mutants.Where((_, number) => !runs.Exists(run => run.Reaches(number))).ToList();
+        foreach (var mutant in unreached.OrderBy(static one => one.File, StringComparer.Ordinal).ThenBy(static one => one.Node.SpanStart))
+        {
+            Console.WriteLine(mutant);
+        }
+
+        Console.WriteLine($"{runs.Count} seeds reach {schemata.Mutants.Length - unreached.Count} of {schemata.Mutants.Length} mutants");
+        return 0;
+    }
+
     private int Run(ParseResult parsed)
     {
         var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
-        var folder = Directory.CreateDirectory(Path.Combine(Sources.Root(), "artifacts", "mutants", $"{seed}")).FullName;
+        var folder = Folder($"{seed}");
         var schemata = Schemata.Build(seed, parsed.GetValue(_count), folder);
         var tests = parsed.GetValue(_alone) ? null : new RaftTests(new MutantContext(Schemata.Assembly, File.ReadAllBytes(schemata.Image)));
         var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));

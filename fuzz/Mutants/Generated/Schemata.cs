@@ -21,10 +21,14 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     private const int UsesMax = 50_000_000;
 
     /// <summary>Takes the first mutations of the seed's order that compile. A build of the same ones in the folder is used again.</summary>
-    public static Schemata Build(ulong seed, int count, string folder)
+    /// <param name="seed">Decides the order.</param>
+    /// <param name="count">The size of the sample; null for the whole population.</param>
+    /// <param name="folder">Keeps the build.</param>
+    public static Schemata Build(ulong seed, int? count, string folder)
     {
-        var raft = MutantCompiler.Load("Raft").AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count)));
+        var raft = MutantCompiler.Load("Raft");
         var all = Mutations.Shuffled(raft, seed);
+        raft = raft.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length)));
         var inputs = string.Concat(raft.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
         var image = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(inputs)), 0, 8) + ".dll");
         var list = Path.ChangeExtension(image, "txt");
@@ -33,7 +37,9 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
             return new([.. all.IntersectBy(File.ReadLines(list), static one => one.Id)], all.Length, image);
         }
 
-        Mutation[] sample = [.. all.Where(mutation => Compiles(raft, mutation)).Take(count)];
+        Mutation[] sample = count is { } size
+            ? [.. all.Where(mutation => Compiles(raft, [mutation])).Take(size)]
+            : [.. all.Intersect(all.GroupBy(MemberOf).AsParallel().SelectMany(same => Extend(raft, [], [.. same])))];
         foreach (var file in sample.Index().GroupBy(static mutant => mutant.Item.Node.SyntaxTree))
         {
             raft = raft.ReplaceSyntaxTree(file.Key, Rewrite(file.Key, file));
@@ -44,10 +50,18 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
         return new(sample, all.Length, image);
     }
 
-    private static bool Compiles(Compilation raft, Mutation mutation)
+    private static MemberDeclarationSyntax MemberOf(Mutation mutation) => mutation.Node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
+
+    /// <summary>Adds those mutations of one member that compile. Most do, so bisection needs fewer checks than there are mutations.</summary>
+    private static Mutation[] Extend(Compilation raft, Mutation[] kept, Mutation[] more) =>
+        Compiles(raft, [.. kept, .. more]) ? [.. kept, .. more]
+        : more.Length == 1 ? kept
+        : Extend(raft, Extend(raft, kept, more[..(more.Length / 2)]), more[(more.Length / 2)..]);
+
+    private static bool Compiles(Compilation raft, Mutation[] ofMember)
     {
-        var (original, member) = (mutation.Node.SyntaxTree, mutation.Node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!);
-        var changed = Rewrite(original, [(0, mutation)]);
+        var (original, member) = (ofMember[0].Node.SyntaxTree, MemberOf(ofMember[0]));
+        var changed = Rewrite(original, ofMember.Index());
         var span = new Microsoft.CodeAnalysis.Text.TextSpan(member.SpanStart, member.Span.Length + changed.Length - original.Length);
         return !raft.ReplaceSyntaxTree(original, changed)
             .GetSemanticModel(changed)
