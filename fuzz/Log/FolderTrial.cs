@@ -72,10 +72,8 @@ internal sealed class FolderTrial(ulong seed)
     private void RequireWhole(WriteAheadLog log, GroupLog group) =>
         TrialFailure.Unless(Logs.Dump(group).Count == (int)_last && group.HardState.Commit.Value == _last && log.Recovery.LostBatches == 0);
 
-    private IEnumerable<string> Segments() => _disk.List().Where(static name => FileNames.TrySegment(name, out _));
-
     private (string Name, int At) BatchOf(ulong index) =>
-        Segments()
+        Logs.Segments(_disk)
             .Select(name => (name, At: _disk.Contents(name).AsSpan().IndexOf(Logs.Payload(1, index, 16)) & -Sector))
             .Last(static found => found.At >= 0);
 
@@ -94,7 +92,7 @@ internal sealed class FolderTrial(ulong seed)
 
     private void DamageHeaders()
     {
-        foreach (var name in Segments())
+        foreach (var name in Logs.Segments(_disk))
         {
             _disk.CorruptAt(name, _random.Between(0, SegmentHeader.SizedBytes + 7));
         }

@@ -15,6 +15,34 @@ internal static class LogFuzz
     // Reads and writes on the simulated disk take microseconds, so a case that takes this long is stuck.
     private static readonly TimeSpan CaseTimeMax = TimeSpan.FromSeconds(10);
 
+    // Small segments need a multiple of 16, from 128 on.
+    private static readonly int[] s_segmentSectors = [128, 256, 128, 136, 256, 64];
+
+    public static (string Name, Action<ulong> Run)[] Trials { get; } =
+    [
+        ("Format", static seed => new FormatTrial(seed).Run()),
+        ("Scan", static seed => new ScanTrial(seed).Run()),
+        ("Slot", static seed => new SlotTrial(seed).Run()),
+        ("Index", static seed => new IndexTrial(seed).Run()),
+        ("Repair", static seed => new RepairTrial(seed).Run()),
+        ("Hole", static seed => new HoleTrial(seed).Run()),
+        ("Snapshot", static seed => new SnapshotTrial(seed).Run()),
+        ("LongLog", static seed => new LongLogTrial(seed).Run()),
+        ("Folder", static seed => new FolderTrial(seed).Run()),
+        ("Transfer", static seed => new TransferTrial(seed).Run()),
+        ("Damage", static seed => new DamageTrial(seed, losesBatches: false).Run()),
+        ("Loss", static seed => new DamageTrial(seed, losesBatches: true).Run()),
+        ("Fault", static seed => new FaultTrial(seed).Run()),
+        ("Start", static seed => new StartTrial(seed).Run()),
+        ("Upkeep", static seed => new UpkeepTrial(seed).Run()),
+        ("Store", static seed => new StoreTrial(seed).Run()),
+        ("SnapshotDamage", static seed => new SnapshotDamageTrial(seed).Run()),
+        ("Backup", static seed => new BackupTrial(seed).Run()),
+        ("Segment", static seed => new SegmentTrial(seed).Run()),
+        ("Space", static seed => new SpaceTrial(seed, sectors: 16).Run()),
+        ("Growth", static seed => new SpaceTrial(seed, s_segmentSectors[seed % (ulong)s_segmentSectors.Length]).Run()),
+    ];
+
     /// <summary>Runs the given number of cases, each with its own seed. Returns 0 without failures.</summary>
     public static int Run(ulong seed, ulong cases)
     {
@@ -50,12 +78,7 @@ internal static class LogFuzz
     {
         try
         {
-            new RepairTrial(seed).Run();
-            new HoleTrial(seed).Run();
-            new SnapshotTrial(seed).Run();
-            new LongLogTrial(seed).Run();
-            new FolderTrial(seed).Run();
-            new TransferTrial(seed).Run();
+            Array.ForEach(Trials, trial => trial.Run(seed));
             return Crash(seed) ?? FailSync(seed);
         }
         catch (TrialFailure failure)

@@ -13,6 +13,8 @@ internal sealed class LogProgram
 {
     public const int Groups = 3;
 
+    private const int KindsWithoutFlush = 14;
+
     private readonly int _length;
     private Prng _prng;
     private int _turn;
@@ -29,6 +31,9 @@ internal sealed class LogProgram
 
     public ImmutableArray<ModelGroup> Current => Possible[^1];
 
+    /// <summary>Whether it also changes the log while segments are freed, as a node does.</summary>
+    public bool Overlaps { get; init; }
+
     public bool IsDone => _turn >= _length;
 
     public static GroupLog Group(WriteAheadLog log, int i) => log.Group(new((ulong)i + 1));
@@ -39,7 +44,13 @@ internal sealed class LogProgram
         while (!IsDone)
         {
             _turn++;
-            Step(log);
+            Step(log, _prng.Below(20));
+            if (Overlaps && _prng.Chance(0.5) && log.Room.BeginReclaim())
+            {
+                Step(log, _prng.Below(KindsWithoutFlush));
+                log.Room.RunReclaim();
+                log.Room.EndReclaim(isDone: true);
+            }
         }
 
         Commit(log);
@@ -61,12 +72,12 @@ internal sealed class LogProgram
     public int Find(WriteAheadLog log) =>
         Possible.FindLastIndex(state => Enumerable.Range(0, Groups).All(i => state[i].Matches(Group(log, i))));
 
-    private void Step(WriteAheadLog log)
+    private void Step(WriteAheadLog log, ulong kind)
     {
         var i = (int)_prng.Below(Groups);
         var group = Group(log, i);
         var model = Current[i];
-        switch (_prng.Below(20))
+        switch (kind)
         {
             case < 8:
                 AppendSome(group, i, model.Last + 1, Math.Max(1, model.LastTerm + (_prng.Chance(0.2) ? 1UL : 0)));
@@ -81,7 +92,7 @@ internal sealed class LogProgram
                     new(1 + _prng.Below(3)),
                     new(model.Offset + _prng.Below(2))
                 );
-                state = _prng.Chance(0.5) ? state : state with { LostUpTo = new(1 + _prng.Below(3)), LostIn = new(1) };
+                state = _prng.Chance(0.5) ? state : state with { LostUpTo = new(1 + _prng.Below(3)), LostIn = new(1 + ((ulong)_turn % 2)) };
                 // Two records, of which a crash may leave the first.
                 var (lostUpTo, lostIn) = (state.LostUpTo, state.LostIn);
                 Change(i, model with { HardState = model.HardState with { LostUpTo = lostUpTo, LostIn = lostIn } });
@@ -93,7 +104,7 @@ internal sealed class LogProgram
                 Change(i, model.Compact(through));
                 group.Compact(new(through));
                 break;
-            case < 14:
+            case < KindsWithoutFlush:
                 Install(log, i, model);
                 break;
             case < 16:

@@ -1,6 +1,8 @@
 using Wetware.Core;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Format;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Fuzz.Log;
 
@@ -33,6 +35,37 @@ internal static class Logs
         {
             group.Append([Entry(term, index, bytes)]);
         }
+    }
+
+    /// <summary>The oldest first.</summary>
+    public static string[] Segments(SimulatedDisk disk) => [.. disk.List().Where(static name => FileNames.TrySegment(name, out _))];
+
+    public static uint SaltOf(string segment) =>
+        SegmentHeader.Salt(FileNames.TrySegment(segment, out var number) ? number : 0, Identity.Incarnation);
+
+    /// <summary>Finds bytes in the newest segment that has them.</summary>
+    public static (string Name, int At) Find(SimulatedDisk disk, ReadOnlyMemory<byte> bytes) =>
+        Segments(disk).Select(name => (name, At: disk.Contents(name).AsSpan().IndexOf(bytes.Span))).Last(static found => found.At >= 0);
+
+    /// <summary>Zeroes a batch, unless it has the link of its segment.</summary>
+    public static bool TryLose(SimulatedDisk disk, ulong batch)
+    {
+        foreach (var name in Enumerable.Reverse(Segments(disk)))
+        {
+            var bytes = disk.Contents(name);
+            for (var at = 0; at < bytes.Length; at += Small.SectorBytes)
+            {
+                if (FrameHeader.TryRead(bytes.AsSpan(at), SaltOf(name), out var frame) && frame.Sequence == batch)
+                {
+                    var hasLink = frame.Start == Small.SectorBytes;
+                    Array.Clear(bytes, frame.Start, hasLink ? 0 : at + frame.Length - frame.Start);
+                    disk.Replace(name, bytes);
+                    return !hasLink;
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <summary>The term and the payload length of each readable entry. Checks that the payload is the appended one.</summary>

@@ -5,7 +5,9 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
 
-/// <summary>Counts the writes, syncs, files and memory that the log spends. A mistake here loses no entry, so no model of the content sees it.</summary>
+/// <summary>
+/// Counts the writes, syncs, files and memory that the log spends. A mistake here loses no entry, so no model of the content sees it.
+/// </summary>
 public sealed class LogCostTests
 {
     private readonly SimulatedDisk _disk = new(1) { IsPrompt = true };
@@ -23,6 +25,18 @@ public sealed class LogCostTests
         maker.Start(1, mebibytes << 20, isForBulk);
         using var segment = maker.Take(1, mebibytes << 20);
         Assert.Equal((writes, syncs), (_disk.Steps - _disk.Syncs - NameSteps, _disk.Syncs));
+    }
+
+    [Theory]
+    [InlineData(63, 2)]
+    [InlineData(64, 3)]
+    public void A_long_snapshot_is_synced_in_pieces(int chunks, int syncs)
+    {
+        var disk = new SimulatedDisk(1);
+        using var writer = new SnapshotStore(disk).Begin(new(1), new(new(1), new(1), ConfState.Empty));
+        writer.Write(new byte[chunks * LogLimits.SnapshotChunkBytes]);
+        writer.Complete();
+        Assert.Equal(syncs, disk.Syncs);
     }
 
     [Fact]
