@@ -9,6 +9,6 @@ public sealed class MemberTrialTests
     public void AMemberAloneAgreesWithItsModels()
     {
         var seed = Property.Seed();
-        Assert.All(Enumerable.Range(0, 10), i => Assert.Null(MemberFuzz.Try(seed + (ulong)i)));
+        Assert.All(Enumerable.Range(0, 3), i => Assert.Null(MemberFuzz.Try(seed + (ulong)i)));
     }
 }

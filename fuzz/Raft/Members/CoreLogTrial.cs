@@ -5,7 +5,9 @@ using Wetware.Raft.Consensus;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>Compares the core's view of its log with a list, while leaders replace its end, and the storage and the state machine lag.</summary>
+/// <summary>
+/// Compares the core's view of its log with a list, while leaders replace its end, and the storage and the state machine lag.
+/// </summary>
 internal sealed class CoreLogTrial(ulong seed)
 {
     private readonly MemoryStorage _storage = new();
@@ -30,7 +32,11 @@ internal sealed class CoreLogTrial(ulong seed)
         Action<RaftLog>[] steps = [Append, Append, Append, Persist, Persist, Apply, Apply, Compact, Restore];
         for (var step = 0; step < 40; step++)
         {
+            var (version, last) = (log.Version, _entries[^1]);
             steps[_random.Below((ulong)steps.Length)](log);
+
+            // Readers share entries while the version stays.
+            TrialFailure.Unless(log.Version != version || _entries.Contains(last));
             Compare(log);
         }
 

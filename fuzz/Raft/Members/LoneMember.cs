@@ -4,7 +4,9 @@ using Wetware.Raft;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>One member with a random configuration and log. A trial plays its peers, so rare states cost no more than common ones.</summary>
+/// <summary>
+/// One member with a random configuration and log. A trial plays its peers, so rare states cost no more than common ones.
+/// </summary>
 internal sealed class LoneMember
 {
     public const int Nodes = 5;
@@ -65,9 +67,11 @@ internal sealed class LoneMember
     /// <summary>The other members in all roles, in a random order.</summary>
     public NodeId[] Peers() => [.. Voters.Union(Members.Learners).Except([Self]).OrderBy(_ => _random.Next())];
 
-    public bool IsQuorum(Func<NodeId, bool> agrees) =>
-        Members.Voters.Count(agrees) > Members.Voters.Length / 2
-        && (!Members.IsJoint || Members.VotersOutgoing.Count(agrees) > Members.VotersOutgoing.Length / 2);
+    public static bool IsQuorum(ConfState members, Func<NodeId, bool> agrees) =>
+        members.Voters.Count(agrees) > members.Voters.Length / 2
+        && (!members.IsJoint || members.VotersOutgoing.Count(agrees) > members.VotersOutgoing.Length / 2);
+
+    public bool IsQuorum(Func<NodeId, bool> agrees) => IsQuorum(Members, agrees);
 
     /// <summary>A message of the member's term.</summary>
     public Message From(NodeId peer, MessageType type) =>

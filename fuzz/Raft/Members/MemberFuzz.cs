@@ -28,6 +28,13 @@ internal static class MemberFuzz
                 }
             }
 
+            new BufferTrial(random.Next()).Run();
+            for (var round = 0; round < 3 * Rounds; round++)
+            {
+                new LockstepTrial(random.Next()).Run();
+            }
+
+            new InputTrial(random.Next()).Run();
             return null;
         }
         catch (TrialFailure failure)
