@@ -53,6 +53,7 @@ internal sealed class RaftTests
     private static IEnumerable<object?[]> RowsOf(MethodInfo method) =>
         from attribute in method.GetCustomAttributes()
         where attribute.GetType().Name is "FactAttribute" or "InlineDataAttribute"
+        where attribute.GetType().GetProperty("Skip")?.GetValue(attribute) is null
         let values = (object?[]?)attribute.GetType().GetProperty("Data")?.GetValue(attribute) ?? []
         select method
             .GetParameters()

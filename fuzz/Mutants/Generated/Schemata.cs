@@ -52,7 +52,9 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
 
     private static MemberDeclarationSyntax MemberOf(Mutation mutation) => mutation.Node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
 
-    /// <summary>Adds those mutations of one member that compile. Most do, so bisection needs fewer checks than there are mutations.</summary>
+    /// <summary>
+    /// Adds those mutations of one member that compile. Most do, so bisection needs fewer checks than there are mutations.
+    /// </summary>
     private static Mutation[] Extend(Compilation raft, Mutation[] kept, Mutation[] more) =>
         Compiles(raft, [.. kept, .. more]) ? [.. kept, .. more]
         : more.Length == 1 ? kept
