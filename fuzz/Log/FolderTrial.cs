@@ -54,7 +54,7 @@ internal sealed class FolderTrial(ulong seed)
             using var log = WriteAheadLog.Open(files, s_options);
             life(log, log.Group(new(1)));
         });
-        TrialFailure.Unless(mayRefuse || !isRefused);
+        TrialFailure.Unless(isRefused ? mayRefuse : files.PendingWork == 0);
         TrialFailure.UnlessLive(files.OpenFiles == 0);
     }
 

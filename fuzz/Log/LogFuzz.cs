@@ -16,7 +16,7 @@ internal static class LogFuzz
     private static readonly TimeSpan CaseTimeMax = TimeSpan.FromSeconds(10);
 
     // Small segments need a multiple of 16, from 128 on.
-    private static readonly int[] s_segmentSectors = [128, 256, 128, 136, 256, 64];
+    private static readonly int[] s_segmentSectors = [16, 24, 128, 136, 256, 320];
 
     public static (string Name, Action<ulong> Run)[] Trials { get; } =
     [
@@ -39,8 +39,7 @@ internal static class LogFuzz
         ("SnapshotDamage", static seed => new SnapshotDamageTrial(seed).Run()),
         ("Backup", static seed => new BackupTrial(seed).Run()),
         ("Segment", static seed => new SegmentTrial(seed).Run()),
-        ("Space", static seed => new SpaceTrial(seed, sectors: 16).Run()),
-        ("Growth", static seed => new SpaceTrial(seed, s_segmentSectors[seed % (ulong)s_segmentSectors.Length]).Run()),
+        ("Space", static seed => Array.ForEach(s_segmentSectors, sectors => new SpaceTrial(seed + (ulong)sectors, sectors).Run())),
     ];
 
     /// <summary>Runs the given number of cases, each with its own seed. Returns 0 without failures.</summary>

@@ -44,10 +44,8 @@ internal sealed class SegmentTrial(ulong seed)
 
         foreach (var sectors in (int[])[112, 128, 136, 144])
         {
-            UnlessExactly(
-                new SegmentSizes(Logs.Small with { SegmentBytes = sectors * Sector }).IsSmall(sectors * Sector / 4),
-                sectors is 128 or 144
-            );
+            var other = new SegmentSizes(Logs.Small with { SegmentBytes = sectors * Sector });
+            Unless(Enumerable.Range(1, 32).All(part => other.IsSmall(other.Full / part) == (sectors is 128 or 144 && part is 4 or 16)));
         }
 
         UnlessLive(

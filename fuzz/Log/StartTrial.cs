@@ -70,6 +70,9 @@ internal sealed class StartTrial(ulong seed)
         return isRefused && _disk.Steps == steps;
     }
 
+    private bool Says(string cause) =>
+        MessageOf<LogException>(() => WriteAheadLog.Open(_disk, s_options).Dispose()).Contains(cause, StringComparison.Ordinal);
+
     /// <summary>The second group is idle, so only its slots have its vote.</summary>
     private void Write(WriteAheadLog log)
     {
@@ -145,6 +148,7 @@ internal sealed class StartTrial(ulong seed)
         {
             _disk.Rename(name, "aside");
             Unless(IsRefused());
+            UnlessLive(Says(name == _chain[^1] ? "latest writes" : name) && (Says("lacks") || Says("but no")));
             _disk.Rename("aside", name);
         }
     }
@@ -152,11 +156,14 @@ internal sealed class StartTrial(ulong seed)
     /// <summary>The slots prove that there were segments, and so does a snapshot.</summary>
     private void DeleteSegments()
     {
-        _disk.Replace(FileNames.State, _random.Chance(0.5) ? [] : _disk.Contents(FileNames.State));
-        var hasSlots = _disk.Contents(FileNames.State).Length > 0;
-        Unless(hasSlots || IsRefused());
+        var slots = _disk.Contents(FileNames.State);
+        _disk.Replace(FileNames.State, []);
+        Unless(IsRefused());
+        _disk.Replace(FileNames.State, slots);
         Array.ForEach(Logs.Segments(_disk), _disk.Delete);
-        _disk.Replace(hasSlots ? "other" : FileNames.Snapshot(new(1), new(1), new(1)), []);
+        Unless(IsRefused());
+        _disk.Replace(FileNames.State, []);
+        _disk.Replace(FileNames.Snapshot(new(1), new(1), new(1)), []);
         Unless(IsRefused());
     }
 
@@ -168,16 +175,21 @@ internal sealed class StartTrial(ulong seed)
             Edit(name, static bytes => SegmentHeader.Write(bytes, 99, Logs.Identity.Incarnation));
             Unless(IsRefused(closesFiles: false));
             _disk.Replace(name, [.. own, 0]);
-            UnlessLive(IsRefused());
+            UnlessLive(IsRefused() && Says($"instead of {own.Length}") && !Says("it was cut"));
+            _disk.Replace(name, own.AsSpan(..^1));
+            Unless(IsRefused());
+            UnlessLive(Says($"instead of {own.Length}: it was cut"));
             _disk.Replace(name, own);
         }
     }
 
     private void ForgeLink()
     {
-        var link = _random.Pick(new LinkRecord(3, 11 * Sector, 10), new(2, (1UL << 32) + Sector, 10), new(2, (11 * Sector) + 8, 10));
-        Edit(_chain[1], bytes => link.ToHeader(11).Write(bytes.AsSpan(Sector, 48), [], SegmentHeader.Salt(3, Logs.Identity.Incarnation)));
-        UnlessLive(IsRefused());
+        foreach (var link in (LinkRecord[])[new(3, 11 * Sector, 10), new(2, 13 * Sector, 10), new(2, (11 * Sector) + 8, 10)])
+        {
+            Edit(_chain[1], bytes => link.ToHeader(11).Write(bytes.AsSpan(Sector, 48), [], Logs.SaltOf(_chain[1])));
+            UnlessLive(IsRefused() && Says("invalid previous segment"));
+        }
     }
 
     private void LoseLink()

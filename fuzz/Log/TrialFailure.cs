@@ -42,16 +42,20 @@ internal sealed class TrialFailure(string message) : Exception(message)
     }
 
     public static bool Throws<T>(Action action)
+        where T : Exception => MessageOf<T>(action).Length > 0;
+
+    /// <summary>Empty if nothing is thrown.</summary>
+    public static string MessageOf<T>(Action action)
         where T : Exception
     {
         try
         {
             action();
-            return false;
+            return "";
         }
-        catch (T)
+        catch (T failure)
         {
-            return true;
+            return failure.Message;
         }
     }
 }

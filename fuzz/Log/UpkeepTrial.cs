@@ -32,6 +32,8 @@ internal sealed class UpkeepTrial(ulong seed)
             FillDisk,
             FailReclaim,
             FailFlush,
+            FailRaise,
+            VoteDuringReclaim,
         ];
         foreach (var run in cases)
         {
@@ -155,16 +157,7 @@ internal sealed class UpkeepTrial(ulong seed)
         foreach (var name in (string[])[FileNames.Identity, FileNames.State, .. Logs.Segments(_disk)[..2]])
         {
             _disk.Rename(name, "aside");
-            var failure = "";
-            try
-            {
-                log.RequireFiles();
-            }
-            catch (LogFailedException stopped)
-            {
-                failure = stopped.Message;
-            }
-
+            var failure = MessageOf<LogFailedException>(log.RequireFiles);
             Unless(failure.Length > 0);
             UnlessLive(failure.Contains($"because its file {FileNames.Identity}", StringComparison.Ordinal));
             _disk.Rename("aside", name);
@@ -236,6 +229,27 @@ internal sealed class UpkeepTrial(ulong seed)
         }
     }
 
+    private void VoteDuringReclaim(WriteAheadLog log, WatchedDisk files)
+    {
+        var (busy, idle) = (log.Group(new(1)), log.Group(new(2)));
+        idle.SetHardState(s_vote);
+        log.Room.Reclaim();
+        busy.Append(1, 1, 1, log.EntryBytesMax);
+        log.Commit();
+        log.Room.Reclaim();
+        RequireDurable(log);
+    }
+
+    /// <summary>After a failed sync, a copy can look right without being on the disk.</summary>
+    private void FailRaise(WriteAheadLog log, WatchedDisk files)
+    {
+        _disk.Faults = new() { SyncFailChance = 1 };
+        Unless(Throws<IOException>(() => log.RaiseFormat(4)) && log.Format == IdentityFile.Version);
+        _disk.Faults = DiskFaults.None;
+        log.RaiseFormat(4);
+        RequireDurable(log);
+    }
+
     private void FailFlush(WriteAheadLog log, WatchedDisk files)
     {
         _disk.Faults = new() { SyncFailChance = 1 };
@@ -248,6 +262,7 @@ internal sealed class UpkeepTrial(ulong seed)
         var copy = _disk.Copy(_random.Next());
         copy.Crash();
         using var again = WriteAheadLog.Open(copy, s_options);
+        Unless(again.Format == log.Format);
         Unless(
             log.Groups.All(group =>
                 again.Group(group.Id) is var found

@@ -24,6 +24,8 @@ internal sealed class WatchedDisk(SimulatedDisk disk, ulong seed) : IFileSystem
 
     public long FreeBytes { get; set; } = long.MaxValue;
 
+    public int PendingWork { get; private set; }
+
     public int OpenFiles => _open.Count;
 
     /// <summary>Whether reads fail, after they have filled their buffers.</summary>
@@ -80,7 +82,15 @@ internal sealed class WatchedDisk(SimulatedDisk disk, ulong seed) : IFileSystem
 
     public IDisposable Lock(string name) => disk.Lock(name);
 
-    public IBackgroundWork Start(Action work) => disk.Start(work);
+    public IBackgroundWork Start(Action work)
+    {
+        PendingWork++;
+        return disk.Start(() =>
+        {
+            PendingWork--;
+            work();
+        });
+    }
 
     private bool IsDirty(string name) => _unsynced.Exists(write => write.Name == name);
 
