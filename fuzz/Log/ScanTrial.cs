@@ -46,6 +46,7 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
     private void Scan(Segment segment, bool isLast)
     {
         _batches.Clear();
+        _buffer.Clear();
         _written = new byte[Sector];
         var first = _random.Pick(1UL, 7UL, (1UL << 32) + 7);
         var next = first;
@@ -115,15 +116,15 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
 
         var frame = Align(at + 48);
         var batch = new Batch(sequence, [.. records, at..(at + 48)], frame..(frame + 64 + (48 * records.Count)), _buffer.Seal());
-        var bytes = _buffer[_buffer.Batches[0]];
+        var bytes = _buffer[_buffer.Batches[^1]];
         Unless(batch.End == Align(batch.Frame.End.Value) && !_buffer.IsEmpty);
         UnlessLive(
             !bytes[(at + 48 - start)..(frame - start)].ContainsAnyExcept((byte)0)
                 && !bytes[(batch.Frame.End.Value - start)..].ContainsAnyExcept((byte)0)
         );
-        UnlessLive(Unsafe.ByteOffset(in Unsafe.NullRef<byte>(), in bytes[0]) % 4096 == 0);
+        UnlessLive(Unsafe.ByteOffset(in Unsafe.NullRef<byte>(), in bytes[0]) % Sector == 0);
         _written = [.. _written, .. bytes];
-        _buffer.Clear();
+        Unless(_written.AsSpan(Sector).StartsWith(_buffer[_buffer.Batches[0]]));
         return batch;
 
         static int Align(int bytes) => (bytes + Sector - 1) / Sector * Sector;

@@ -7,7 +7,9 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>A snapshot of own bytes and shared parts, after a power failure. Every way to read it gives its data, or reports damage.</summary>
+/// <summary>
+/// A snapshot of own bytes and shared parts, after a power failure. Every way to read it gives its data, or reports damage.
+/// </summary>
 internal sealed class SnapshotTrial(ulong seed)
 {
     private const int Chunk = LogLimits.SnapshotChunkBytes;
@@ -108,7 +110,7 @@ internal sealed class SnapshotTrial(ulong seed)
         var verified = 0L;
         reader.Verify(bytes => verified = bytes);
         TrialFailure.Unless(verified == _data.Length && reader.Reference == new SnapshotReference(_data.Length, Crc32C.Of(_data)));
-        TrialFailure.Unless(IsSound(reader) && reader.ReadChunk(_data.Length).IsEmpty && reader.ReadChunk(-1).IsEmpty);
+        TrialFailure.Unless(IsSound(reader) && new[] { -1, _data.Length, _data.Length + 1 }.All(at => reader.ReadChunk(at).IsEmpty));
         foreach (var (at, bytes) in Ranges(_data.Length))
         {
             var (read, unverified) = (new byte[bytes], new byte[bytes]);

@@ -179,6 +179,8 @@ internal sealed class StartTrial(ulong seed)
             _disk.Replace(name, own.AsSpan(..^1));
             Unless(IsRefused());
             UnlessLive(Says($"instead of {own.Length}: it was cut"));
+            _disk.CorruptAt(name, 0);
+            Unless(IsRefused());
             _disk.Replace(name, own);
         }
     }

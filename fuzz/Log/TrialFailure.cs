@@ -13,7 +13,9 @@ internal sealed class TrialFailure(string message) : Exception(message)
         }
     }
 
-    /// <summary>For a rule that protects progress or resources. The words of its message keep a mutant out of the score for safety.</summary>
+    /// <summary>
+    /// For a rule that protects progress or resources. The words of its message keep a mutant out of the score for safety.
+    /// </summary>
     public static void UnlessLive(
         bool holds,
         [CallerArgumentExpression(nameof(holds))] string what = "",
@@ -26,7 +28,9 @@ internal sealed class TrialFailure(string message) : Exception(message)
         }
     }
 
-    /// <summary>It is unsafe if something happens that is not allowed, and a lack of progress if it is allowed and does not happen.</summary>
+    /// <summary>
+    /// It is unsafe if something happens that is not allowed, and a lack of progress if it is allowed and does not happen.
+    /// </summary>
     public static void UnlessExactly(
         bool happens,
         bool isAllowed,

@@ -163,7 +163,8 @@ internal sealed class LockstepTrial
 
     private void Tick() => _pair.Both(static raft => raft.Tick(), static model => model.Tick());
 
-    private void Sleep() => _pair.Both(static raft => raft.TryQuiesce(), static model => model.Leading?.TrySleep());
+    private void Sleep() =>
+        _pair.Both(static raft => UnlessLive(raft.TryQuiesce() == raft.IsQuiescent), static model => model.Leading?.TrySleep());
 
     private void Campaign() => _pair.Both(static raft => raft.Campaign(), static model => model.Election.Campaign(isTransfer: false));
 
