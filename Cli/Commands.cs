@@ -86,6 +86,10 @@ internal static class Commands
         {
             return ExitCode.Interrupted;
         }
+        catch (BrokenPipeException)
+        {
+            return ProgramOutput.BrokenPipeExit;
+        }
         catch (UsageException failure)
         {
             return Complain($"{failure.Message} Try '{path} --help'.", ExitCode.Usage);

@@ -11,7 +11,7 @@ namespace Wetware.Cli.ConsoleIO;
 internal sealed class ProgramOutput(bool isError = false) : SequentialStream(FileAccess.Write)
 {
     private const int BrokenPipe = 32;
-    private const int BrokenPipeExit = 141;
+    public const int BrokenPipeExit = 141;
 
     private static readonly ProgramOutput s_output = new();
     private static readonly byte[] s_lineEnd = Encoding.UTF8.GetBytes(Environment.NewLine);
