@@ -21,7 +21,8 @@ internal static class Reading
             return;
         }
 
-        if (core.Tracker.IsSingleton || HasLease(core) || IsConfirmedBy(core, from, askedIn))
+        // A removed leader that has not stepped down is not the single voter.
+        if ((core.Tracker.IsSingleton && core.Tracker.Config.Voters[0] == core.Id) || HasLease(core) || IsConfirmedBy(core, from, askedIn))
         {
             Answer(core, from, context, core.Log.Committed);
             return;

@@ -115,16 +115,41 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
 
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
-        foreach (var name in _spares)
-        {
-            // A small file reserves too little, and a young log has no use for a large one.
-            log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
-        }
-
+        var skipped = TakeSkipped(bytes);
+        _spares.ForEach(Free);
         var highest = names.Select(name => FileNames.TrySegment(name, out var number) ? number : 0).Append(0UL).Max();
         Start(log, highest + 1, next, bytes, last);
+        skipped.ForEach(Free);
         log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
         return log;
+
+        // A small file reserves too little, and a young log has no use for a large one.
+        void Free(string name) => log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
+    }
+
+    /// <summary>
+    /// Removes the segments that the newest link skips from the spares. After a failed start, that link may not be on disk. Then they have
+    /// the only durable copy of the last batch, until this start has written it again.
+    /// </summary>
+    /// <param name="bytes">The size of the new segment. Without room for it, they stay spares, and the link is synced instead.</param>
+    private List<string> TakeSkipped(int bytes)
+    {
+        if (_chain is not [{ Record: { } link } newest, ..])
+        {
+            return [];
+        }
+
+        var skipped = _spares.FindAll(name =>
+            FileNames.TrySegment(name, out var number) && number > link.Previous && number < newest.Segment.Number
+        );
+        if (skipped.Count > 0 && files.FreeBytes < bytes)
+        {
+            newest.Segment.File.Sync();
+            return [];
+        }
+
+        _spares.RemoveAll(skipped.Contains);
+        return skipped;
     }
 
     /// <summary>

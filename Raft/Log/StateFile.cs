@@ -100,6 +100,12 @@ internal sealed class StateFile : IDisposable
     /// </summary>
     public void WriteAgain(List<(int Pair, StateSlot Slot)> slots)
     {
+        if (slots.Count > 0)
+        {
+            // An interrupted checkpoint can have left a write pending, and a power failure must not tear both slots of a pair.
+            Sync();
+        }
+
         for (var round = 0; round < 2 && slots.Count > 0; round++)
         {
             foreach (var (pair, slot) in slots)

@@ -17,19 +17,15 @@ internal sealed class FaultTrial(ulong seed)
     private readonly LogProgram _program = new(seed, 250) { Overlaps = true };
     private Prng _random = new(seed);
     private bool _hasFailed;
-    private bool _isOpen;
 
     public void Run()
     {
         for (var life = 0; life < 10; life++)
         {
-            (_disk.Stepping, _disk.Faults, _hasFailed, _isOpen) = (Interfere, DiskFaults.None, false, false);
+            (_disk.Stepping, _disk.Faults, _hasFailed) = (Interfere, DiskFaults.None, false);
             Unless(!Throws<LogException>(Live) || _hasFailed);
             UnlessLive(!Throws<DataFolderLockedException>(() => _disk.Lock(FileNames.Lock).Dispose()));
-
-            // The log does not survive a power failure in the start after a failed one, so that order is left out.
-            Action end = _isOpen ? _disk.Restart : _disk.Crash;
-            end();
+            _disk.Restart();
         }
 
         CutPower();
@@ -58,7 +54,7 @@ internal sealed class FaultTrial(ulong seed)
     private void CutPower()
     {
         var copy = _disk.Copy(_random.Next());
-        copy.Faults = new() { GarbageChance = _isOpen ? 0.5 : 0, GarbageFile = FileNames.State };
+        copy.Faults = new() { GarbageChance = 0.5, GarbageFile = FileNames.State };
         copy.Crash();
         using var log = WriteAheadLog.Open(copy, s_options);
         Unless(_program.Find(log) >= 0);
@@ -67,7 +63,6 @@ internal sealed class FaultTrial(ulong seed)
     private void Live()
     {
         using var log = WriteAheadLog.Open(new WatchedDisk(_disk, _random.Next()), s_options);
-        _isOpen = true;
         var found = _program.Find(log);
         Unless(found >= 0);
         _program.Acknowledge(_program.Possible[found]);

@@ -4,7 +4,7 @@ namespace Wetware.Raft.Tests;
 
 public sealed class RemovedLeaderTests
 {
-    [Fact(Skip = "A leader takes itself for the single voter.")]
+    [Fact]
     public void A_removed_leader_asks_the_only_voter_before_it_answers_a_read()
     {
         var (storage, ready) = (new MemoryStorage(), new Ready());

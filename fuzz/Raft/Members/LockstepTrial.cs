@@ -37,10 +37,6 @@ internal sealed class LockstepTrial
 
     private ModelMember Model => _pair.Model;
 
-    /// <summary>Such a leader answers reads without asking the voter, which the model does not allow.</summary>
-    private bool LeadsAnotherSingleVoter =>
-        Model is { Role: Role.Leader, Members: { IsJoint: false, Voters: [var only] } } && only != Model.Id;
-
     public void Run()
     {
         Action[] common =
@@ -70,12 +66,12 @@ internal sealed class LockstepTrial
             Solicit();
         }
 
-        for (var phase = 0; phase < 12 && !LeadsAnotherSingleVoter; phase++)
+        for (var phase = 0; phase < 12; phase++)
         {
             _pair.Raft.HoldsApply = _random.Chance(0.1);
             _random.Pick(openings)();
             Action[] events = [Answer, .. common.Where(_ => _random.Chance(0.6)), .. rare.Where(_ => _random.Chance(0.3))];
-            for (var step = 0; step < 30 && !LeadsAnotherSingleVoter; step++)
+            for (var step = 0; step < 30; step++)
             {
                 _random.Pick(events)();
             }

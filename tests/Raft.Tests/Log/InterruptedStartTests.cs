@@ -8,7 +8,7 @@ public sealed class InterruptedStartTests
 {
     private readonly SimulatedDisk _disk = new(1) { IsPrompt = true };
 
-    [Fact(Skip = "A start frees a segment that only an unsynced link skips.")]
+    [Fact]
     public void The_last_batch_survives_a_failed_start_and_a_power_failure_in_the_next()
     {
         // It is the only batch of the second segment.
@@ -21,7 +21,7 @@ public sealed class InterruptedStartTests
         CutPowerAtEachStepOfAStart(new() { SurviveChance = 0 });
     }
 
-    [Fact(Skip = "A start writes a slot while the other one of its pair may be unsynced.")]
+    [Fact]
     public void A_slot_survives_a_failed_checkpoint_and_a_power_failure_in_the_next_start()
     {
         WriteEntry(bytes: 16);

@@ -49,7 +49,14 @@ internal sealed class ModelReads(ModelMember member)
         {
             _postponed.Enqueue(request with { Index = 0 });
         }
-        else if (HasLease || (!member.Members.IsJoint && member.IsQuorum(id => id == member.Id || id == confirmer)))
+        else if (
+            HasLease
+            || (
+                !member.Members.IsJoint
+                && member.Members.Voters.Contains(member.Id)
+                && member.IsQuorum(id => id == member.Id || id == confirmer)
+            )
+        )
         {
             Answer(request, member.Log.Commit);
         }
