@@ -23,7 +23,7 @@ internal abstract class ChannelServer(LiveChannel channel) : IDisposable
         CallContext<Recver.RecvParams.Reader<PointerReader, PointerBuilder>, Recver.RecvResults.Builder<PointerReader, PointerBuilder>> call
     ) => _channel.ReceiveAsync(value => value.Write(call.Results.InitValue()), call.Cancellation);
 
-    public ValueTask CloseAsync(CallContext<Closer.CloseParams.Reader, Closer.CloseResults.Builder> call)
+    public ValueTask CloseAsync(CallContext<Closer.CloseParams.Reader, Closer.CloseResults.Builder> _)
     {
         _channel.Close();
         return ValueTask.CompletedTask;
