@@ -60,7 +60,7 @@ internal static class Catalogue
             "var commit = member.Match < core.Log.Committed ? member.Match : core.Log.Committed;",
             "var commit = core.Log.Committed;"
         ),
-        new("stale-read", "Raft/Consensus/Reading.cs", "core.Tracker.IsSingleton || HasLease(core)", "core.Role == Role.Leader"),
+        new("stale-read", "Raft/Consensus/Reading.cs", "|| HasLease(core) ||", "|| core.Role == Role.Leader ||"),
         new(
             "repairing-node-votes",
             "Raft/Consensus/Elections.cs",

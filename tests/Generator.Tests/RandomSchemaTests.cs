@@ -57,7 +57,8 @@ public sealed class RandomSchemaTests
             {
                 var drawn = Encoding.UTF8.GetBytes(schema.Value().ToJsonString());
                 var binary = Capnp.Run(drawn, "convert", "json:binary", path, schema.Root);
-                var json = JsonNode.Parse(Capnp.Run(binary, "convert", "binary:json", path, schema.Root))!;
+                // Without --quiet, the tool guesses the format, and can refuse its own output.
+                var json = JsonNode.Parse(Capnp.Run(binary, "convert", "--quiet", "binary:json", path, schema.Root))!;
                 using var message = new MessageReader();
                 message.Open(binary);
                 var read = JsonView.Struct(Activator.CreateInstance(type, message.Root.GetStruct())!);

@@ -105,7 +105,7 @@ public sealed class LargeStateTests : IDisposable
     [Fact]
     public async Task Its_last_copy_is_recovered_without_the_damaged_messages_and_keys()
     {
-        var options = Options("only");
+        var (options, firstDead) = (Options("only"), -1);
         await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
         {
             await node.Session.Queues.OpenAsync("dead", cancellationToken: Limit);
@@ -116,15 +116,24 @@ public sealed class LargeStateTests : IDisposable
             // Only the log has these commands, and they need the damaged messages.
             await foreach (var lease in queue.ConsumeAsync(cancellationToken: Limit).Take(20))
             {
+                firstDead = firstDead < 0 ? BitConverter.ToInt32(lease.Payload.Span) : firstDead;
                 await lease.NackAsync(cancellationToken: Limit);
             }
         }
 
         var parts = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order(StringComparer.Ordinal).ToArray();
-        foreach (var part in new[] { parts[0], parts[30], parts[^2] })
+        foreach (var part in parts)
         {
+            // The order of the files depends on background writes, and a chunk can have an unused second copy.
+            var bytes = await File.ReadAllBytesAsync(part, Limit);
             using var file = File.OpenHandle(part, access: FileAccess.Write);
-            RandomAccess.Write(file, "damage"u8, 1000);
+            foreach (var number in new[] { firstDead, Messages / 2, Messages + (Keys / 3) })
+            {
+                if (bytes.AsSpan().IndexOf(Payload(number).AsSpan(^16)) is > 0 and var end)
+                {
+                    RandomAccess.Write(file, "damage"u8, end - 100_000);
+                }
+            }
         }
 
         using (var recovery = ClusterRecovery.Open(options.DataFolder, null, options.Namespace))
@@ -172,13 +181,13 @@ public sealed class LargeStateTests : IDisposable
     }
 
     private static Task<ulong[]> PutAllAsync(WetwareNode node) =>
-        Task.WhenAll(Enumerable.Range(0, Keys).Select(i => node.Session.Keys.PutAsync($"{i}", Payload(i), default, Limit)));
+        Task.WhenAll(Enumerable.Range(0, Keys).Select(i => node.Session.Keys.PutAsync($"{i}", Payload(Messages + i), default, Limit)));
 
     private static async Task<int> CountKeysAsync(WetwareNode node)
     {
         await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
         var keys = await node.Session.Keys.ListAsync("", Limit).ToListAsync(Limit);
-        Assert.All(keys, static key => Assert.True(key.Value.Span.SequenceEqual(Payload(int.Parse(key.Key, provider: null)))));
+        Assert.All(keys, static key => Assert.True(key.Value.Span.SequenceEqual(Payload(Messages + int.Parse(key.Key, provider: null)))));
         return keys.Count;
     }
 
