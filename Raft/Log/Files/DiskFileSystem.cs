@@ -6,6 +6,9 @@ namespace Wetware.Raft.Log.Files;
 /// <summary>A folder on a real disk. Only the current user can read its files (mode 0600).</summary>
 public sealed class DiskFileSystem : IFileSystem
 {
+    /// <summary>With less free space, the caller of a deletion may need its room at once.</summary>
+    private const long AmpleBytes = 1L << 30;
+
     private readonly string _folder;
 
     /// <summary>Opens a folder. Creates it if necessary.</summary>
@@ -86,7 +89,7 @@ public sealed class DiskFileSystem : IFileSystem
     public void Rename(string from, string to) => Change(from, path => DiskSync.Replace(path, PathOf(to)));
 
     /// <inheritdoc/>
-    public void Delete(string name) => Change(name, static path =>
+    public void Delete(string name) => Change(name, path =>
         {
             using var held = HoldIfLarge(path);
             BusyFile.Change(() => File.Delete(path));
@@ -116,11 +119,14 @@ public sealed class DiskFileSystem : IFileSystem
     public IBackgroundWork Start(Action work) => new DiskWork(work);
 
     /// <summary>Opens a file that is about to be deleted, so that <see cref="DiskFile.Dispose"/> frees it in the background.</summary>
-    private static IFile? HoldIfLarge(string path)
+    private IFile? HoldIfLarge(string path)
     {
         try
         {
-            return OperatingSystem.IsLinux() && new FileInfo(path) is { Exists: true, Length: >= DiskFile.LargeBytes }
+            return
+                OperatingSystem.IsLinux()
+                && new FileInfo(path) is { Exists: true, Length: >= DiskFile.LargeBytes }
+                && FreeBytes >= AmpleBytes
                 ? OpenToRead(path)
                 : null;
         }
