@@ -89,7 +89,7 @@ internal sealed class EntryReader(WriteAheadLog log, GroupId group, EntryTable e
                 break;
             }
 
-            if (!log.TryRead(group, new(index), position, out var entry))
+            if (!entries.TryFindUnflushed(position, out var entry) && !log.TryRead(group, new(index), position, out entry))
             {
                 entries.BecomeDamaged(new(index));
                 log.IsDamaged = true;

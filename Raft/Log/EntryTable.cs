@@ -13,6 +13,10 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     private readonly PositionIndex _positions = new(log.PositionPages);
     private readonly EntryCache _cache = new(cacheBytes);
 
+    // Copies of the restored entries that are not on the disk yet, by their new position, which the cache does not cover.
+    private Dictionary<EntryPosition, Entry>? _restored;
+    private Dictionary<EntryPosition, Entry>? _restoredFlushing;
+
     // The first unreadable entry; ulong.MaxValue if all can be read.
     private ulong _firstUnknown = ulong.MaxValue;
     private LogIndex _flushing;
@@ -49,10 +53,14 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     }
 
     /// <summary>Records that all stored entries are being written to the disk.</summary>
-    public void BeginFlush() => _flushing = StoredLast;
+    public void BeginFlush() => (_flushing, _restoredFlushing, _restored) = (StoredLast, _restored, null);
 
     /// <summary>Records that the write has ended, and the entries are durable.</summary>
-    public void EndFlush() => _cache.Shrink(Durable = _flushing);
+    public void EndFlush()
+    {
+        _restoredFlushing = null;
+        _cache.Shrink(Durable = _flushing);
+    }
 
     /// <summary>Records that all entries are durable, because they were read from the disk.</summary>
     public void BecomeDurable() => Durable = _flushing = StoredLast;
@@ -74,7 +82,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         _cache.Add(entry, Durable);
     }
 
-    /// <summary>Records the new position of a stored entry.</summary>
+    /// <summary>Records the new position of a restored entry, and keeps a copy until it is on the disk.</summary>
     public void Move(in Entry entry, Segment segment, int at)
     {
         segment.AddLive(entry.Data.Length);
@@ -82,6 +90,14 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         ref var position = ref this[entry.Index];
         Release(position);
         position = new(entry.Term, (uint)segment.Number, at, entry.Data.Length, entry.Type, EntryState.Known);
+        (_restored ??= [])[position] = new(entry.Term, entry.Index, entry.Type, entry.Data.ToArray());
+    }
+
+    /// <summary>Finds a restored entry whose flush has not ended.</summary>
+    public bool TryFindUnflushed(in EntryPosition position, out Entry entry)
+    {
+        entry = default;
+        return _restored?.TryGetValue(position, out entry) == true || _restoredFlushing?.TryGetValue(position, out entry) == true;
     }
 
     /// <summary>

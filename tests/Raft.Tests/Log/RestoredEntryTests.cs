@@ -6,7 +6,7 @@ namespace Wetware.Raft.Tests.Log;
 
 public sealed class RestoredEntryTests
 {
-    [Fact(Skip = "The entry is not cached, and its place on the disk is still blank.")]
+    [Fact]
     public void A_restored_entry_can_be_read_before_its_flush()
     {
         var disk = new SimulatedDisk(1);
