@@ -111,7 +111,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>A query waits for the repair of the payload that it needs.</summary>
     private async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
     {
-        if (await _fetcher.RepairAsync(replica, damaged, CancellationToken.None).ConfigureAwait(false) != PayloadFetcher.Result.Repaired)
+        if (!await _fetcher.RepairForQueryAsync(replica, damaged).ConfigureAwait(false))
         {
             return false;
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Queue;
@@ -19,7 +20,14 @@ internal sealed class PayloadFetcher(GroupPeers peers)
     /// <summary>How long a member that did not answer is left out, so that not every payload waits for it.</summary>
     private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a query waits for members that do not answer. It outlasts the pause between two attempts to connect.</summary>
+    private static readonly TimeSpan s_queryTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly ConcurrentDictionary<NodeId, long> _silent = new();
+
+    /// <summary>When a query last waited in vain. Those that follow within the backoff do not wait.</summary>
+    private long _timedOutAt;
 
     public enum Result
     {
@@ -30,6 +38,34 @@ internal sealed class PayloadFetcher(GroupPeers peers)
 
         /// <summary>A member that did not answer may have one.</summary>
         Unanswered,
+    }
+
+    /// <summary>
+    /// Repairs a payload that a query needs. Its failure makes a consumer skip the message, so it retries members that have not answered:
+    /// they may be starting.
+    /// </summary>
+    /// <inheritdoc cref="RepairAsync" path="/exception"/>
+    public async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
+    {
+        var retry = new Retry(s_retryDelay) { Timeout = s_queryTimeout };
+        Result result;
+        while ((result = await RepairAsync(replica, damaged, CancellationToken.None).ConfigureAwait(false)) == Result.Unanswered)
+        {
+            if (Volatile.Read(ref _timedOutAt) is not 0 and var last && Stopwatch.GetElapsedTime(last) < s_backoff)
+            {
+                break;
+            }
+
+            if (!await retry.TryAgainAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                Volatile.Write(ref _timedOutAt, Stopwatch.GetTimestamp());
+                break;
+            }
+
+            _silent.Clear();
+        }
+
+        return result == Result.Repaired;
     }
 
     /// <exception cref="WetwareException">The node is stopping.</exception>

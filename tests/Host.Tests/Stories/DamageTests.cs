@@ -108,6 +108,22 @@ public sealed class DamageTests
         });
     }
 
+    [Fact]
+    public async Task A_read_waits_for_members_that_did_not_answer_a_moment_ago()
+    {
+        await using var cluster = new RestartedCluster(s_options);
+        await cluster.FoundAsync();
+        await FillAsync(cluster, 0, 1, 2);
+        await cluster.StopAsync(0, 1, 2);
+        Flip(Snapshot(cluster, 0), Payload(Value));
+        await cluster.StartAsync(0);
+        await cluster.UntilAsync(0, static status => status.Note.Contains("no member has provided", StringComparison.Ordinal));
+
+        await cluster.StartAsync(1, 2);
+
+        Assert.Equal(Payload(Value), (await cluster[0].Session.Keys.GetAsync("key", Limit))!.Value.ToArray());
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
