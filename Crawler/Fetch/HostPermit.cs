@@ -18,34 +18,51 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <summary>Exists while such requests have delays or rests that running crawls must look for.</summary>
     public const string InUseKey = "ww/crawls/turns/programs";
 
-    /// <summary>How often a request must find the next turn vacant before it reserves it, so that a crawl can find it too.</summary>
-    private const int VacantLooksMin = 4;
+    /// <summary>How long a request must find the next turn vacant before it reserves it, so that a crawl can find it too.</summary>
+    private const uint VacantMillisecondsMin = 3 * HostTurns.LookMilliseconds;
 
     private readonly byte[] _name = Guid.NewGuid().ToByteArray();
     private readonly byte[] _turn = HostTurns.KeyOf(url, "");
     private readonly byte[] _next = HostTurns.KeyOf(url, HostTurns.Next);
     private byte[] _slot = [];
-    private int _vacantLooks;
+    private ulong? _vacantSince;
 
     private bool IsAlone => delay != 0;
 
     /// <summary>Returns false if the host stays busy or at rest for too long.</summary>
+    /// <param name="waiters">Lets one request at a time watch a host, so that a free slot does not wake them all.</param>
+    /// <param name="stop">Cancels the call.</param>
     /// <exception cref="WetwareException">The queues did not answer, or are full.</exception>
-    public async Task<bool> TakeAsync(CancellationToken stop)
+    public async Task<bool> TakeAsync(FairSemaphore<(ulong Lane, bool IsAlone)> waiters, CancellationToken stop)
     {
-        var retry = new Retry(TimeSpan.FromMilliseconds(HostTurns.LookMilliseconds), time)
+        if (await TryTakeAsync(stop).ConfigureAwait(false) is null)
         {
-            Timeout = TimeSpan.FromMilliseconds(CrawlLimits.PermitWaitMillisecondsMax),
-        };
-        while (!await TryTakeAsync(stop).ConfigureAwait(false))
-        {
-            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
-            {
-                return false;
-            }
+            return true;
         }
 
-        return true;
+        using var deadline = new FetchDeadline(TimeSpan.FromMilliseconds(CrawlLimits.PermitWaitMillisecondsMax), time, stop);
+        try
+        {
+            return await waiters.RunAsync((Frontier.LaneOf(url), IsAlone), WatchAsync, deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (deadline.Token.IsCancellationRequested)
+        {
+            stop.ThrowIfCancellationRequested();
+            return false;
+        }
+
+        async Task<bool> WatchAsync()
+        {
+            // The deadline ends no transaction, which could take a slot that nobody releases.
+            while (await TryTakeAsync(stop).ConfigureAwait(false) is { } blocker)
+            {
+                using var timer = new FetchDeadline(TimeSpan.FromMilliseconds(blocker.Milliseconds), time, deadline.Token);
+                await store.WhenChangedAsync(blocker.Keys, timer.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                deadline.Token.ThrowIfCancellationRequested();
+            }
+
+            return true;
+        }
     }
 
     /// <summary>Renews the permit until a request has ended.</summary>
@@ -68,7 +85,8 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         return TransactAsync([.. end, .. rest, .. note], CancellationToken.None);
     }
 
-    private async Task<bool> TryTakeAsync(CancellationToken stop)
+    /// <returns>Null if it has taken the permit.</returns>
+    private async Task<Blocker?> TryTakeAsync(CancellationToken stop)
     {
         // These reads only spare the log. The conditions of the transaction decide.
         var restKey = Frontier.RestKeyOf(url);
@@ -76,21 +94,22 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         var turns = await store.AskAsync(QueueQuery.List(_turn, default, isReserved: true), isLinear: false).ConfigureAwait(false);
         var now = Math.Max(turns.Clock, (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
         var live = turns.Keys.Concat(rest.Keys).Where(key => key.Expires > now).ToList();
-        if (Find(restKey) is not null || (IsAlone && Find(_next) is { } next && !next.Value.Span.SequenceEqual(_name)))
+        if (Find(restKey) is { } resting)
         {
-            _vacantLooks = 0;
-            return false;
+            _vacantSince = null;
+            return new([resting], resting.Expires - now);
+        }
+
+        var busy = new Blocker(live, live.Count > 0 ? live.Min(static key => key.Expires) - now : 0);
+        if (IsAlone && Find(_next) is { } next && !next.Value.Span.SequenceEqual(_name))
+        {
+            _vacantSince = null;
+            return busy;
         }
 
         if (IsAlone && Find(_turn) is not null)
         {
-            if (Find(_next) is null && ++_vacantLooks >= VacantLooksMin)
-            {
-                await TransactAsync([QueueOperation.Expect(_next, 0), QueueOperation.Put(_next, _name, HostTurns.GraceMilliseconds)], stop)
-                    .ConfigureAwait(false);
-            }
-
-            return false;
+            return Find(_next) is null ? await ReserveAsync(busy, now, stop).ConfigureAwait(false) : busy;
         }
 
         // The first slot is for requests that are alone, so that the others cannot keep a node from its robots.txt.
@@ -100,16 +119,33 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             .ToList();
         if (free.Count == 0)
         {
-            return false;
+            return busy;
         }
 
         _slot = free[_name[0] % free.Count];
         QueueOperation[] turn = IsAlone ? [QueueOperation.Expect(_turn, 0), QueueOperation.Delete(_next)] : [];
         var hold = Hold(_name, HostTurns.LifeMilliseconds, delay ?? 0);
-        return await TransactAsync([QueueOperation.Expect(restKey, 0), QueueOperation.Expect(_slot, 0), .. turn, .. hold], stop)
+        var isTaken = await TransactAsync([QueueOperation.Expect(restKey, 0), QueueOperation.Expect(_slot, 0), .. turn, .. hold], stop)
             .ConfigureAwait(false);
 
+        // This replica is behind, and does not know which key is in the way.
+        return isTaken ? null : busy with { Milliseconds = HostTurns.LookMilliseconds };
+
         KeyValue? Find(byte[] key) => live.FindIndex(one => one.Key.Span.SequenceEqual(key)) is >= 0 and var at ? live[at] : null;
+    }
+
+    /// <summary>Reserves the next turn if it has been vacant for long enough.</summary>
+    private async Task<Blocker> ReserveAsync(Blocker busy, ulong now, CancellationToken stop)
+    {
+        var due = (_vacantSince ??= now) + VacantMillisecondsMin;
+        if (now < due)
+        {
+            return busy with { Milliseconds = Math.Min(busy.Milliseconds, due - now) };
+        }
+
+        await TransactAsync([QueueOperation.Expect(_next, 0), QueueOperation.Put(_next, _name, HostTurns.GraceMilliseconds)], stop)
+            .ConfigureAwait(false);
+        return busy with { Milliseconds = Math.Min(busy.Milliseconds, HostTurns.GraceMilliseconds) };
     }
 
     /// <summary>The slot lasts for the whole pause, and the turn only as long as crawls wait for each other.</summary>
@@ -126,4 +162,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             QueueStatus.KeyChanged => false,
             var status => throw new WetwareException(FailureReason.Exhausted, $"the cluster cannot store the turn of a host: {status}"),
         };
+
+    /// <summary>What a request waits for: a change of one of some keys, or else the end of a time.</summary>
+    private readonly record struct Blocker(IReadOnlyList<KeyValue> Keys, ulong Milliseconds);
 }

@@ -10,7 +10,7 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
-    /// <summary>How long a lane rests if the end of the other crawl's turn is not known yet.</summary>
+    /// <summary>How long a lane rests if it is not known when the turn is free, such as while another crawl is next.</summary>
     public const uint LookMilliseconds = 100;
 
     /// <summary>How late a crawl may come for its turn.</summary>
@@ -22,14 +22,20 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
     /// <summary>The end of the second key.</summary>
     public const string Next = "/next";
 
+    private const uint RenewMilliseconds = LifeMilliseconds / 3;
+
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
-    /// <summary>Takes the turn of a host. Returns null if it has, or else how the lease ends.</summary>
+    /// <summary>
+    /// Takes the turn of a host. Returns null if it has, or else how the lease ends. The next crawl waits for the end of a request in
+    /// progress, as it would for a server, because the rest of its lane follows from that.
+    /// </summary>
     /// <param name="turn">The URL.</param>
     /// <param name="delay">The delay of its lane.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="visit">Lends its worker while it waits; null if no worker runs it.</param>
     /// <param name="cancellationToken">Cancels the wait for the queues.</param>
-    public async Task<CrawlDecision?> TakeAsync(Turn turn, uint delay, ulong now, CancellationToken cancellationToken)
+    public async Task<CrawlDecision?> TakeAsync(Turn turn, uint delay, ulong now, RunningVisit? visit, CancellationToken cancellationToken)
     {
         var (key, nextKey) = (KeyOf(turn.Task.Next, ""), KeyOf(turn.Task.Next, Next));
         var taken = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
@@ -44,11 +50,19 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
             }
         }
 
-        // There was no request, so the lease ends without the delay.
         var rest =
             taken is { Value.IsEmpty: true } ended && ended.Expires > now
                 ? (uint)Math.Min(ended.Expires - now, CrawlLimits.SharedDelayMillisecondsMax)
                 : LookMilliseconds;
+        if (isNext && visit is not null && taken is { Value.IsEmpty: false } held && held.Expires > now)
+        {
+            var reserve = QueueCommand.Transact(QueueOperation.Put(nextKey, _name, RenewMilliseconds + GraceMilliseconds));
+            await store.ExecuteAsync(reserve, cancellationToken).ConfigureAwait(false);
+            await WaitAsync(visit, held, cancellationToken).ConfigureAwait(false);
+            rest = 0;
+        }
+
+        // There was no request, so the lease ends without the delay.
         var pace = plan.Pace(new LanePace(turn.Lane, 1, delay));
         QueueOperation[] more = isNext ? [pace, QueueOperation.Put(nextKey, _name, rest + GraceMilliseconds)] : [pace];
         return step.Yield(turn, new LanePace(turn.Lane, 1, 0, rest), more);
@@ -70,7 +84,7 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         while (true)
         {
             // The visit ends by the same token, and must not outlive this call.
-            Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(LifeMilliseconds / 3), time, CancellationToken.None);
+            Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(RenewMilliseconds), time, CancellationToken.None);
             await waited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (visit.IsCompleted)
             {
@@ -80,6 +94,16 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
             Task renewal = store.ExecuteAsync(hold, cancellationToken).AsTask();
             await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Waits until a turn has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
+    private async Task WaitAsync(RunningVisit visit, KeyValue held, CancellationToken cancellationToken)
+    {
+        using var deadline = new FetchDeadline(TimeSpan.FromMilliseconds(RenewMilliseconds), time, cancellationToken);
+        visit.BeginRequest(deadline);
+        await store.WhenChangedAsync([held], deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        visit.EndRequest();
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private QueueOperation Hold(Turn turn, uint delay) =>

@@ -11,6 +11,9 @@ internal interface ICrawlStore : IQueueCommands
     /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the log.</summary>
     Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken);
 
+    /// <summary>Waits until one of the keys that a read has returned has changed or is gone. Waiting writes nothing to the log.</summary>
+    Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken);
+
     /// <summary>Reads a key, linearizably; null if it does not exist.</summary>
     async Task<KeyValue?> GetAsync(byte[] key, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
@@ -17,6 +18,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
     private readonly HttpFetcher _fetcher = new(new FetcherOptions { Settings = settings }, time, network);
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
+    private readonly FairSemaphore<(ulong, bool)> _waiters = new(capacity: long.MaxValue, holdersPerKey: 1);
     private int _bytes;
 
     private ulong Now => (ulong)time.GetElapsedTime(0).TotalMilliseconds;
@@ -38,7 +40,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
         var delay = site?.Rules.CrawlDelayMilliseconds ?? 0;
         var (permit, visit) = (new HostPermit(store, url, delay, time), (Visit?)null);
-        if (site is null || !await permit.TakeAsync(stop).ConfigureAwait(false))
+        if (site is null || !await permit.TakeAsync(_waiters, stop).ConfigureAwait(false))
         {
             return new Visit
             {
@@ -70,7 +72,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
         for (var hops = 0; ; hops++)
         {
             var (permit, pause, visit) = (new HostPermit(store, url, delay: null, time), 0u, (Visit?)null);
-            if (!await permit.TakeAsync(stop).ConfigureAwait(false))
+            if (!await permit.TakeAsync(_waiters, stop).ConfigureAwait(false))
             {
                 return null;
             }

@@ -91,7 +91,7 @@ internal sealed class Visitor
 
         return (rules is not null && delay == 0) || SinceOtherLanes() > CrawlLimits.SharedDelayMillisecondsMax
             ? await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false)
-            : await _turns.TakeAsync(turn, delay, now, cancellationToken).ConfigureAwait(false)
+            : await _turns.TakeAsync(turn, delay, now, permit.Visit, cancellationToken).ConfigureAwait(false)
                 ?? await _turns
                     .KeepAsync(turn, delay, UseAsync(turn, now, permit, cancellationToken).AsTask(), cancellationToken)
                     .ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Threading.Channels;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
@@ -13,6 +14,10 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
 {
     private readonly Lock _lock = new();
     private readonly QueueMachine _machine = new();
+    private TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Has an item for each wait for keys.</summary>
+    public Channel<bool> Waits { get; } = Channel.CreateUnbounded<bool>();
 
     /// <summary>Called before each command. If it returns true, the command takes effect, but its answer is lost.</summary>
     public Func<QueueCommand, bool>? LosesAnswer { get; set; }
@@ -40,6 +45,8 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
         lock (_lock)
         {
             _machine.Apply(_machine.Applied.Next, time, bytes.WrittenSpan, reply);
+            _applied.SetResult();
+            _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
         return QueueCodec.DecodeReply(reply.WrittenMemory);
@@ -65,6 +72,23 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
         while (Stats(queue).Ready == 0 && await timer.WaitForNextTickAsync(cancellationToken))
         {
             Execute(QueueCommand.Tick);
+        }
+    }
+
+    public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)
+    {
+        Waits.Writer.TryWrite(true);
+        while (NextCommand() is { } next)
+        {
+            await next.WaitAsync(cancellationToken);
+        }
+
+        Task? NextCommand()
+        {
+            lock (_lock)
+            {
+                return keys.All(key => _machine.RevisionOf(key.Key.Span) == key.Revision) ? _applied.Task : null;
+            }
         }
     }
 

@@ -197,6 +197,9 @@ public class PolitenessTests
 
         public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) => queue.AskAsync(query, isLinear);
 
+        public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
+            queue.WhenChangedAsync(keys, cancellationToken);
+
         public Task WhenReadyAsync(QueueId urls, CancellationToken cancellationToken) =>
             _isStuck ? Rounds.Writer.WriteAsync(true, cancellationToken).AsTask() : Task.CompletedTask;
     }

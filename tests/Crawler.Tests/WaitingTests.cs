@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Wetware.Core.Threading;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -197,9 +198,9 @@ public class WaitingTests
         var url = Samples.Url("http://a.example/");
         var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
         var (turns, turn) = (new HostTurns(plan, new(plan), queue, TimeProvider.System), plan.TurnOf(default, new(url, 0, "")));
-        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now, Limit));
-        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, now += 6000, Limit));
-        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now += 1000, Limit));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now, visit: null, Limit));
+        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, now += 6000, visit: null, Limit));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now += 1000, visit: null, Limit));
     }
 
     [Fact]
@@ -210,14 +211,75 @@ public class WaitingTests
         var url = Samples.Url("http://a.example/");
         var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
         var (turns, turn) = (new HostTurns(plan, new(plan), queue, time), plan.TurnOf(default, new(url, 0, "")));
-        Assert.Null(await turns.TakeAsync(turn, delay: 1000, Now(), Limit));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, Now(), visit: null, Limit));
         _ = turns.KeepAsync(turn, delay: 1000, visit.Task, Limit);
 
         // Without a synchronization context, the renewal runs within the call that moves the time.
         await Task.Run(() => time.Advance(TimeSpan.FromSeconds(2)), Limit);
-        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, Now() + 6000, Limit));
+        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, Now() + 6000, visit: null, Limit));
 
         ulong Now() => (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
+    }
+
+    [Fact]
+    public async Task The_next_crawl_lends_its_worker_until_the_turn_of_another_ends()
+    {
+        using var queue = new LocalQueue(static () => 1000);
+        using var bodies = new SemaphoreSlim(0);
+        var url = Samples.Url("http://a.example/");
+        var (plan, visit) = (queue.Plan(new([]), url), new RunningVisit(default, 0, bodies, static () => { }));
+        var (turns, turn) = (new HostTurns(plan, new(plan), queue, new FakeTimeProvider()), plan.TurnOf(default, new(url, 0, "")));
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(HostTurns.KeyOf(url, ""), "other"u8.ToArray(), 6000)));
+
+        var taking = turns.TakeAsync(turn, delay: 0, now: 1000, visit, Limit);
+        Assert.Equal((false, true), (taking.IsCompleted, visit.IsWaiting));
+        Assert.Single(queue.Ask(QueueQuery.Get(HostTurns.KeyOf(url, HostTurns.Next))).Keys);
+        queue.Execute(QueueCommand.Transact(QueueOperation.Delete(HostTurns.KeyOf(url, ""))));
+
+        Assert.Equal((0u, false), ((await taking)!.Command.Operations[0].NewPace!.RestMilliseconds, visit.IsWaiting));
+        Assert.Null(await turns.TakeAsync(turn, delay: 0, now: 1000, visit, Limit));
+    }
+
+    [Fact]
+    public async Task Requests_of_programs_wake_one_by_one_as_slots_become_free_and_give_up_at_their_deadline()
+    {
+        var time = new FakeTimeProvider();
+        using var queue = new LocalQueue(() => (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
+        var (url, waiters) = (Samples.Url("http://a.example/"), new FairSemaphore<(ulong, bool)>(long.MaxValue, holdersPerKey: 1));
+        var permits = Enumerable.Range(0, CrawlLimits.HostPermitsMax + 1).Select(_ => new HostPermit(queue, url, delay: 0, time)).ToArray();
+        var takes = Array.ConvertAll(permits, permit => permit.TakeAsync(waiters, Limit));
+        Assert.Equal((CrawlLimits.HostPermitsMax - 1, 1), (takes.Count(static take => take.IsCompleted), queue.Waits.Reader.Count));
+
+        await permits[0].ReleaseAsync(pause: 0, visit: null);
+        Assert.True(await takes[^2]);
+        await queue.Waits.Reader.ReadAsync(Limit);
+        await queue.Waits.Reader.ReadAsync(Limit);
+        Assert.False(takes[^1].IsCompleted);
+
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(Frontier.RestKeyOf(url), default, 3_000_000)));
+        time.Advance(TimeSpan.FromMilliseconds(CrawlLimits.PermitWaitMillisecondsMax));
+        Assert.False(await takes[^1]);
+    }
+
+    [Fact]
+    public async Task A_request_that_must_be_alone_leaves_the_next_turn_to_crawls_for_a_moment()
+    {
+        var time = new FakeTimeProvider();
+        using var queue = new LocalQueue(() => (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
+        var (url, waiters) = (Samples.Url("http://a.example/"), new FairSemaphore<(ulong, bool)>(long.MaxValue, holdersPerKey: 1));
+        var (first, next) = (new HostPermit(queue, url, delay: null, time), QueueQuery.Get(HostTurns.KeyOf(url, HostTurns.Next)));
+        Assert.True(await first.TakeAsync(waiters, Limit));
+
+        var second = new HostPermit(queue, url, delay: null, time).TakeAsync(waiters, Limit);
+        await queue.Waits.Reader.ReadAsync(Limit);
+        Assert.Empty(queue.Ask(next).Keys);
+        time.Advance(TimeSpan.FromMilliseconds(3 * HostTurns.LookMilliseconds));
+        await queue.Waits.Reader.ReadAsync(Limit);
+        Assert.Single(queue.Ask(next).Keys);
+
+        await first.ReleaseAsync(pause: 0, visit: null);
+        Assert.True(await second);
+        Assert.Empty(queue.Ask(next).Keys);
     }
 
     private static CanonicalUrl Host(RawServer server, int number) => Samples.Url($"http://h{number}.localhost:{server.Address.Port}/");

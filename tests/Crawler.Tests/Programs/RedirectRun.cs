@@ -81,6 +81,8 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
         return _queue.Ask(ForgetsUrls && query.Kind == QueryKind.Lanes ? QueueQuery.Lanes(query.Queue, 0, "none"u8.ToArray()) : query);
     }
 
+    public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) => throw new NotSupportedException();
+
     public Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public void Dispose() => _queue.Dispose();

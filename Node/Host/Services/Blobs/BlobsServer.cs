@@ -1,7 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Blobs;

@@ -1,6 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 

@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Blobs;
 
 namespace Wetware.Host.Services.Blobs;

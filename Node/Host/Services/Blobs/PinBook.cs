@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;

@@ -46,6 +46,9 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
         }
     }
 
+    public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
+        queues.WhenChangedAsync(keys, cancellationToken);
+
     public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) =>
         queues.AskAsync(query with { IsStale = !isLinear }, CancellationToken.None);
 

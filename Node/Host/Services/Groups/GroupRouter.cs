@@ -9,6 +9,7 @@ using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Groups;
@@ -28,6 +29,9 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     /// <summary>Bytes that such a request costs besides its query.</summary>
     private const int WaitBytes = 2 << 10;
 
+    /// <summary>How often all callers of <see cref="WhenChangedAsync"/> together can use the loop. On a busy node, they wait longer.</summary>
+    private const int KeyChecksPerSecondMax = 1000;
+
     /// <summary>Then the sender of a dropped command learns the reason, and decides whether to try again.</summary>
     private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -40,6 +44,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     // Each request to an unknown group reads the directory.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
     private readonly ReadCoalescer<List<GroupPlace>> _places = new(() => directory.ReadAsync());
+    private readonly RateLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, TimeProvider.System);
     private long _waitingBytes;
 
     /// <summary>The first group. It must have been added.</summary>
@@ -122,6 +127,25 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 ? Outcome.Committed(LogIndex.Zero, default)
                 : Outcome.Dropped($"group {request.Group}: {(failure is WetwareException ? failure.Message : "its leader has changed")}");
         }
+    }
+
+    public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)
+    {
+        First.Group.Waiters.Enter();
+        try
+        {
+            for (var changed = First.Group.Changed; !await First.CallAsync(HasChanged).ConfigureAwait(false); changed = First.Group.Changed)
+            {
+                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                await _keyChecks.WaitAsync(1, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            First.Group.Waiters.Leave();
+        }
+
+        bool HasChanged(QueueMachine machine) => keys.Any(key => machine.RevisionOf(key.Key.Span) != key.Revision);
     }
 
     /// <summary>The replica for a request that needs no search for another one; null if there is none.</summary>

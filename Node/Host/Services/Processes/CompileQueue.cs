@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;

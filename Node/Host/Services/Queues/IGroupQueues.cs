@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Protocol;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
@@ -18,4 +19,12 @@ internal interface IGroupQueues
     /// <inheritdoc cref="SendAsync" path="/exception"/>
     ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>
         new(SendAsync(request.Detach(), cancellationToken));
+
+    /// <summary>
+    /// Waits until one of some keys of the first group has another revision. Unlike a watch, it sees reserved keys. Without a replica to
+    /// observe, only the token ends the wait, so the caller needs a timeout.
+    /// </summary>
+    /// <exception cref="WetwareException">The node is stopping.</exception>
+    Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
+        Task.Delay(Timeout.Infinite, cancellationToken);
 }

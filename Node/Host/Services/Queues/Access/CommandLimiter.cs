@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core.Threading;
 using Wetware.Host.Budget;
-using Wetware.Host.Loops;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Queues.Access;

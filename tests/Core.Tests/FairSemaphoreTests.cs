@@ -1,6 +1,6 @@
-using Wetware.Host.Loops;
+using Wetware.Core.Threading;
 
-namespace Wetware.Host.Tests.Loops;
+namespace Wetware.Core.Tests;
 
 public sealed class FairSemaphoreTests
 {

@@ -1,6 +1,4 @@
-using Wetware.Core;
-
-namespace Wetware.Host.Loops;
+namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A weighted semaphore that is fair between keys, such as accounts. The waiters of one key are served in order, and the keys round-robin,
