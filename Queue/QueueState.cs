@@ -32,7 +32,7 @@ internal sealed class QueueState : IDisposable
     public QueueState(PayloadOptions payloads)
     {
         (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
-        Messages = new MessageStore(new PageCache(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
+        Messages = new MessageStore(new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
 
         // Keys can also take the memory that payloads leave.
         var leaves = new LeafCache(Cold, Math.Min(Limits.LeafBytes, payloads.ChunkBytes), () =>

@@ -12,19 +12,16 @@ namespace Wetware.Queue.Keys;
 /// <param name="bytesMax">Returns the memory beyond which leaves are moved out.</param>
 internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
 {
-    private const int SpareMax = 4;
-
     private readonly PagedArray<KeyLeaf> _leaves = new(0);
     private readonly PageOwner _owner = new();
-    private readonly LruList<int> _lru = new();
+    private readonly PageCache<int> _pages = new(leafBytes);
     private readonly Stack<int> _free = new();
-    private readonly Stack<byte[]> _spare = new(SpareMax);
     private int _last;
 
     public int LeafBytes => leafBytes;
 
     /// <summary>Bytes of the contents in memory.</summary>
-    public long BytesHeld => _lru.Bytes;
+    public long BytesHeld => _pages.Bytes;
 
     /// <summary>Bytes of memory that the leaves need without their contents, and without the first one.</summary>
     public long BytesNeeded { get; private set; } = -Limits.LeafOverheadBytes;
@@ -64,7 +61,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
 
         ref readonly var leaf = ref _leaves[number];
-        _lru.Touch(leaf.LruHandle);
+        _pages.Touch(leaf.LruHandle);
         return leaf.Bytes.AsSpan(0, leaf.Used);
     }
 
@@ -92,7 +89,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     {
         while (BytesHeld > leafBytes && cold.HasFiles && BytesHeld > bytesMax())
         {
-            ref var leaf = ref Own(_lru.Oldest);
+            ref var leaf = ref Own(_pages.Oldest);
             leaf.Block = leaf is { Block: 0, Used: > 0 } ? cold.Add(leaf.Bytes.AsSpan(0, leaf.Used)) : leaf.Block;
             Drop(ref leaf);
 
@@ -117,23 +114,23 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     /// <summary>Gives a leaf new memory. The old one keeps its content until the next call.</summary>
     private void Hold(int number, ReadOnlySpan<byte> start, int used)
     {
-        var bytes = used <= leafBytes && _spare.TryPop(out var spare) ? spare : new byte[Math.Max(leafBytes, used)];
+        var bytes = _pages.Rent(used);
         start.CopyTo(bytes);
         ref var leaf = ref Own(number);
         Drop(ref leaf);
         (leaf.Bytes, leaf.Epoch) = (bytes, _owner.Epoch);
-        _lru.Add(ref leaf.LruHandle, number, bytes.Length);
+        _pages.Add(ref leaf.LruHandle, number, bytes.Length);
     }
 
     private void Drop(ref KeyLeaf leaf)
     {
-        if (leaf.Bytes?.Length == leafBytes && _spare.Count < SpareMax && !_owner.IsShared(leaf.Epoch))
+        if (leaf.Bytes is not null && !_owner.IsShared(leaf.Epoch))
         {
-            _spare.Push(leaf.Bytes);
+            _pages.Return(leaf.Bytes);
         }
 
         leaf.Bytes = null;
-        _lru.Remove(ref leaf.LruHandle);
+        _pages.Remove(ref leaf.LruHandle);
     }
 
     private void FreeBlock(ref KeyLeaf leaf)

@@ -22,7 +22,7 @@ internal sealed class MessagePage
     /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
     private const int OverheadBytes = 280;
 
-    /// <summary>Its handle in the list of the <see cref="PageCache"/>. A copy takes it over.</summary>
+    /// <summary>Its handle in the list of the <see cref="MessagePager"/>. A copy takes it over.</summary>
     public int LruHandle;
 
     private Message[] _messages = new Message[Length];

@@ -10,7 +10,7 @@ namespace Wetware.Queue.Messages;
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
 /// </summary>
 /// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
-internal sealed class MessageStore(PageCache cache)
+internal sealed class MessageStore(MessagePager cache)
 {
     private const int IndexMask = MessagePage.Length - 1;
     private const int SpareMax = 1024;
@@ -35,7 +35,7 @@ internal sealed class MessageStore(PageCache cache)
     /// <summary>Bytes of the pages in memory that contain messages.</summary>
     public long Bytes { get; private set; }
 
-    public PageCache Cache => cache;
+    public MessagePager Cache => cache;
 
     /// <summary>A message, for reading and writing. The reference is valid until the next freeze or removal.</summary>
     public ref Message this[int slot] => ref Own(slot >> MessagePage.LengthLog)[slot & IndexMask];

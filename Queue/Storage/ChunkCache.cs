@@ -9,11 +9,8 @@ namespace Wetware.Queue.Storage;
 /// </summary>
 internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 {
-    private const int SpareMax = 4;
-
-    private readonly LruList<Chunk> _lru = new();
+    private readonly PageCache<Chunk> _pages = new(options.ChunkBytes);
     private readonly List<Chunk> _writing = [];
-    private readonly Stack<byte[]> _spare = new(SpareMax);
     private long _writingBytes;
     private long _lastWrite;
     private bool _isFailing;
@@ -25,7 +22,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public IStoredBytes? Snapshot { get; set; }
 
     /// <summary>Bytes of memory that the chunks take.</summary>
-    public long BytesHeld => _lru.Bytes;
+    public long BytesHeld => _pages.Bytes;
 
     /// <summary>Bytes of memory beyond which chunks leave.</summary>
     public long BytesMax { get; set; } = options.CacheBytes;
@@ -48,7 +45,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>The chunks that are in memory.</summary>
     public IEnumerable<Chunk> InMemory()
     {
-        for (var chunk = _lru.Oldest; chunk is not null; chunk = _lru.After(chunk.LruHandle))
+        for (var chunk = _pages.Oldest; chunk is not null; chunk = _pages.After(chunk.LruHandle))
         {
             yield return chunk;
         }
@@ -58,14 +55,14 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public void Begin(Chunk chunk, int bytes, Chunk? filling)
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: false, Used: 0, Live: 0 });
-        Hold(chunk, TakeMemory(bytes));
+        Hold(chunk, _pages.Rent(bytes));
         Shrink(chunk, filling);
     }
 
     /// <summary>Writes full chunks before their memory is needed, so that a snapshot finds most of them in files.</summary>
     public void WriteEarly(Chunk begun, Chunk? filling)
     {
-        for (var chunk = _lru.Oldest; chunk is not null && CanWriteEarly; chunk = _lru.After(chunk.LruHandle))
+        for (var chunk = _pages.Oldest; chunk is not null && CanWriteEarly; chunk = _pages.After(chunk.LruHandle))
         {
             if (chunk is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } && chunk != begun && chunk != filling)
             {
@@ -75,17 +72,17 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     }
 
     /// <summary>Bytes of memory that wait for the next chunks.</summary>
-    public long SpareBytes => (long)_spare.Count * options.ChunkBytes;
+    public long SpareBytes => _pages.SpareBytes;
 
     /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
     public void Trim(Chunk? filling)
     {
         BytesMax = Math.Min(BytesMax, options.CacheBytes);
         Shrink(filling, null);
-        _spare.Clear();
+        _pages.Trim();
     }
 
-    public void Use(Chunk chunk) => _lru.Touch(chunk.LruHandle);
+    public void Use(Chunk chunk) => _pages.Touch(chunk.LruHandle);
 
     /// <summary>Reads a chunk from the disk.</summary>
     /// <param name="chunk">The chunk.</param>
@@ -94,7 +91,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public void Load(Chunk chunk, Chunk? filling)
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: true });
-        var bytes = TakeMemory(chunk.Used);
+        var bytes = _pages.Rent(chunk.Used);
         Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
         Hold(chunk, bytes);
         if (chunk.Next is { Bytes: null, File: { } next })
@@ -183,32 +180,21 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
     }
 
-    private byte[] TakeMemory(int bytes) =>
-        bytes <= options.ChunkBytes && _spare.TryPop(out var spare)
-            ? spare
-            : GC.AllocateUninitializedArray<byte>(Math.Max(options.ChunkBytes, bytes));
-
     private void Hold(Chunk chunk, byte[] bytes)
     {
         chunk.Bytes = bytes;
-        _lru.Add(ref chunk.LruHandle, chunk, bytes.Length);
+        _pages.Add(ref chunk.LruHandle, chunk, bytes.Length);
     }
 
     private void Evict(Chunk chunk)
     {
-        var bytes = chunk.Bytes!;
-        if (
-            bytes.Length == options.ChunkBytes
-            && _spare.Count < Math.Max(1, SpareMax / options.Sharers())
-            && !chunk.IsShared
-            && !chunk.IsWriting
-        )
+        if (!chunk.IsWriting && !chunk.IsShared)
         {
-            _spare.Push(bytes);
+            _pages.Return(chunk.Bytes!, options.Sharers());
         }
 
         chunk.Bytes = null;
-        _lru.Remove(ref chunk.LruHandle);
+        _pages.Remove(ref chunk.LruHandle);
     }
 
     private void BeginWriting(Chunk chunk)
@@ -268,7 +254,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 
     private Chunk? FindVictim(Chunk? kept, Chunk? alsoKept)
     {
-        for (var chunk = _lru.Oldest; chunk is not null; chunk = _lru.After(chunk.LruHandle))
+        for (var chunk = _pages.Oldest; chunk is not null; chunk = _pages.After(chunk.LruHandle))
         {
             // Without files, a chunk that is not stored can never leave, and must not keep the others in memory.
             var canLeave = !chunk.IsWriting && (Files is not null || chunk.IsStored);

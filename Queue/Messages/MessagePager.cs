@@ -9,9 +9,9 @@ namespace Wetware.Queue.Messages;
 /// </summary>
 /// <param name="cold">Stores the evicted pages.</param>
 /// <param name="bytesMax">Returns the memory that the listed pages can take.</param>
-internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
+internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 {
-    private readonly LruList<int> _lru = new();
+    private readonly PageCache<int> _pages = new();
     private readonly PagedArray<ColdPage> _cold = new(0);
     private byte[] _image = [];
 
@@ -19,7 +19,7 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
     public int Count { get; private set; }
 
     /// <summary>The number of the page to evict next; 0 if the listed ones fit.</summary>
-    public int Victim => _lru.Bytes > 0 && _lru.Bytes > bytesMax() ? _lru.Oldest : 0;
+    public int Victim => _pages.Bytes > 0 && _pages.Bytes > bytesMax() ? _pages.Oldest : 0;
 
     /// <summary>Lists a page as the most recently used. The last page of a queue and those of blocks are never evicted.</summary>
     public void Offer(int number, MessagePage page)
@@ -27,11 +27,11 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
         Withdraw(page);
         if (cold.HasFiles && page is { IsClosed: true, Queue: > 0 })
         {
-            _lru.Add(ref page.LruHandle, number, page.Bytes);
+            _pages.Add(ref page.LruHandle, number, page.Bytes);
         }
     }
 
-    public void Withdraw(MessagePage page) => _lru.Remove(ref page.LruHandle);
+    public void Withdraw(MessagePage page) => _pages.Remove(ref page.LruHandle);
 
     /// <summary>Takes a page off the list, and stores a copy of it unless it must stay in memory. Returns whether it has.</summary>
     public bool TryEvict(int number, MessagePage page)

@@ -4,15 +4,32 @@ using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>The eviction policy that chunks, pages of messages and leaves of keys share.</summary>
-public sealed class LruListTests
+/// <summary>The eviction policy and the buffers that chunks, pages of messages and leaves of keys share.</summary>
+public sealed class PageCacheTests
 {
     private const int Items = 40;
 
     [Fact]
+    public void A_few_buffers_of_the_usual_size_are_reused()
+    {
+        var cache = new PageCache<int>(bufferBytes: 16);
+        var (usual, large) = (cache.Rent(1), cache.Rent(17));
+        cache.Return(usual);
+        cache.Return(large);
+        cache.Return(new byte[16], sharers: 100);
+        Assert.Equal((16, 17, 16L), (usual.Length, large.Length, cache.SpareBytes));
+        Assert.NotSame(large, cache.Rent(17));
+        Assert.Same(usual, cache.Rent(16));
+
+        cache.Return(usual);
+        cache.Trim();
+        Assert.Equal(0, cache.SpareBytes);
+    }
+
+    [Fact]
     public void Items_are_in_the_order_of_their_first_use_since_an_addition()
     {
-        var (random, lru, handles) = (new Prng(Property.Seed()), new LruList<int>(), new int[Items + 1]);
+        var (random, lru, handles) = (new Prng(Property.Seed()), new PageCache<int>(), new int[Items + 1]);
         var (model, used) = (new List<int>(), new HashSet<int>());
         for (var step = 0; step < 5000; step++)
         {

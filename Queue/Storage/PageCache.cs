@@ -3,12 +3,18 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The eviction policy of all caches of the storage engine: what is in memory, from the least to the most recently used, and its size. The
-/// owner of an item keeps its handle, which is 0 while it is not listed. All operations take constant time, and only growth allocates.
+/// The page cache under chunks, leaves of keys and pages of messages. It lists the pages that are in memory, from the least to the most
+/// recently used, counts their size, and reuses their buffers. Their owner writes them back, and keeps the handle of each, which is 0 while
+/// it is not listed. All operations take constant time, and only growth allocates.
 /// Invariant: the listed entries form a ring with entry 0, whose item is the default value.
 /// </summary>
-internal sealed class LruList<T>
+/// <param name="bufferBytes">The size of the buffers that are reused; 0 if the pages have memory of their own.</param>
+internal sealed class PageCache<T>(int bufferBytes = 0)
 {
+    /// <summary>Buffers that wait for the next pages. Further ones are left to the garbage collector.</summary>
+    private const int SpareMax = 4;
+
+    private readonly Stack<byte[]> _spare = new(SpareMax);
     private Entry[] _entries = new Entry[1];
     private int _last;
     private int _free;
@@ -16,6 +22,9 @@ internal sealed class LruList<T>
 
     /// <summary>The sum of the sizes of the items.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>Bytes of the buffers that wait for the next pages.</summary>
+    public long SpareBytes => (long)_spare.Count * bufferBytes;
 
     /// <summary>The least recently used item; the default value if there is none.</summary>
     public T? Oldest => After(0);
@@ -60,6 +69,24 @@ internal sealed class LruList<T>
             (_free, handle) = (handle, 0);
         }
     }
+
+    /// <summary>A buffer of at least the usual size. Its content is undefined.</summary>
+    public byte[] Rent(int bytes) =>
+        bytes <= bufferBytes && _spare.TryPop(out var spare) ? spare : GC.AllocateUninitializedArray<byte>(Math.Max(bufferBytes, bytes));
+
+    /// <summary>Takes back a buffer that no frozen copy and no write uses. It keeps its content until the next <see cref="Rent"/>.</summary>
+    /// <param name="buffer">The buffer.</param>
+    /// <param name="sharers">The number of caches that share the limit of spare buffers.</param>
+    public void Return(byte[] buffer, int sharers = 1)
+    {
+        if (buffer.Length == bufferBytes && _spare.Count < Math.Max(1, SpareMax / sharers))
+        {
+            _spare.Push(buffer);
+        }
+    }
+
+    /// <summary>Releases the spare buffers.</summary>
+    public void Trim() => _spare.Clear();
 
     private void Append(int handle)
     {
