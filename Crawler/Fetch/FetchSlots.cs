@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
@@ -9,13 +10,14 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
-    /// <summary>A host can become due without a change of the visits.</summary>
+    /// <summary>A host can become due without a change of the visits, and no long poll tells an idle host from a busy one.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
     private readonly List<RunningVisit> _visits = [];
     private readonly CrawlWorkerOptions _options;
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _bodies;
-    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ChangeSignal _changes = new();
+    private Task _changed = Task.CompletedTask;
     private volatile bool _isWanted = true;
 
     public FetchSlots(CrawlWorkerOptions options, TimeProvider time)
@@ -56,14 +58,14 @@ internal sealed class FetchSlots : IDisposable
 
     /// <summary>Waits until a worker may have become free since <see cref="Sweep"/>.</summary>
     public async Task WhenChangedAsync(CancellationToken cancellationToken) =>
-        await _changed.Task.WaitAsync(s_patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _changed.WaitAsync(s_patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public Task WhenEmptyAsync() => Task.WhenAll(_visits.Select(static visit => visit.Task));
 
     /// <summary>Forgets the visits that have ended well.</summary>
     public void Sweep()
     {
-        _changed = _changed.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _changed;
+        _changed = _changes.Next;
         _visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
     }
 
@@ -78,7 +80,7 @@ internal sealed class FetchSlots : IDisposable
         _options.Budget.AddVisits(1);
         _visits.Add(visit);
         visit.Task = Task.Run(() => RunAsync(visit, run), CancellationToken.None);
-        visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Wake);
+        visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(_changes.Raise);
     }
 
     /// <summary>Preempts the oldest first attempts. Those without any answer go first.</summary>
@@ -117,9 +119,7 @@ internal sealed class FetchSlots : IDisposable
     {
         if (_isWanted)
         {
-            Wake();
+            _changes.Raise();
         }
     }
-
-    private void Wake() => _changed.TrySetResult();
 }

@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
@@ -21,10 +22,11 @@ internal sealed class Interrupter(nint engine)
     /// <summary>Repeats, because a guest that is just answering an earlier epoch misses this one.</summary>
     public async Task StopAsync()
     {
-        for (var milliseconds = 1; Volatile.Read(ref _calls) > 0; milliseconds = Math.Min(2 * milliseconds, 1000))
+        var retry = new Retry(TimeSpan.FromMilliseconds(1)) { DelayMax = TimeSpan.FromSeconds(1), HasJitter = false };
+        while (Volatile.Read(ref _calls) > 0)
         {
             EngineApi.IncrementEpoch(engine);
-            await Task.Delay(milliseconds).ConfigureAwait(false);
+            await retry.DelayAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

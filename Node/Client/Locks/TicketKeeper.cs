@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -110,10 +111,11 @@ internal sealed class TicketKeeper
     {
         // Renewals are not part of the trace that has acquired the lock.
         Activity.Current = null;
+        var retry = new Retry(LockLimits.RetryDelay, _time);
         for (var isRenewed = true; ; )
         {
-            await DelayAsync(isRenewed ? (_ticket.Lease.TimeToLive / 3) - Age : LockLimits.RetryDelay)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = isRenewed ? DelayAsync((_ticket.Lease.TimeToLive / 3) - Age) : retry.DelayAsync(Ended);
+            await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!IsAlive)
             {
                 return;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol;
 using Wetware.Raft;

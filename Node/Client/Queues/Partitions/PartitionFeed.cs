@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -10,6 +11,7 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
 
     private readonly CancellationTokenSource _rest = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private readonly Queue<Lease> _leased = new();
+    private readonly Retry _retry = new(Patience);
     private readonly LeaseSource _source = new(partition, options);
 
     /// <summary>Completes when the partition should get a turn.</summary>
@@ -34,14 +36,14 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
                         or FailureReason.Storage
             )
         {
-            (Outage, Due) = (failure, LeaseAsync(after: Patience));
+            (Outage, Due) = (failure, LeaseAsync(after: _retry.DelayAsync(_rest.Token)));
             return [];
         }
 
         Outage = null;
         if (_leased.Count == 0)
         {
-            Due = LeaseAsync(after: TimeSpan.Zero);
+            Due = LeaseAsync(after: Task.CompletedTask);
             await Due.WaitAsync(Patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!Due.IsCompletedSuccessfully)
             {
@@ -62,9 +64,10 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
         await (Due.IsCompleted ? releasing : Task.CompletedTask).ConfigureAwait(false);
     }
 
-    private async Task LeaseAsync(TimeSpan after)
+    private async Task LeaseAsync(Task after)
     {
-        await Task.Delay(after, _rest.Token).ConfigureAwait(false);
+        await after.ConfigureAwait(false);
+        _rest.Token.ThrowIfCancellationRequested();
         await _source.FillAsync(_leased, stop).ConfigureAwait(false);
     }
 

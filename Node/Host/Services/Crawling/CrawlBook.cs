@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
@@ -24,7 +25,7 @@ internal sealed class CrawlBook(CrawlStore store)
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
     private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
-    private TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ChangeSignal _announced = new();
     private long _scarceAt;
     private Crawler.Fetch.CrawlBudget? _budget;
 
@@ -37,7 +38,7 @@ internal sealed class CrawlBook(CrawlStore store)
     public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
 
     /// <summary>Completes at the next call of <see cref="Announce"/>.</summary>
-    public Task Announced => Volatile.Read(ref _announced).Task;
+    public Task Announced => _announced.Next;
 
     /// <summary>Why the workers of this node wait, for each crawl whose workers do.</summary>
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
@@ -55,7 +56,7 @@ internal sealed class CrawlBook(CrawlStore store)
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
 
     /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>
-    public void Announce() => Interlocked.Exchange(ref _announced, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    public void Announce() => _announced.Raise();
 
     /// <summary>The stored status of a crawl, which has counts only after its end, and its revision.</summary>
     /// <exception cref="WetwareException">There is no such crawl.</exception>

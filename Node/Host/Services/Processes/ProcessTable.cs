@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Budget;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
@@ -27,7 +28,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly GuestStacks _stacks = new();
     private readonly HashSet<Task> _ending = [];
     private readonly Quotas _quotas = new(options);
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ChangeSignal _changed = new();
     private uint _lastPid = Root;
     private bool _isClosed;
     private Chore? _watch;
@@ -53,7 +54,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     /// <summary>
     /// Completes when the next program starts or ends. To miss no change, read this property first, then the state, then await, and repeat.
     /// </summary>
-    public Task Changed => Volatile.Read(ref _changed).Task;
+    public Task Changed => _changed.Next;
 
     /// <summary>Starts a program below another.</summary>
     /// <param name="spec">The program. The process takes ownership of its streams, unless this method throws.</param>
@@ -243,7 +244,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             Invariant.Check(group.Budget.Processes <= _live.Count + 1);
             _live.Add(process.Pid, process);
             Invariant.Check(parent == Root || _live.ContainsKey(parent));
-            TellChanged();
+            _changed.Raise();
             return process;
         }
     }
@@ -297,14 +298,11 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             Invariant.Check(_live.Remove(process.Pid));
             Charge(process.Group.Budget, -1);
             Invariant.Check(process.Group.Budget.Processes >= 0 && process.Group.Budget.Processes <= _live.Count);
-            TellChanged();
+            _changed.Raise();
         }
 
         _ = Reaper.KillAsync(orphans);
     }
-
-    private void TellChanged() =>
-        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
 
     private uint NextPid()
     {

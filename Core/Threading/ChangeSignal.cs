@@ -1,4 +1,4 @@
-namespace Wetware.Host.Consensus;
+namespace Wetware.Core.Threading;
 
 /// <summary>Tells any number of waiters about the next change. Costs nothing without waiters. Safe for concurrent use.</summary>
 internal sealed class ChangeSignal
