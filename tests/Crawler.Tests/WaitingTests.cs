@@ -130,10 +130,7 @@ public class WaitingTests
         var visit = new RunningVisit(default, 0, bodies, static () => { });
         using var permit = new BodyPermit(new(), Limit) { Visit = visit };
         var fetch = fetcher.FetchAsync(new(server.Url()) { Permit = permit }, Limit).AsTask();
-        while (!visit.HasAnswer || visit.IsWaiting)
-        {
-            await Task.Delay(1, Limit);
-        }
+        await Eventually.TrueAsync(() => visit.HasAnswer && !visit.IsWaiting);
 
         Assert.False(fetch.IsCompleted);
         bodies.Release();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Wetware.Core;
 using Wetware.Rpc.Tests.Generated;
@@ -41,12 +40,7 @@ public sealed class CallMetricsTests
             await Assert.ThrowsAsync<RpcException>(async () => await failing);
         }
 
-        var watch = Stopwatch.StartNew();
-        while (measured.Count < 4)
-        {
-            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(10));
-            await Task.Delay(1, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(() => measured.Count >= 4);
 
         foreach (var name in (string[])["rpc.client.call.duration", "rpc.server.call.duration"])
         {

@@ -14,7 +14,6 @@ using Bench = Wetware.Bench.Rpc.Generated.Bench;
 public sealed class HeapCostTests(ITestOutputHelper output)
 {
     private const int Count = 20_000;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
     /// <summary>What floods send, by name. The question ids start at 1.</summary>
     private static readonly Dictionary<string, Action<Message.Builder, uint>> s_floods = new()
@@ -100,12 +99,8 @@ public sealed class HeapCostTests(ITestOutputHelper output)
 
     private static async Task UntilAsync(FloodPeer peer, Func<bool> holds)
     {
-        var began = TimeProvider.System.GetTimestamp();
-        while (!holds())
-        {
-            Assert.Null(peer.Connection.CloseReason);
-            Assert.True(TimeProvider.System.GetElapsedTime(began) < s_patience, "the connection did not get so far");
-            await Task.Delay(10);
-        }
+        var isReached = false;
+        await Eventually.TrueAsync(() => (isReached = holds()) || peer.Connection.CloseReason is not null);
+        Assert.True(isReached, $"the connection has closed: {peer.Connection.CloseReason}");
     }
 }

@@ -27,15 +27,10 @@ internal sealed class SpanCollector : IDisposable
     /// <summary>Waits for the given number of spans, and returns them by start time.</summary>
     public async Task<Activity[]> TakeAsync(int count)
     {
-        var watch = Stopwatch.StartNew();
-        while (_ended.Count < count)
-        {
-            Assert.True(
-                watch.Elapsed < TimeSpan.FromSeconds(10),
-                $"{count} spans were to come: {string.Join("; ", _ended.Select(Describe))}"
-            );
-            await Task.Delay(1, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(
+            () => _ended.Count >= count,
+            () => $"{count} spans were to come: {string.Join("; ", _ended.Select(Describe))}"
+        );
 
         var spans = _ended.OrderBy(span => span.StartTimeUtc).ToArray();
         Assert.True(spans.Length == count, $"{count} spans were to come: {string.Join("; ", spans.Select(Describe))}");

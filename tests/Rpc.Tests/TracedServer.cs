@@ -30,7 +30,7 @@ internal sealed class TracedServer : Bench.IServer
     {
         Began = Activity.Current;
         Carried = call.Untyped.Trace;
-        await Task.Delay(1);
+        await Task.Yield();
         WentOn = Activity.Current;
         call.Results.SetData(call.Params.Data.Span);
     }

@@ -184,15 +184,7 @@ public sealed class TurnTests
     private static async Task<Pair> OpenAsync(string place, SlowServer server) =>
         place == "memory" ? Pair.InMemory(server) : await Pair.SocketAsync(server, new IPEndPoint(IPAddress.Loopback, 0));
 
-    private static async Task StartedAsync(SlowServer server, int count)
-    {
-        var watch = System.Diagnostics.Stopwatch.StartNew();
-        while (Count(server) < count)
-        {
-            Assert.True(watch.Elapsed < s_patience, "a call did not start");
-            await Task.Yield();
-        }
-    }
+    private static Task StartedAsync(SlowServer server, int count) => Eventually.TrueAsync(() => Count(server) >= count);
 
     private static int Count(SlowServer server)
     {

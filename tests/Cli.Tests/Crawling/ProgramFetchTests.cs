@@ -130,9 +130,12 @@ public sealed class ProgramFetchTests
         );
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, cluster.ClientOptions);
+        await using var free = await ScriptedSite.StartAsync(static (_, _) => Results.StatusCode(200));
         var both = FetchTwiceAsync();
-        while (await Task.WhenAny(both, Task.Delay(300)) != both)
+        while (!both.IsCompleted)
         {
+            // A request that nothing holds back gets as far as this one to another host.
+            Assert.Equal("200 ", await FetchAsync(await client.OpenSessionAsync(["http=" + free.Authority]), free.Root));
             Interlocked.Increment(ref hours);
             await cluster.AdvanceAsync(TimeSpan.FromHours(1));
         }

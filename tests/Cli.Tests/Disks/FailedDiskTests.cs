@@ -45,10 +45,7 @@ public sealed class FailedDiskTests : IDisposable
 
         LimitFiles(node, "unlimited");
         await SaidAsync(node, "the node restarts: the disk of");
-        while (await node.StatusAsync() is not { IsReady: true })
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), Limit);
-        }
+        await Patience.Until(() => node.StatusAsync(), static status => status is { IsReady: true }, "the node to be ready");
 
         await using var again = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var same = await again.Session.Queues.OpenAsync("t", cancellationToken: Limit);

@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Sessions;
+using Wetware.Host.Tests.Hosting;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Tests.Admission;
@@ -172,12 +173,7 @@ public sealed class AdmissionTests : IDisposable
         await using var two = await _cluster.StartAsync("two", one);
         await using (await _cluster.StartAsync("three", one))
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
-            limit.CancelAfter(TimeSpan.FromSeconds(90));
-            while ((await one.Session.StatusAsync(limit.Token))[0].Voters.Length < 3)
-            {
-                await Task.Delay(50, limit.Token);
-            }
+            await one.UntilVotersAsync(3);
         }
 
         using var next = PeerKey.Create();

@@ -347,37 +347,15 @@ public sealed class PolicyTests : IDisposable
         await UntilPolicyAsync(two);
     }
 
-    private static async Task UntilReadyAsync(WetwareNode node)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
-        while ((await node.Session.StatusAsync(limit.Token))[0] is not { IsReady: true })
-        {
-            await Task.Delay(50, limit.Token);
-        }
-    }
+    private static Task UntilReadyAsync(WetwareNode node) =>
+        Eventually.TrueAsync(async () => (await node.Session.StatusAsync(Limit))[0].IsReady);
 
     /// <summary>Waits until a client has logged in again with other rights.</summary>
-    private static async Task UntilAsync(WetwareClient client, Func<AccountInfo, bool> isSo)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
-        while (!isSo(client.Session.Account))
-        {
-            await Task.WhenAny(client.Closed, Task.Delay(50, limit.Token));
-            limit.Token.ThrowIfCancellationRequested();
-        }
-    }
+    private static Task UntilAsync(WetwareClient client, Func<AccountInfo, bool> isSo) =>
+        Eventually.TrueAsync(() => isSo(client.Session.Account));
 
-    internal static async Task UntilPolicyAsync(WetwareNode node)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
-        while ((await node.Session.Members.GetPolicyAsync(limit.Token)).Source.Length == 0)
-        {
-            await Task.Delay(50, limit.Token);
-        }
-    }
+    internal static Task UntilPolicyAsync(WetwareNode node) =>
+        Eventually.TrueAsync(async () => (await node.Session.Members.GetPolicyAsync(Limit)).Source.Length > 0);
 
     private static async Task<string> DeniedAsync(Func<Task> action)
     {

@@ -42,7 +42,7 @@ public sealed class MigrationTests : IDisposable
         await using var node = await StartAsync(fixture.Folder);
         await node.WhenReadyAsync(Limit);
         var crawls = node.Session.Crawls;
-        await UntilAsync(async () => (await crawls.StatusAsync(3, Limit)).HasEnded);
+        await Eventually.TrueAsync(async () => (await crawls.StatusAsync(3, Limit)).HasEnded);
 
         Assert.Equal(expected[0], Describe(node));
         Assert.Equal(Lines(expected, "crawl 1"), await DescribeAsync(crawls, 1));
@@ -83,7 +83,7 @@ public sealed class MigrationTests : IDisposable
         await last.WhenReadyAsync(Limit);
 
         WetwareNode[] nodes = [behind, leader, last];
-        await UntilAsync(() =>
+        await Eventually.TrueAsync(() =>
             Task.FromResult(nodes.DistinctBy(static node => (node.Groups[0].Applied, node.Groups[0].Digest)).Count() == 1)
         );
         Assert.Equivalent(Lines(expected, "member"), nodes.Select(Describe), strict: true);
@@ -296,14 +296,6 @@ public sealed class MigrationTests : IDisposable
             {
                 await Task.Delay(100, Limit);
             }
-        }
-    }
-
-    private async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        while (!await condition())
-        {
-            await Task.Delay(20, Limit);
         }
     }
 }

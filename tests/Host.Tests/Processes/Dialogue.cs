@@ -31,14 +31,7 @@ internal sealed class Dialogue(RemoteProcess process, PipeWriter input, StreamRe
     }
 
     /// <summary>Polls for a state of which the cluster gives no signal.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (!await holds())
-        {
-            await Task.Delay(100, limit.Token);
-        }
-    }
+    public static Task UntilAsync(Func<Task<bool>> holds) => Eventually.TrueAsync(holds);
 
     public async Task<string> ReadAsync() => (await output.ReadLineAsync().WaitAsync(Patience))!;
 

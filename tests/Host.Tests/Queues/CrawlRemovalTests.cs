@@ -101,10 +101,7 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
             await crawls.PauseAsync(id, Limit);
         }
 
-        while ((await crawls.StatusAsync(id, Limit)).Retries == 0 && !other.Pending())
-        {
-            await Task.Delay(10, Limit);
-        }
+        await Eventually.TrueAsync(async () => (await crawls.StatusAsync(id, Limit)).Retries > 0 || other.Pending());
 
         await crawls.ResumeAsync(id, Limit);
         using var again = await other.AcceptSocketAsync(Limit).AsTask().WaitAsync(TimeSpan.FromMinutes(1), Limit);

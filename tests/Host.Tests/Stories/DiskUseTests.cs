@@ -9,7 +9,6 @@ public sealed class DiskUseTests : IDisposable
     private const long SegmentBytes = 64 << 20;
     private const long SmallFilesBytes = 1 << 20;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -67,13 +66,6 @@ public sealed class DiskUseTests : IDisposable
     }
 
     /// <summary>Waits until files were deleted, because there is no signal for this.</summary>
-    private async Task UntilDiskHoldsAsync(long bytesMax)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        while (DiskBytes > bytesMax)
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(started) < s_patience, $"{DiskBytes} bytes, not {bytesMax}");
-            await Task.Delay(20, Limit);
-        }
-    }
+    private Task UntilDiskHoldsAsync(long bytesMax) =>
+        Eventually.TrueAsync(() => DiskBytes <= bytesMax, () => $"{DiskBytes} bytes, not {bytesMax}");
 }

@@ -54,17 +54,9 @@ public sealed class MemberTests
 
     private static async Task<IReadOnlyList<MemberStatus>> UntilAsync(WetwareNode node, Predicate<IReadOnlyList<MemberStatus>> holds)
     {
-        while (true)
-        {
-            var changed = node.GroupsChanged;
-            var members = await MembersOf(node).ListAsync(Limit);
-            if (holds(members))
-            {
-                return members;
-            }
-
-            // The state of another node may change without a signal to this one.
-            await Task.WhenAny(changed, Task.Delay(100, Limit)).WaitAsync(s_patience, Limit);
-        }
+        // The state of another node may change without a signal to this one.
+        IReadOnlyList<MemberStatus> members = [];
+        await Eventually.TrueAsync(async () => holds(members = await MembersOf(node).ListAsync(Limit)));
+        return members;
     }
 }

@@ -9,8 +9,6 @@ namespace Wetware.Host.Tests.Stories;
 /// <summary>Three voters in this process, which stop and start again with their folders and addresses.</summary>
 internal sealed class RestartedCluster(WetwareOptions options) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
-
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;
     private readonly WetwareNode?[] _nodes = new WetwareNode?[3];
     private readonly string[] _addresses = [.. Enumerable.Range(0, 3).Select(static _ => $"/ip4/127.0.0.1/tcp/{Ports.Take()}")];
@@ -72,26 +70,21 @@ internal sealed class RestartedCluster(WetwareOptions options) : IAsyncDisposabl
 
     public async Task<bool> HasAsync(int node, string key) => await this[node].Session.Keys.GetAsync(key, Limit) is not null;
 
-    public async Task UntilAsync(int node, Predicate<GroupStatus> holds)
-    {
-        var since = TimeProvider.System.GetTimestamp();
-        while (!holds(this[node].Groups[0] with { Note = this[node].Note }))
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(since) < s_patience, $"node {node}: {this[node].Groups[0]} {this[node].Note}");
-            // A note changes without a signal.
-            await Task.WhenAny(this[node].GroupsChanged, Task.Delay(100, Limit));
-        }
-    }
+    /// <summary>Polls, because a note changes without a signal.</summary>
+    public Task UntilAsync(int node, Predicate<GroupStatus> holds) =>
+        Eventually.TrueAsync(
+            () => holds(this[node].Groups[0] with { Note = this[node].Note }),
+            () => $"node {node}: {this[node].Groups[0]} {this[node].Note}"
+        );
 
     /// <summary>Waits until a node that is starting refuses logins for a reason.</summary>
     public Task UntilRefusedAsync(int node, string reason, Task start) =>
-        Processes.Dialogue.UntilAsync(async () =>
+        Eventually.TrueAsync(async () =>
         {
             Assert.False(start.IsCompleted);
             var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
                 WetwareClient.ConnectAsync(Options(node).Listen, WetwareClientOptions.Default)
             );
-            await Task.WhenAny(start, Task.Delay(200));
             return refused.Message.Contains(reason, StringComparison.Ordinal);
         });
 
