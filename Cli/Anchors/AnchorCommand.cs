@@ -29,28 +29,17 @@ internal static class AnchorCommand
         };
         var json = SharedOptions.Json();
         var command = new Command("ls", "Print the paths directly below an anchor.") { path, json };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async (anchors, stop) =>
-                    {
-                        var above = parsed.GetValue(path)!.TrimEnd('/');
-                        foreach (var name in await anchors.ListAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false))
-                        {
-                            var shown = above.Length == 0 && PeerId.TryParse(name, out var peer) ? NodeName.Of(peer) : name;
-                            Console.WriteLine(
-                                parsed.GetValue(json) ? JsonSerializer.Serialize(new { path = $"{above}/{name}" }) : $"{above}/{shown}"
-                            );
-                        }
+        return Connected(command, async (parsed, anchors, stop) =>
+        {
+            var above = parsed.GetValue(path)!.TrimEnd('/');
+            foreach (var name in await anchors.ListAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false))
+            {
+                var shown = above.Length == 0 && PeerId.TryParse(name, out var peer) ? NodeName.Of(peer) : name;
+                Console.WriteLine(parsed.GetValue(json) ? JsonSerializer.Serialize(new { path = $"{above}/{name}" }) : $"{above}/{shown}");
+            }
 
-                        return ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+            return ExitCode.Success;
+        });
     }
 
     private static Command Get()
@@ -58,47 +47,38 @@ internal static class AnchorCommand
         var path = Path();
         var json = SharedOptions.Json();
         var command = new Command("get", "Print the value of an anchor. The exit code is 4 if there is none.") { path, json };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async (anchors, stop) =>
-                    {
-                        using var value = await anchors.LoadAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false);
-                        if (parsed.GetValue(json))
+        return Connected(command, async (parsed, anchors, stop) =>
+        {
+            using var value = await anchors.LoadAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false);
+            if (parsed.GetValue(json))
+            {
+                Console.WriteLine(
+                    JsonSerializer.Serialize(
+                        new
                         {
-                            Console.WriteLine(
-                                JsonSerializer.Serialize(
-                                    new
-                                    {
-                                        kind = value.Kind.ToString(),
-                                        version = value.Version,
-                                        data = value.Kind == AnchorKind.Data ? Encoding.UTF8.GetString(value.Data.Span) : null,
-                                    }
-                                )
-                            );
+                            kind = value.Kind.ToString(),
+                            version = value.Version,
+                            data = value.Kind == AnchorKind.Data ? Encoding.UTF8.GetString(value.Data.Span) : null,
                         }
-                        else if (value.Kind == AnchorKind.Empty)
-                        {
-                            throw new WetwareException(FailureReason.NotFound, $"{parsed.GetValue(path)} has no value");
-                        }
-                        else if (value.Kind == AnchorKind.Data)
-                        {
-                            using var output = new ProgramOutput();
-                            await output.WriteAsync(value.Data, stop).ConfigureAwait(false);
-                        }
-                        else
-                        {
-                            Console.WriteLine($"<{value.Kind}>");
-                        }
+                    )
+                );
+            }
+            else if (value.Kind == AnchorKind.Empty)
+            {
+                throw new WetwareException(FailureReason.NotFound, $"{parsed.GetValue(path)} has no value");
+            }
+            else if (value.Kind == AnchorKind.Data)
+            {
+                using var output = new ProgramOutput();
+                await output.WriteAsync(value.Data, stop).ConfigureAwait(false);
+            }
+            else
+            {
+                Console.WriteLine($"<{value.Kind}>");
+            }
 
-                        return value.Kind == AnchorKind.Empty ? ExitCode.NotFound : ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+            return value.Kind == AnchorKind.Empty ? ExitCode.NotFound : ExitCode.Success;
+        });
     }
 
     private static Command Put()
@@ -107,65 +87,41 @@ internal static class AnchorCommand
         var value = new Argument<string?>("value") { Description = "The data. [default: standard input]", Arity = ArgumentArity.ZeroOrOne };
         var overwrite = new Option<bool>("--overwrite") { Description = "Replace the value if there is one; otherwise the command fails." };
         var command = new Command("put", "Store data in an anchor.") { path, value, overwrite };
-        var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async (anchors, stop) =>
-                    {
-                        var data = parsed.GetValue(value) is { } text
-                            ? Encoding.UTF8.GetBytes(text)
-                            : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
-                        if (!await anchors.StoreAsync(parsed.GetValue(path)!, data, parsed.GetValue(overwrite), stop).ConfigureAwait(false))
-                        {
-                            throw new CommandException($"{parsed.GetValue(path)} already has a value; use --overwrite to replace it");
-                        }
+        return Connected(command, async (parsed, anchors, stop) =>
+        {
+            var data = parsed.GetValue(value) is { } text
+                ? Encoding.UTF8.GetBytes(text)
+                : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
+            if (!await anchors.StoreAsync(parsed.GetValue(path)!, data, parsed.GetValue(overwrite), stop).ConfigureAwait(false))
+            {
+                throw new CommandException($"{parsed.GetValue(path)} already has a value; use --overwrite to replace it");
+            }
 
-                        result.Print(parsed, new { path = parsed.GetValue(path), size = data.Length });
-                        return ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+            result.Print(parsed, new { path = parsed.GetValue(path), size = data.Length });
+            return ExitCode.Success;
+        });
     }
 
     private static Command Remove()
     {
         var path = Path();
         var command = new Command("rm", "Remove the value of an anchor.") { path };
-        var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async (anchors, stop) =>
-                    {
-                        await anchors.ClearAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false);
-                        result.Print(parsed, new { path = parsed.GetValue(path), deleted = true });
-                        return ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+        return Connected(command, async (parsed, anchors, stop) =>
+        {
+            await anchors.ClearAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false);
+            result.Print(parsed, new { path = parsed.GetValue(path), deleted = true });
+            return ExitCode.Success;
+        });
     }
 
     private static Argument<string> Path() =>
         new("path") { Description = "Such as /<node>/some/name, with a node's name or peer id from 'ww ls'." };
 
-    private static async Task<int> WithAsync(
-        Connector connector,
-        Func<AnchorClient, CancellationToken, Task<int>> run,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        return await RequestTimeout
-            .WithinAsync(connector.Timeout, stop => run(client.Session.Anchors, stop), cancellationToken)
-            .ConfigureAwait(false);
-    }
+    /// <summary>The timeout applies to the whole work.</summary>
+    private static Command Connected(Command command, Func<ParseResult, AnchorClient, CancellationToken, Task<int>> run) =>
+        ConnectOptions.ConnectedWithExitCode(command, (parsed, client, timeout, stop) =>
+            RequestTimeout.WithinAsync(timeout, limit => run(parsed, client.Session.Anchors, limit), stop)
+        );
 }

@@ -50,28 +50,21 @@ internal static class ChannelCommand
             items,
             bytes,
         };
-        var connect = ConnectOptions.AddTo(command);
         var line = ResultLine.ByFlag(command);
         command.Validators.Add(result => NotNegative(result, items.Name, result.GetValue(items)));
         command.Validators.Add(result => NotNegative(result, bytes.Name, result.GetValue(bytes)));
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async node =>
-                    {
-                        using var made = await node.AskAsync(
-                                (channels, stop) =>
-                                    channels.MakeAtAsync(parsed.GetValue(path)!, parsed.GetValue(items), parsed.GetValue(bytes), stop)
-                            )
-                            .ConfigureAwait(false);
-                        line.Print(parsed, new { path = parsed.GetValue(path) });
-                        return ExitCode.Success;
-                    },
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, cancellationToken) =>
+        {
+            using var made = await RequestTimeout
+                .WithinAsync(
+                    timeout,
+                    stop =>
+                        client.Session.Channels.MakeAtAsync(parsed.GetValue(path)!, parsed.GetValue(items), parsed.GetValue(bytes), stop),
                     cancellationToken
                 )
-        );
-        return command;
+                .ConfigureAwait(false);
+            line.Print(parsed, new { path = parsed.GetValue(path) });
+        });
     }
 
     private static Command Send()
@@ -91,7 +84,6 @@ internal static class ChannelCommand
             lines,
             wait,
         };
-        var connect = ConnectOptions.AddTo(command);
         var line = ResultLine.ByFlag(command);
         command.Validators.Add(result =>
         {
@@ -100,28 +92,18 @@ internal static class ChannelCommand
                 result.AddError("--lines reads standard input, so it excludes a value.");
             }
         });
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async node =>
-                    {
-                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
-                            .ConfigureAwait(false);
-                        var sent = 0L;
-                        await foreach (var data in ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
-                        {
-                            await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
-                            sent++;
-                        }
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, cancellationToken) =>
+        {
+            using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
+            var sent = 0L;
+            await foreach (var data in ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
+            {
+                await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
+                sent++;
+            }
 
-                        line.Print(parsed, new { path = parsed.GetValue(path), sent });
-                        return ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+            line.Print(parsed, new { path = parsed.GetValue(path), sent });
+        });
     }
 
     /// <summary>The values from the command line or from standard input, as a whole or line by line.</summary>
@@ -177,71 +159,47 @@ internal static class ChannelCommand
             json,
             wait,
         };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async node =>
-                    {
-                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
-                            .ConfigureAwait(false);
-                        var wanted = parsed.GetValue(count);
-                        for (var seen = 0ul; wanted == 0 || seen < wanted; seen++)
-                        {
-                            try
-                            {
-                                using var item = await WaitAsync(
-                                        parsed.GetValue(wait),
-                                        "nothing was sent",
-                                        channel.ReceiveAsync,
-                                        cancellationToken
-                                    )
-                                    .ConfigureAwait(false);
-                                Print(item, parsed.GetValue(hex), parsed.GetValue(json));
-                            }
-                            catch (RemoteChannelClosedException) when (wanted == 0)
-                            {
-                                return ExitCode.Success;
-                            }
-                        }
-
-                        return ExitCode.Success;
-                    },
-                    cancellationToken
-                )
-        );
-        return command;
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, cancellationToken) =>
+        {
+            using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
+            var wanted = parsed.GetValue(count);
+            for (var seen = 0ul; wanted == 0 || seen < wanted; seen++)
+            {
+                try
+                {
+                    using var item = await WaitAsync(parsed.GetValue(wait), "nothing was sent", channel.ReceiveAsync, cancellationToken)
+                        .ConfigureAwait(false);
+                    Print(item, parsed.GetValue(hex), parsed.GetValue(json));
+                }
+                catch (RemoteChannelClosedException) when (wanted == 0)
+                {
+                    return;
+                }
+            }
+        });
     }
 
     private static Command Close()
     {
         var path = Path();
         var command = new Command("close", "Close a channel for new values. Values in its buffer can still be received.") { path };
-        var connect = ConnectOptions.AddTo(command);
         var line = ResultLine.ByFlag(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                WithAsync(
-                    connect.Read(parsed),
-                    async node =>
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, cancellationToken) =>
+        {
+            using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
+            await RequestTimeout
+                .WithinAsync(
+                    timeout,
+                    async stop =>
                     {
-                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
-                            .ConfigureAwait(false);
-                        return await node.AskAsync(
-                                async (_, stop) =>
-                                {
-                                    await channel.CloseAsync(stop).ConfigureAwait(false);
-                                    line.Print(parsed, new { path = parsed.GetValue(path), closed = true });
-                                    return ExitCode.Success;
-                                }
-                            )
-                            .ConfigureAwait(false);
+                        await channel.CloseAsync(stop).ConfigureAwait(false);
+                        return true;
                     },
                     cancellationToken
                 )
-        );
-        return command;
+                .ConfigureAwait(false);
+            line.Print(parsed, new { path = parsed.GetValue(path), closed = true });
+        });
     }
 
     private static void Print(ChannelItem item, bool hex, bool json)
@@ -307,16 +265,6 @@ internal static class ChannelCommand
         }
     }
 
-    private static async Task<int> WithAsync(Connector connector, Func<Node, Task<int>> run, CancellationToken cancellationToken)
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        return await run(new Node(client.Session.Channels, connector.Timeout, cancellationToken)).ConfigureAwait(false);
-    }
-
-    /// <summary>The connected node, and the timeout for requests that do not wait for other clients.</summary>
-    private sealed record Node(ChannelClient Channels, TimeSpan Timeout, CancellationToken Cancellation)
-    {
-        public Task<T> AskAsync<T>(Func<ChannelClient, CancellationToken, Task<T>> ask) =>
-            RequestTimeout.WithinAsync(Timeout, stop => ask(Channels, stop), Cancellation);
-    }
+    private static Task<RemoteChannel> OpenAsync(WetwareClient client, string path, TimeSpan timeout, CancellationToken stop) =>
+        RequestTimeout.WithinAsync(timeout, limit => client.Session.Channels.OpenAsync(path, limit), stop);
 }

@@ -47,7 +47,18 @@ internal sealed class ConnectOptions
     /// <summary>Adds the options to a command that needs one connection.</summary>
     /// <param name="command">The command.</param>
     /// <param name="run">Its work. The duration limits each answer of the node.</param>
-    public static Command Connected(Command command, Func<ParseResult, WetwareClient, TimeSpan, CancellationToken, Task> run)
+    public static Command Connected(Command command, Func<ParseResult, WetwareClient, TimeSpan, CancellationToken, Task> run) =>
+        ConnectedWithExitCode(command, async (parsed, client, timeout, cancellationToken) =>
+        {
+            await run(parsed, client, timeout, cancellationToken).ConfigureAwait(false);
+            return ExitCode.Success;
+        });
+
+    /// <summary>Like <see cref="Connected"/>, for work that returns the exit code.</summary>
+    public static Command ConnectedWithExitCode(
+        Command command,
+        Func<ParseResult, WetwareClient, TimeSpan, CancellationToken, Task<int>> run
+    )
     {
         var connect = AddTo(command);
         command.SetAction(
@@ -55,8 +66,7 @@ internal sealed class ConnectOptions
             {
                 var connector = connect.Read(parsed);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-                await run(parsed, client, connector.Timeout, cancellationToken).ConfigureAwait(false);
-                return ExitCode.Success;
+                return await run(parsed, client, connector.Timeout, cancellationToken).ConfigureAwait(false);
             }
         );
         return command;

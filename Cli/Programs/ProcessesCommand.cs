@@ -13,14 +13,11 @@ internal static class ProcessesCommand
     {
         var json = SharedOptions.Json();
         var command = new Command("ps", "List the running programs of a node, parents before their children.") { json };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(json), cancellationToken));
-        return command;
+        return ConnectOptions.Connected(command, (parsed, client, _, stop) => RunAsync(client, parsed.GetValue(json), stop));
     }
 
-    private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
+    private static async Task RunAsync(WetwareClient client, bool json, CancellationToken cancellationToken)
     {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var processes = await client.Session.Processes.ListAsync(cancellationToken).ConfigureAwait(false);
         if (!json)
         {
@@ -31,8 +28,6 @@ internal static class ProcessesCommand
         {
             Console.WriteLine(json ? Json(process) : Text(process));
         }
-
-        return ExitCode.Success;
     }
 
     private static string Text(ProcessInfo process) =>

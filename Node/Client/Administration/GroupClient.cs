@@ -199,5 +199,5 @@ public sealed class GroupClient
     }
 
     private Task<T> AskAsync<T>(Func<MemberAdmin.Client, Task<T>> ask, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Members), cancellationToken), cancellationToken);
+        _source.CallAsync(services => ask(services.Members), cancellationToken);
 }

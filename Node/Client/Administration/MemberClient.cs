@@ -151,5 +151,5 @@ public sealed class MemberClient
 
     /// <summary>Makes a call that has the same effect when it is repeated on another node.</summary>
     private Task<T> AskAsync<T>(Func<MemberAdmin.Client, Task<T>> ask, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Members), cancellationToken), cancellationToken);
+        _source.CallAsync(services => ask(services.Members), cancellationToken);
 }

@@ -23,16 +23,12 @@ public sealed class UpgradeClient
     public Task<UpgradeStatus> FinalizeAsync(CancellationToken cancellationToken = default) => AskAsync(finalize: true, cancellationToken);
 
     private Task<UpgradeStatus> AskAsync(bool finalize, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(
-            () =>
-                _source.AskAsync(
-                    async services =>
-                    {
-                        using var answer = services.Members.Upgrade(finalize, cancellationToken);
-                        return UpgradeStatus.Read((await answer.ConfigureAwait(false)).Status);
-                    },
-                    cancellationToken
-                ),
+        _source.CallAsync(
+            async services =>
+            {
+                using var answer = services.Members.Upgrade(finalize, cancellationToken);
+                return UpgradeStatus.Read((await answer.ConfigureAwait(false)).Status);
+            },
             cancellationToken
         );
 }

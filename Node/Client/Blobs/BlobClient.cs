@@ -134,5 +134,5 @@ public sealed class BlobClient
         AskAsync(blobs => BlockAsync(blobs, cid, root, cancellationToken), cancellationToken);
 
     private Task<T> AskAsync<T>(Func<BlobStore.Client, Task<T>> ask, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Blobs), cancellationToken), cancellationToken);
+        _source.CallAsync(services => ask(services.Blobs), cancellationToken);
 }

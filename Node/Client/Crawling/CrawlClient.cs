@@ -220,7 +220,7 @@ public sealed class CrawlClient
     }
 
     private Task<T> AskAsync<T>(Func<GrantedServices, Task<T>> ask, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => _source.AskAsync(ask, cancellationToken), cancellationToken);
+        _source.CallAsync(ask, cancellationToken);
 
     private Task<ulong> CreateAsync(CrawlRequest request, bool isLoading, CancellationToken cancellationToken) =>
         RpcFailures.TranslateAsync(

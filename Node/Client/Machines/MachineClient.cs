@@ -37,7 +37,7 @@ public sealed class MachineClient
     /// <exception cref="WetwareException">The node refused, was lost, or has no quorum.</exception>
     public Task<IReadOnlyList<MachineInfo>> ListAsync(CancellationToken cancellationToken = default)
     {
-        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+        return _source.CallAsync(AskAsync, cancellationToken);
 
         async Task<IReadOnlyList<MachineInfo>> AskAsync(GrantedServices services)
         {

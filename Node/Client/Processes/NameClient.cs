@@ -72,5 +72,5 @@ public sealed class NameClient
     private static ProcessAddress? Address(ulong node, ulong process) => node == 0 ? null : new ProcessAddress(new ServerId(node), process);
 
     private Task<T> AskAsync<T>(Func<ProcessNames.Client, Task<T>> ask, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Names), cancellationToken), cancellationToken);
+        _source.CallAsync(services => ask(services.Names), cancellationToken);
 }

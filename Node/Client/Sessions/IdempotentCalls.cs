@@ -33,6 +33,13 @@ internal static class IdempotentCalls
         }
     }
 
+    /// <summary>Like <see cref="AskAsync"/>, and turns the failures of RPC into those of the client's API.</summary>
+    public static Task<T> CallAsync<T>(
+        this ISessionSource source,
+        Func<GrantedServices, Task<T>> ask,
+        CancellationToken cancellationToken
+    ) => RpcFailures.TranslateAsync(() => source.AskAsync(ask, cancellationToken), cancellationToken);
+
     /// <summary>Waits for the next node after a call has failed.</summary>
     /// <returns>False if no other node would answer it.</returns>
     /// <exception cref="Core.WetwareException">The node does not know the call, or no node answered in time.</exception>

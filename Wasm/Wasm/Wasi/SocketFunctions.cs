@@ -12,14 +12,14 @@ internal sealed class SocketFunctions(DescriptorTable descriptors)
     public void Define(Imports imports) =>
         imports
             .Function(ModuleName, "sock_read", (IInstance guest, int address, int count, int result) =>
-                (int)Read(guest, address, count, result)
+                (int)Transfer(guest, address, count, result, isWrite: false)
             )
             .Function(ModuleName, "sock_write", (IInstance guest, int address, int count, int result) =>
-                (int)Write(guest, address, count, result)
+                (int)Transfer(guest, address, count, result, isWrite: true)
             )
             .Function(ModuleName, "sock_close", () => (int)descriptors.Close(WasiProcess.SocketDescriptorNumber));
 
-    private Errno Read(IInstance guest, int address, int count, int result)
+    private Errno Transfer(IInstance guest, int address, int count, int result, bool isWrite)
     {
         var memory = new GuestMemory(guest);
         if (!memory.Span(address, count, out var buffer))
@@ -32,24 +32,9 @@ internal sealed class SocketFunctions(DescriptorTable descriptors)
             return Errno.BadF;
         }
 
-        var errno = socket.Read(buffer, guest.Store.Stopping, out var moved);
-        return !memory.Write32(result, moved) ? Errno.Fault : errno;
-    }
-
-    private Errno Write(IInstance guest, int address, int count, int result)
-    {
-        var memory = new GuestMemory(guest);
-        if (!memory.Span(address, count, out var buffer))
-        {
-            return Errno.Fault;
-        }
-
-        if (descriptors.Find(WasiProcess.SocketDescriptorNumber) is not SocketDescriptor socket)
-        {
-            return Errno.BadF;
-        }
-
-        var errno = socket.Write(buffer, guest.Store.Stopping, out var moved);
+        var errno = isWrite
+            ? socket.Write(buffer, guest.Store.Stopping, out var moved)
+            : socket.Read(buffer, guest.Store.Stopping, out moved);
         return !memory.Write32(result, moved) ? Errno.Fault : errno;
     }
 }

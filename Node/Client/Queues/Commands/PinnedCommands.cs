@@ -109,44 +109,30 @@ internal sealed class PinnedCommands : IQueueCommands
     /// <summary>Waits until a queue may have a message to lease, or until the time is over. Writes nothing to the log.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
     public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan time, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(
-            () =>
-                _source.AskAsync(
-                    async services =>
-                    {
-                        using var answer = services.Queue.AwaitReady(
-                            queue.Value,
-                            (uint)time.TotalMilliseconds,
-                            queue.Group.Value,
-                            cancellationToken
-                        );
-                        return (await answer.ConfigureAwait(false)).Ready;
-                    },
+        _source.CallAsync(
+            async services =>
+            {
+                using var answer = services.Queue.AwaitReady(
+                    queue.Value,
+                    (uint)time.TotalMilliseconds,
+                    queue.Group.Value,
                     cancellationToken
-                ),
+                );
+                return (await answer.ConfigureAwait(false)).Ready;
+            },
             cancellationToken
         );
 
     /// <summary>Waits until a queue has had a message at an offset, or until the time is over. Writes nothing to the log.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
     public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan time, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(
-            () =>
-                _source.AskAsync(
-                    async services =>
-                    {
-                        var milliseconds = (uint)time.TotalMilliseconds;
-                        using var answer = services.Queue.AwaitOffset(
-                            queue.Value,
-                            offset,
-                            milliseconds,
-                            queue.Group.Value,
-                            cancellationToken
-                        );
-                        return (await answer.ConfigureAwait(false)).Reached;
-                    },
-                    cancellationToken
-                ),
+        _source.CallAsync(
+            async services =>
+            {
+                var milliseconds = (uint)time.TotalMilliseconds;
+                using var answer = services.Queue.AwaitOffset(queue.Value, offset, milliseconds, queue.Group.Value, cancellationToken);
+                return (await answer.ConfigureAwait(false)).Reached;
+            },
             cancellationToken
         );
 
@@ -156,22 +142,13 @@ internal sealed class PinnedCommands : IQueueCommands
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        return RpcFailures.TranslateAsync(
-            () =>
-                _source.AskAsync(
-                    async services =>
-                    {
-                        var milliseconds = (uint)time.TotalMilliseconds;
-                        using var answer = services.Queue.AwaitChanges(
-                            bytes.WrittenSpan,
-                            milliseconds,
-                            query.Queue.Group.Value,
-                            cancellationToken
-                        );
-                        return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
-                    },
-                    cancellationToken
-                ),
+        return _source.CallAsync(
+            async services =>
+            {
+                var milliseconds = (uint)time.TotalMilliseconds;
+                using var answer = services.Queue.AwaitChanges(bytes.WrittenSpan, milliseconds, query.Queue.Group.Value, cancellationToken);
+                return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
+            },
             cancellationToken
         );
     }
@@ -181,7 +158,7 @@ internal sealed class PinnedCommands : IQueueCommands
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(command, 0, 0, bytes);
-        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+        return _source.CallAsync(AskAsync, cancellationToken);
 
         async Task<QueueReply> AskAsync(GrantedServices services)
         {
@@ -195,7 +172,7 @@ internal sealed class PinnedCommands : IQueueCommands
     /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
     public Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
     {
-        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+        return _source.CallAsync(AskAsync, cancellationToken);
 
         async Task<List<(string Name, QueueId Id)>> AskAsync(GrantedServices services)
         {

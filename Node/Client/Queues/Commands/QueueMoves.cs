@@ -121,11 +121,7 @@ internal sealed class QueueMoves(ISessionSource source)
 
     private Task Share(GroupId group) => _asking.AddOrUpdate(group, AskAsync, (_, last) => last.IsCompleted ? AskAsync(group) : last);
 
-    private Task AskAsync(GroupId group) =>
-        RpcFailures.TranslateAsync(
-            () => source.AskAsync(services => ReadAsync(services, group), CancellationToken.None),
-            CancellationToken.None
-        );
+    private Task AskAsync(GroupId group) => source.CallAsync(services => ReadAsync(services, group), CancellationToken.None);
 
     private async Task<bool> ReadAsync(GrantedServices services, GroupId group)
     {

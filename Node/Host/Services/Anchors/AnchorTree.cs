@@ -107,22 +107,8 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     }
 
     /// <summary>Stores a value, and takes ownership if it succeeds.</summary>
-    public bool TryStore(AnchorNode node, in Register value, bool overwrite)
-    {
-        Register old;
-        lock (_lock)
-        {
-            if (!overwrite && !node.Value.IsNull)
-            {
-                return false;
-            }
-
-            old = Replace(node, value);
-        }
-
-        old.Dispose();
-        return true;
-    }
+    public bool TryStore(AnchorNode node, in Register value, bool overwrite) =>
+        TryReplace(node, value, overwrite, static (node, overwrite) => overwrite || node.Value.IsNull);
 
     /// <summary>Stores a value, takes ownership of it, and returns the previous one.</summary>
     public Register Swap(AnchorNode node, in Register value)
@@ -134,30 +120,19 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     }
 
     /// <summary>Replaces the value if it equals another one. Takes ownership of the new value if it succeeds.</summary>
-    public bool TryExchange(AnchorNode node, in Register expected, in Register value)
-    {
-        Register old;
-        lock (_lock)
-        {
-            if (!node.Value.IsSame(expected))
-            {
-                return false;
-            }
-
-            old = Replace(node, value);
-        }
-
-        old.Dispose();
-        return true;
-    }
+    public bool TryExchange(AnchorNode node, in Register expected, in Register value) =>
+        TryReplace(node, value, expected, static (node, expected) => node.Value.IsSame(expected));
 
     /// <summary>Replaces the value if it still has a version. Takes ownership of the new value if it succeeds.</summary>
-    public bool TryUpdate(AnchorNode node, ulong version, in Register value)
+    public bool TryUpdate(AnchorNode node, ulong version, in Register value) =>
+        TryReplace(node, value, version, static (node, version) => node.Version == version);
+
+    private bool TryReplace<T>(AnchorNode node, in Register value, T expected, Func<AnchorNode, T, bool> holds)
     {
         Register old;
         lock (_lock)
         {
-            if (node.Version != version)
+            if (!holds(node, expected))
             {
                 return false;
             }
