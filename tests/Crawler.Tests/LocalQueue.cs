@@ -78,17 +78,20 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)
     {
         Waits.Writer.TryWrite(true);
-        while (NextCommand() is { } next)
+        while (true)
         {
-            await next.WaitAsync(cancellationToken);
-        }
-
-        Task? NextCommand()
-        {
+            Task next;
             lock (_lock)
             {
-                return keys.All(key => _machine.RevisionOf(key.Key.Span) == key.Revision) ? _applied.Task : null;
+                if (keys.Any(key => _machine.RevisionOf(key.Key.Span) != key.Revision))
+                {
+                    return;
+                }
+
+                next = _applied.Task;
             }
+
+            await next.WaitAsync(cancellationToken);
         }
     }
 
