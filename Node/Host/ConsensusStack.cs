@@ -261,7 +261,7 @@ internal sealed class ConsensusStack : IDisposable
     )
     {
         var (directory, last, isFresh) = (new MemberDirectory(), stored.StoredLast, ConsensusStore.IsEmpty(stored));
-        var loop = new RaftLoop(server, options.RaftTick, logger);
+        var loop = new RaftLoop(server, options.RaftTick, options.Clock, logger);
         var thread = new LogThread(loop);
         var writer = new LogWriter(log, thread, logger);
         var links = new RaftLinks(

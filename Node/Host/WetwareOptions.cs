@@ -39,6 +39,9 @@ public sealed record WetwareOptions
     /// <inheritdoc cref="Client.Net.Dialer.Network"/>
     internal Client.Net.INetwork? Network { get; init; }
 
+    /// <summary>The system's clock, from which the time of the cluster starts. Tests play other dates with it.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";

@@ -32,7 +32,7 @@ internal sealed class LoopMember : IMessageTransport, IDisposable
     public LoopMember(NodeId id, NodeId[] voters, string? folder, Func<NodeId, LoopMember> find)
     {
         (_find, _queues) = (find, new PeerQueues(this));
-        Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(50), NullLogger.Instance);
+        Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(50), TimeProvider.System, NullLogger.Instance);
         var state = new ArrayBufferWriter<byte>();
         new MemberDirectory().Save(state);
         Machine.Capture().WriteTo(state);

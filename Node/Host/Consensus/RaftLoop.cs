@@ -36,12 +36,12 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private ILogWriter _log = null!;
     private PeerQueues _queues = null!;
 
-    public RaftLoop(ServerId process, TimeSpan tick, ILogger logger)
+    public RaftLoop(ServerId process, TimeSpan tick, TimeProvider clock, ILogger logger)
     {
         (_process, _tick) = (process, tick);
         (_logger, _pace) = (logger, new TickPace(tick));
         _loop = new EventLoop<RaftEvent>("raft", this, tick, callerTurnsMax: Turns.Max);
-        _clock = new ClockMonitor(TimeProvider.System, logger);
+        _clock = new ClockMonitor(clock, logger);
     }
 
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>

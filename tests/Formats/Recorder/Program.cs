@@ -49,10 +49,10 @@ FixtureArchive.Pack(Path.GetDirectoryName(backup)!, Path.Combine(fixture, "backu
 Save("digests", digests);
 Save("folder-stored", StoredItems.OfFolder(data));
 Save("backup-stored", StoredItems.OfBackup(backup));
-Save("folder-served", await ServedItems.ListAsync(data, hasBlobs: true, limit));
+Save("folder-served", await ServedItems.ListAsync(ServedItems.Options(data), hasBlobs: true, limit));
 var restored = Path.Combine(scratch, "restored");
 Restorer.Restore(backup, ServedItems.Options(restored));
-Save("backup-served", await ServedItems.ListAsync(restored, hasBlobs: ItemText.FormatOf(data) > 3, limit));
+Save("backup-served", await ServedItems.ListAsync(ServedItems.Options(restored), hasBlobs: ItemText.FormatOf(data) > 3, limit));
 Directory.Delete(scratch, recursive: true);
 Console.WriteLine($"recorded {fixture}");
 

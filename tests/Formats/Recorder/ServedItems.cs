@@ -6,8 +6,8 @@ using static Wetware.Formats.ItemText;
 namespace Wetware.Formats;
 
 /// <summary>
-/// Starts a node on a data folder, lists what clients get from it, and continues its work. The result does not depend on the date. The
-/// recorder and the tests share this code, which uses the public API only.
+/// Starts a node on a data folder, lists what clients get from it, and continues its work. The result holds until the first stored lease
+/// expires. The recorder and the tests share this code, which uses the public API only.
 /// </summary>
 internal static class ServedItems
 {
@@ -20,11 +20,12 @@ internal static class ServedItems
             Machines = [MachineItems.Registration],
         };
 
-    public static async Task<List<string>> ListAsync(string dataFolder, bool hasBlobs, CancellationToken limit)
+    public static async Task<List<string>> ListAsync(WetwareOptions options, bool hasBlobs, CancellationToken limit)
     {
         // A node that was alone a moment ago does not wait for a leader.
-        await File.WriteAllTextAsync(Path.Combine(dataFolder, "alone"), Line($"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}"), limit);
-        await using var node = await WetwareNode.StartAsync(Options(dataFolder), cancellationToken: limit);
+        var alone = Path.Combine(options.DataFolder, "alone");
+        await File.WriteAllTextAsync(alone, Line($"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}"), limit);
+        await using var node = await WetwareNode.StartAsync(options, cancellationToken: limit);
         await node.WhenReadyAsync(limit);
         var (session, items) = (node.Session, new List<string>());
         var queues = (await session.Queues.ListAsync(limit)).Select(static queue => queue.Name).Order(StringComparer.Ordinal);
@@ -59,7 +60,7 @@ internal static class ServedItems
         items.Add(Line($"queue {queue.Name} in group {queue.Group} {StoredItems.Describe(queue.Options)}"));
         await foreach (var (offset, state, attempts, payload, headers, priority) in queue.ScanAsync(cancellationToken: limit))
         {
-            // A lease lasts a day at most.
+            // The recorded lists do not tell these states apart.
             var lasting = state == MessageState.Leased ? MessageState.Ready : state;
             items.Add(Line($"  message {offset} {lasting} attempts {attempts} priority {priority} {Show(payload)} {Show(headers)}"));
         }

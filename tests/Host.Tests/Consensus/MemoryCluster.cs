@@ -115,7 +115,7 @@ internal sealed class MemoryCluster : IDisposable
                 }
             );
             Campaign = () => Loop!.Post(new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = (Action)node.Campaign });
-            Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(10), NullLogger.Instance);
+            Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(10), TimeProvider.System, NullLogger.Instance);
             Group = new RaftGroup(
                 MemoryCluster.Group,
                 node,

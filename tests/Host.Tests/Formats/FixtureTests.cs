@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Formats;
 using Wetware.Host.Backup;
 
@@ -35,7 +36,7 @@ public sealed class FixtureTests : IDisposable
 
         Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
         Assert.Equal(fixture.Expected("folder-stored"), StoredItems.OfFolder(fixture.Folder));
-        Assert.Equal(fixture.Expected("folder-served"), await ServedItems.ListAsync(fixture.Folder, hasBlobs: true, _limit.Token));
+        Assert.Equal(fixture.Expected("folder-served"), await ServeAsync(fixture.Folder, hasBlobs: true));
         Assert.Equal(format, ItemText.FormatOf(fixture.Folder));
     }
 
@@ -50,6 +51,13 @@ public sealed class FixtureTests : IDisposable
         Restorer.Restore(backup, ServedItems.Options(restored));
 
         // Backups of format 3 have no blobs.
-        Assert.Equal(fixture.Expected("backup-served"), await ServedItems.ListAsync(restored, hasBlobs: format > 3, _limit.Token));
+        Assert.Equal(fixture.Expected("backup-served"), await ServeAsync(restored, hasBlobs: format > 3));
     }
+
+    /// <summary>
+    /// With a clock before the recording, the cluster continues at the time of its last command. So no stored lease has expired, whatever
+    /// the date is.
+    /// </summary>
+    private Task<List<string>> ServeAsync(string folder, bool hasBlobs) =>
+        ServedItems.ListAsync(ServedItems.Options(folder) with { Clock = new FakeTimeProvider() }, hasBlobs, _limit.Token);
 }
