@@ -21,6 +21,7 @@ public sealed class PassedOnTests : IDisposable
     {
         await using var node = await _cluster.StartAsync("one");
         await node.Session.Members.SetPolicyAsync("[role.guest]\nview = true\nanchors = true\nchannels = true\nprocesses = true", Limit);
+        await PolicyTests.UntilPolicyAsync(node);
         await using var guest = await ClosedCluster.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
         var services = new[] { ServiceNames.View, ServiceNames.Anchors, ServiceNames.Channels, ServiceNames.Processes };
         using var held = HeldSession.Make(wire => guest.Session.Write(wire, services));

@@ -260,6 +260,7 @@ public sealed class PolicyTests : IDisposable
         await using var node = await _cluster.StartAsync("one");
         await using var admin = await ClosedCluster.ConnectAsync(node, _cluster.Identity("admin", "admin").File);
         await node.Session.Members.SetPolicyAsync("[role.guest]\nanchors = true\nview = true", Limit);
+        await UntilPolicyAsync(node);
         await using var guest = await ClosedCluster.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
         await PassOnAsync(guest.Session, node.Peer);
         using var passedOn = await node.Session.Anchors.LoadCapabilityAsync($"/{node.Peer}/passed-on", Limit);
@@ -278,6 +279,7 @@ public sealed class PolicyTests : IDisposable
     {
         await using var node = await _cluster.StartAsync("one");
         await node.Session.Members.SetPolicyAsync("[anyone]\nview = true", Limit);
+        await UntilPolicyAsync(node);
         await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("some", "guest").File);
         Assert.Equal(["guest"], client.Session.Account.Roles);
         _cluster.Identity("some", "worker");
