@@ -91,9 +91,9 @@ internal static class Steps
     {
         switch (message.Type)
         {
-            case MessageType.MsgHeartbeat or MessageType.MsgApp when core.Config.CheckQuorum || core.Config.PreVote:
+            case MessageType.MsgHeartbeat or MessageType.MsgApp when core.Config.CheckQuorum || core.Config.PreVote || !core.IsPromotable:
                 // This tells a leader of an older term about the current one. Otherwise, a returning node with a higher term could neither
-                // win, because the others ignore its candidacy, nor follow.
+                // win, because the others ignore its candidacy or it does not campaign, nor follow.
                 core.Send(MessageType.MsgAppResp, message.From);
                 break;
             case MessageType.MsgPreVote:

@@ -56,6 +56,23 @@ public sealed class RestartTests
         Assert.False(raft.Core.IsPromotable);
     }
 
+    [Fact]
+    public void AWaitingMemberTellsTheLeaderOfItsLaterTerm()
+    {
+        var cluster = new TestCluster(3, static config => config with { AsksAfterRestart = true, PreVote = false, CheckQuorum = false });
+        cluster.Elect(1);
+        cluster.Cut(3);
+        cluster[3].Raft.Campaign();
+        cluster.Tick(1);
+        cluster.Restart(3);
+        cluster.Heal();
+
+        cluster.Tick(200);
+
+        var leader = Assert.Single(cluster.Leaders);
+        Assert.All(cluster.Nodes, node => Assert.Equal(leader, node.Raft.SoftState.Leader.Value));
+    }
+
     [Theory]
     [InlineData(9, true)]
     [InlineData(10, false)]
