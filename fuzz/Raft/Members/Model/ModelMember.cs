@@ -167,7 +167,7 @@ internal sealed class ModelMember
 
         if (packet.Term != 0 && packet.Term < Term)
         {
-            if (packet.Type is MsgApp or MsgHeartbeat && (Config.CheckQuorum || Config.PreVote))
+            if (packet.Type is MsgApp or MsgHeartbeat && (Config.CheckQuorum || Config.PreVote || !Election.MayLead))
             {
                 Send(packet.From, new(MsgAppResp));
             }
