@@ -225,6 +225,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
+    /// <summary>Whether the next lease of a queue goes to a lane that has none. True for a queue without lanes.</summary>
+    public bool HasIdleLane(QueueId queue) => _state.Queues.Find(queue)?.Lanes?.HasIdle != false;
+
     /// <summary>Whether a queue was deleted, or a split has taken it. A replica that is behind may not know a queue yet.</summary>
     public bool HasLeft(QueueId queue) =>
         _state.Queues.FindAny(queue) is { } known ? known.Phase == QueuePhase.Leaving : queue.Value <= _state.Queues.LastNumber;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Crawler.Fetch;
 
@@ -13,6 +14,7 @@ internal sealed class CrawlBudget
     // The lock guards the waiters, the holder of the overdraft and the bytes. Invariant: no waiter could be admitted.
     private readonly Lock _lock = new();
     private readonly List<(Download Download, int Bytes, TaskCompletionSource Admitted)> _waiting = [];
+    private readonly ChangeSignal _freed = new();
     private Download? _overdraft;
     private long _bytes;
     private long _spilledBytes;
@@ -28,9 +30,12 @@ internal sealed class CrawlBudget
     /// <summary>The number of partitions on which the node works.</summary>
     public int Partitions => Volatile.Read(ref _partitions);
 
-    public void AddVisits(int count) => Invariant.Check(Interlocked.Add(ref _visits, count) >= 0);
+    /// <summary>Completes when the next visit or partition ends.</summary>
+    public Task Freed => _freed.Next;
 
-    public void AddPartitions(int count) => Invariant.Check(Interlocked.Add(ref _partitions, count) >= 0);
+    public void AddVisits(int count) => Add(ref _visits, count);
+
+    public void AddPartitions(int count) => Add(ref _partitions, count);
 
     /// <summary>Counts bytes in temporary files, or with a negative number, those that are gone.</summary>
     /// <returns>Whether all of them are within the limit.</returns>
@@ -86,6 +91,15 @@ internal sealed class CrawlBudget
     }
 
     /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
+    private void Add(ref int total, int count)
+    {
+        Invariant.Check(Interlocked.Add(ref total, count) >= 0);
+        if (count < 0)
+        {
+            _freed.Raise();
+        }
+    }
+
     private bool TryAdmit(Download download, int bytes) =>
         _overdraft == download || TryCharge(download, bytes) || (_overdraft ??= download) == download;
 

@@ -34,12 +34,13 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     {
         Invariant.Check(options.Parallelism is > 0 and <= QueueLimits.LeaseCountMax);
         using var slots = new FetchSlots(options, _time);
+        using var waits = CancellationTokenSource.CreateLinkedTokenSource(drain);
         try
         {
             do
             {
-                await (slots.IsBusy ? slots.WhenChangedAsync(drain) : Task.CompletedTask).ConfigureAwait(false);
-                await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
+                await slots.WhenChangedAsync(stop => store.WhenReadyAsync(Urls, isIdleOnly: true, stop), waits.Token).ConfigureAwait(false);
+                await store.WhenReadyAsync(Urls, isIdleOnly: false, drain).ConfigureAwait(false);
                 await WaitForRoomAsync(drain).ConfigureAwait(false);
                 await Running().WaitAsync(drain).ConfigureAwait(false);
                 slots.Sweep();
@@ -52,6 +53,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
         finally
         {
+            await waits.CancelAsync().ConfigureAwait(false);
             await slots.WhenEmptyAsync().ConfigureAwait(false);
         }
     }
@@ -68,9 +70,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         try
         {
             var probe = QueueCommand.Transact(plan.Guard, QueueOperation.Put(Encoding.UTF8.GetBytes(plan.Keys + "room"), default));
-            while (!await TryAsync(probe, drain).ConfigureAwait(false))
+            for (var retry = new Retry(s_unavailable, _time); !await TryAsync(probe, drain).ConfigureAwait(false); )
             {
-                await new Retry(s_unavailable, _time).DelayAsync(drain).ConfigureAwait(false);
+                await retry.DelayAsync(drain).ConfigureAwait(false);
                 await Running().WaitAsync(drain).ConfigureAwait(false);
             }
         }

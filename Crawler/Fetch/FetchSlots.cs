@@ -10,19 +10,25 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
-    /// <summary>A host can become due without a change of the visits, and no long poll tells an idle host from a busy one.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
+    /// <summary>Limits the waits for a due host, because one that fails ends at once.</summary>
+    private const int HostWaitsPerSecondMax = 20;
+
+    private static readonly TimeSpan s_firstAttemptMin = TimeSpan.FromMilliseconds(CrawlLimits.FirstAttemptMillisecondsMin);
     private readonly List<RunningVisit> _visits = [];
     private readonly CrawlWorkerOptions _options;
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _bodies;
     private readonly ChangeSignal _changes = new();
+    private readonly RateLimiter _hostWaits;
     private Task _changed = Task.CompletedTask;
+    private Task _hostDue = Task.CompletedTask;
+    private long _sweptAt;
     private volatile bool _isWanted = true;
 
     public FetchSlots(CrawlWorkerOptions options, TimeProvider time)
     {
         (_options, _time, _bodies) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
+        _hostWaits = new(HostWaitsPerSecondMax, burst: 1, time);
         options.Budget.AddPartitions(1);
     }
 
@@ -56,16 +62,36 @@ internal sealed class FetchSlots : IDisposable
     /// <summary>Says whether a host without a request was due at the last look. If not, a lent worker is no news.</summary>
     public void Want(bool isWanted) => _isWanted = isWanted;
 
-    /// <summary>Waits until a worker may have become free since <see cref="Sweep"/>.</summary>
-    public async Task WhenChangedAsync(CancellationToken cancellationToken) =>
-        await _changed.WaitAsync(s_patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>While it is busy, waits until a visit may start or be preempted that could not at the last <see cref="Sweep"/>.</summary>
+    /// <param name="whenHostIsDue">Waits until a host without a request is probably due. Later calls reuse an unfinished wait.</param>
+    /// <param name="cancellationToken">Ends the wait without an exception.</param>
+    public async Task WhenChangedAsync(Func<CancellationToken, Task> whenHostIsDue, CancellationToken cancellationToken)
+    {
+        var (freed, isFull) = (_options.Budget.Freed, Free <= 0);
+        if (!IsBusy)
+        {
+            return;
+        }
+
+        var needsHost = !_isWanted || (Workers > 0 && !isFull);
+        if (needsHost && _hostDue.IsCompleted)
+        {
+            _hostDue = WatchHostsAsync(whenHostIsDue, cancellationToken);
+        }
+
+        Task change = Task.WhenAny(_changed, isFull ? freed : _changed, needsHost ? _hostDue : _changed);
+        await change
+            .WaitAsync(isFull && _isWanted ? UntilPreemptible() : Timeout.InfiniteTimeSpan, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _isWanted = _isWanted || _hostDue.IsCompleted;
+    }
 
     public Task WhenEmptyAsync() => Task.WhenAll(_visits.Select(static visit => visit.Task));
 
     /// <summary>Forgets the visits that have ended well.</summary>
     public void Sweep()
     {
-        _changed = _changes.Next;
+        (_changed, _sweptAt) = (_changes.Next, _time.GetTimestamp());
         _visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
     }
 
@@ -87,8 +113,7 @@ internal sealed class FetchSlots : IDisposable
     public void Preempt(int count)
     {
         var slow = _visits.Where(visit =>
-            visit is { IsWaiting: true, IsRepeated: false }
-            && _time.GetElapsedTime(visit.Started).TotalMilliseconds >= CrawlLimits.FirstAttemptMillisecondsMin
+            visit is { IsWaiting: true, IsRepeated: false } && _time.GetElapsedTime(visit.Started) >= s_firstAttemptMin
         );
         foreach (var visit in slow.OrderBy(static visit => visit.HasAnswer).Take(count))
         {
@@ -100,6 +125,23 @@ internal sealed class FetchSlots : IDisposable
     {
         _bodies.Dispose();
         _options.Budget.AddPartitions(-1);
+    }
+
+    private async Task WatchHostsAsync(Func<CancellationToken, Task> whenHostIsDue, CancellationToken cancellationToken)
+    {
+        await _hostWaits.WaitAsync(1, cancellationToken).ConfigureAwait(false);
+        await whenHostIsDue(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The time until the next first attempt is old enough for <see cref="Preempt"/>.</summary>
+    private TimeSpan UntilPreemptible()
+    {
+        var next = _visits.Find(visit => !visit.IsRepeated && _time.GetElapsedTime(visit.Started, _sweptAt) < s_firstAttemptMin);
+        return next is null
+            ? Timeout.InfiniteTimeSpan
+            : TimeSpan.FromMilliseconds(
+                Math.Max(1, Math.Ceiling((s_firstAttemptMin - _time.GetElapsedTime(next.Started)).TotalMilliseconds))
+            );
     }
 
     private async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)

@@ -9,7 +9,10 @@ internal interface ICrawlStore : IQueueCommands
     Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear);
 
     /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the log.</summary>
-    Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken);
+    /// <param name="queue">The queue.</param>
+    /// <param name="isIdleOnly">Whether only lanes without a lease count.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken);
 
     /// <summary>Waits until one of the keys that a read has returned has changed or is gone. Waiting writes nothing to the log.</summary>
     Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken);

@@ -66,13 +66,16 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
 
     public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) => Task.FromResult(Ask(query));
 
-    public async Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken)
+    public async Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken)
     {
+        // Stands for the leader's timer, which moves the clock of the machine.
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
-        while (Stats(queue).Ready == 0 && await timer.WaitForNextTickAsync(cancellationToken))
+        while (!IsReady() && await timer.WaitForNextTickAsync(cancellationToken))
         {
             Execute(QueueCommand.Tick);
         }
+
+        bool IsReady() => isIdleOnly ? Ask(QueueQuery.Lanes(queue, 0)) is not { Lanes.HasIdle: false } : Stats(queue).Ready > 0;
     }
 
     public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Threading.Channels;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -88,29 +87,21 @@ public class PolitenessTests
     [Fact]
     public async Task A_visit_that_waits_for_the_cluster_does_not_lend_its_worker()
     {
-        using RawServer first = new(_ => RawServer.Response("A: b")),
-            second = new(_ => "");
+        using var server = new RawServer(_ => RawServer.Response("A: b"));
         using var queue = new LocalQueue();
         using var fetcher = new HttpFetcher(Loopback);
-        using var stop = new CancellationTokenSource();
-        var (plan, store) = (queue.Plan(new([]) { IgnoreRobots = true }, first.Url()), new StuckStore(queue));
-        queue.Seed(plan, first.Url());
-        var run = new CrawlWorker(plan, store, new(plan, store, fetcher, Loopback), new(1, 600_000), new Crawl.Recorder()).RunAsync(
-            stop.Token,
-            stop.Token
-        );
-        for (var round = 0; round < 6; round++)
-        {
-            await store.Rounds.Reader.ReadAsync(TestContext.Current.CancellationToken);
-            if (round == 0)
-            {
-                queue.Seed(plan, second.Url());
-            }
-        }
+        using var slots = new FetchSlots(new(Parallelism: 1), TimeProvider.System);
+        var (plan, stop) = (queue.Plan(new([]) { IgnoreRobots = true }, server.Url()), TestContext.Current.CancellationToken);
+        queue.Seed(plan, server.Url());
+        var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
+        var (started, committed) = (new TaskCompletionSource<RunningVisit>(), new TaskCompletionSource());
+        slots.Start(lease.Messages[0], visit => started.TrySetResult(visit) ? committed.Task : Task.CompletedTask);
+        using var permit = new BodyPermit(new(), stop) { Visit = await started.Task };
 
-        await stop.CancelAsync();
-        await run;
-        Assert.Equal(1UL, queue.Status(plan).Leased);
+        var turn = plan.TurnOf(lease.Messages[0], new(server.Url(), 0, ""));
+        await new Visitor(plan, queue, fetcher, Loopback).VisitAsync(turn, lease.Clock, permit, stop);
+
+        Assert.Equal((1, true, 0), (server.Requests.Count, slots.IsBusy, slots.Workers));
     }
 
     [Fact]
@@ -175,32 +166,5 @@ public class PolitenessTests
         await using var crawl = new Crawl(site.Url("/"));
         crawl.AddWorker();
         Assert.Equal(2, (await crawl.FinishAsync()).Values.Count(item => item.Outcome == PageOutcome.Page));
-    }
-
-    /// <summary>Never answers the end of a lease. From then on, it reports each round of the worker.</summary>
-    private sealed class StuckStore(LocalQueue queue) : ICrawlStore
-    {
-        private volatile bool _isStuck;
-
-        public Channel<bool> Rounds { get; } = Channel.CreateUnbounded<bool>();
-
-        public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
-        {
-            if (command.Operations.Any(one => one.Kind == OperationKind.Ack))
-            {
-                _isStuck = true;
-                await Task.Delay(Timeout.Infinite, cancellationToken);
-            }
-
-            return queue.Execute(command);
-        }
-
-        public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) => queue.AskAsync(query, isLinear);
-
-        public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
-            queue.WhenChangedAsync(keys, cancellationToken);
-
-        public Task WhenReadyAsync(QueueId urls, CancellationToken cancellationToken) =>
-            _isStuck ? Rounds.Writer.WriteAsync(true, cancellationToken).AsTask() : Task.CompletedTask;
     }
 }

@@ -103,6 +103,59 @@ public class WaitingTests
         );
     }
 
+    [Fact]
+    public async Task A_lent_worker_waits_for_a_due_host_and_asks_once()
+    {
+        var (time, due, asked, end) = (new FakeTimeProvider(), new TaskCompletionSource(), 0, new TaskCompletionSource());
+        using var slots = new FetchSlots(new(Parallelism: 1, SocketsMax: 100), time);
+        using var deadline = new FetchDeadline(TimeSpan.FromMinutes(5), TimeProvider.System, default);
+        await LendAsync(slots, deadline, end.Task);
+        slots.Want(false);
+        slots.Sweep();
+
+        var changed = slots.WhenChangedAsync(_ => ++asked > 0 ? due.Task : Task.CompletedTask, Limit);
+        time.Advance(TimeSpan.FromHours(1));
+
+        Assert.Equal((false, 1), (changed.IsCompleted, asked));
+        due.SetResult();
+        await changed.WaitAsync(TimeSpan.FromMinutes(1), Limit);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Full_slots_wake_for_an_old_attempt_or_for_room_that_another_partition_leaves(bool ages)
+    {
+        var (time, end, options) = (
+            new FakeTimeProvider(),
+            new TaskCompletionSource(),
+            new CrawlWorkerOptions(Parallelism: 1, SocketsMax: 0)
+        );
+        using var slots = new FetchSlots(options, time);
+        using var deadline = new FetchDeadline(TimeSpan.FromMinutes(5), TimeProvider.System, default);
+        options.Budget.AddVisits(1);
+        while (slots.Free > 0)
+        {
+            await LendAsync(slots, deadline, end.Task);
+        }
+
+        slots.Sweep();
+        var changed = slots.WhenChangedAsync(static _ => Task.CompletedTask, Limit);
+        time.Advance(TimeSpan.FromMilliseconds(CrawlLimits.FirstAttemptMillisecondsMin - 1));
+        Assert.False(changed.IsCompleted);
+
+        time.Advance(TimeSpan.FromMilliseconds(ages ? 1 : 0));
+        options.Budget.AddVisits(ages ? 0 : -1);
+        await changed.WaitAsync(TimeSpan.FromMinutes(1), Limit);
+    }
+
+    private static async Task LendAsync(FetchSlots slots, FetchDeadline deadline, Task end)
+    {
+        var started = new TaskCompletionSource<RunningVisit>();
+        slots.Start(new(new LeaseToken(1, 1), 1, Deadline: 0, default), visit => started.TrySetResult(visit) ? end : Task.CompletedTask);
+        (await started.Task).BeginRequest(deadline);
+    }
+
     [Theory]
     [InlineData(0, Limits.DownloadBytesMax)]
     [InlineData(7, Limits.DownloadBytesMax / 2)]

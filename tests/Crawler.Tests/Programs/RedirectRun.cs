@@ -83,7 +83,7 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
 
     public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public void Dispose() => _queue.Dispose();
 

@@ -29,11 +29,12 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
         _commands.ExecuteAsync(command, cancellationToken);
 
-    public async Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken)
+    public async Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken)
     {
         var wait = new GroupRequest(queue.Group, RequestKind.AwaitReady)
         {
             Queue = new(queue.Value),
+            Offset = isIdleOnly ? GroupRequest.IdleLane : 0,
             WaitMilliseconds = WaitMillisecondsMax,
         };
         try

@@ -9,6 +9,11 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="Bytes">The command or query.</param>
 internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, ReadOnlyMemory<byte> Bytes = default)
 {
+    /// <summary>
+    /// The <see cref="Offset"/> of a wait for a message in a lane without a lease. A member before version 0.3.1 waits for any message.
+    /// </summary>
+    public const ulong IdleLane = 1;
+
     /// <summary>The longest wait for a message or a change, after which a client has to ask again.</summary>
     private const uint WaitMillisecondsMax = 60_000;
 

@@ -15,12 +15,21 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine 
     private readonly WaiterTable<QueueId> _consumers = new(time);
     private readonly WaiterTable<QueueId> _readers = new(time);
     private readonly WaiterTable<GroupId> _watchers = new(time);
+    private readonly WaiterTable<GroupId> _crawlers = new(time);
     private QueueMachine? _machine;
     private ulong _revision;
 
     /// <summary>Waits until a message can be leased, or the queue has left. Each new message wakes the longest waiting consumer.</summary>
     public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken) =>
         _consumers.WaitAsync(loop.CallAsync(group, () => IsReady(queue) ? null : _consumers.Add(queue)), timeout, cancellationToken);
+
+    /// <summary>Waits until a lane without a lease is due, or the queue has left.</summary>
+    public Task<bool> AwaitIdleLaneAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        return _crawlers.WaitAsync(loop.CallAsync(group, () => _crawlers.Add(group, IsDue)), timeout, cancellationToken);
+
+        bool IsDue() => state.Current.HasIdleLane(queue);
+    }
 
     /// <summary>Waits until a queue has had a message at an offset, or is deleted.</summary>
     public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan timeout, CancellationToken cancellationToken)
@@ -68,6 +77,11 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine 
         if (_revision != machine.Revision && _watchers.HasWaiters)
         {
             _watchers.Wake(group);
+        }
+
+        if (_crawlers.HasWaiters)
+        {
+            _crawlers.Wake(group);
         }
 
         (_machine, _revision) = (machine, machine.Revision);

@@ -157,6 +157,11 @@ internal sealed class ReplicaQueues : IDisposable
         {
             RequestKind.Query => await Proposer.QueryAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
             RequestKind.StaleQuery => await Proposer.QueryLocalAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
+            RequestKind.AwaitReady when request.Offset == GroupRequest.IdleLane => await _polls
+                .AwaitIdleLaneAsync(request.Queue, request.Wait, stop)
+                .ConfigureAwait(false)
+                ? s_yes
+                : [],
             RequestKind.AwaitReady => await _polls.AwaitReadyAsync(request.Queue, request.Wait, stop).ConfigureAwait(false) ? s_yes : [],
             RequestKind.AwaitOffset => await _polls
                 .AwaitOffsetAsync(request.Queue, request.Offset, request.Wait, stop)
