@@ -21,10 +21,12 @@ namespace Wetware.Host.Services.Groups;
 internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, TimeSpan timeout) : IGroupQueues
 {
     /// <summary>
-    /// Bytes of requests that wait at other members for a message or a change. They share their connections with Raft, so further ones ask
-    /// once a second.
+    /// Bytes of requests that wait at other members for a message or a change. They share their connections with Raft, so further ones wait
+    /// here for room. After <see cref="RoomMillisecondsMax"/>, they ask without a wait, so that they miss nothing for longer.
     /// </summary>
     private const long WaitingBytesMax = 4 << 20;
+
+    private const uint RoomMillisecondsMax = 1_000;
 
     /// <summary>Bytes that such a request costs besides its query.</summary>
     private const int WaitBytes = 2 << 10;
@@ -39,13 +41,13 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private readonly ConcurrentDictionary<GroupId, ReplicaQueues> _local = new();
 
     /// <summary>Which of its holders a group is asked at. It changes after a failure, and is the first again after a move.</summary>
-    private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn, int Failures)> _turns = new();
+    private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Holder, int Failures)> _cursors = new();
 
     // Each request to an unknown group reads the directory.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
     private readonly ReadCoalescer<List<GroupPlace>> _places = new(() => directory.ReadAsync());
     private readonly RateLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, TimeProvider.System);
-    private long _waitingBytes;
+    private readonly FairSemaphore<GroupId> _waitingBytes = new(WaitingBytesMax, holdersPerKey: int.MaxValue);
 
     /// <summary>The first group. It must have been added.</summary>
     public ReplicaQueues First => field ??= _local[GroupInfo.First];
@@ -219,41 +221,52 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     private async Task<Outcome> PassOnAsync(GroupPlace place, GroupRequest request, CancellationToken stop)
     {
-        var (_, turn, failures) = _turns.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last : default;
-        var (holders, before) = (place.Holders.ToArray(), turn);
-        for (var left = holders.Length; left > 0 && holders[turn] != peers.Self && peers.PulseOf(holders[turn]).IsSilent; left--)
+        var (_, at, failures) = _cursors.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last : default;
+        var (holders, before) = (place.Holders.ToArray(), at);
+        for (var left = holders.Length; left > 0 && holders[at] != peers.Self && peers.PulseOf(holders[at]).IsSilent; left--)
         {
-            turn = (turn + 1) % holders.Length;
+            at = (at + 1) % holders.Length;
         }
 
         // If all have failed, they are probably slow and not frozen.
         var isPatient = failures >= holders.Length;
-        var sending = holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, isPatient, stop);
+        var sending = holders[at] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[at], request, isPatient, stop);
         var outcome = await sending.ConfigureAwait(false);
         if (outcome.Kind != OutcomeKind.Committed)
         {
-            _turns[place.Id] = (place.Revision, (turn + 1) % holders.Length, outcome.Kind == OutcomeKind.Unknown ? failures + 1 : failures);
+            _cursors[place.Id] = (place.Revision, (at + 1) % holders.Length, outcome.Kind == OutcomeKind.Unknown ? failures + 1 : failures);
         }
-        else if (failures > 0 || turn != before)
+        else if (failures > 0 || at != before)
         {
-            _turns[place.Id] = (place.Revision, turn, 0);
+            _cursors[place.Id] = (place.Revision, at, 0);
         }
 
         return outcome;
     }
 
+    private async Task<bool> AwaitRoomAsync(GroupRequest request, int cost, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter((int)Math.Min(request.WaitMilliseconds, RoomMillisecondsMax));
+        var acquired = _waitingBytes.AcquireAsync(request.Group, cost, limit.Token);
+        await acquired.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return acquired.IsCompletedSuccessfully;
+    }
+
     private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, bool isPatient, CancellationToken stop)
     {
-        var (isSent, cost) = (false, request.WaitMilliseconds == 0 ? 0 : WaitBytes + request.Bytes.Length);
+        var (isSent, hasRoom, cost) = (false, false, WaitBytes + request.Bytes.Length);
         var pulse = peers.PulseOf(member);
         var silence = pulse.Enter();
         using var watched = CancellationTokenSource.CreateLinkedTokenSource(stop, isPatient ? default : silence);
         try
         {
-            if (Interlocked.Add(ref _waitingBytes, cost) > WaitingBytesMax && cost > 0)
+            if (request.WaitMilliseconds > 0)
             {
-                await Task.Delay((int)Math.Min(request.WaitMilliseconds, 1_000), stop).ConfigureAwait(false);
-                request = request with { WaitMilliseconds = 0 };
+                var started = TimeProvider.System.GetTimestamp();
+                hasRoom = _waitingBytes.TryAcquire(request.Group, cost) || await AwaitRoomAsync(request, cost, stop).ConfigureAwait(false);
+                var left = (request.Wait - TimeProvider.System.GetElapsedTime(started)).TotalMilliseconds;
+                request = request with { WaitMilliseconds = hasRoom ? (uint)Math.Ceiling(Math.Max(0, left)) : 0 };
             }
 
             var patience = timeout + request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
@@ -269,7 +282,10 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         finally
         {
             pulse.Leave();
-            Invariant.Check(Interlocked.Add(ref _waitingBytes, -cost) >= 0);
+            if (hasRoom)
+            {
+                _waitingBytes.Release(request.Group, cost);
+            }
         }
 
         async Task<Outcome> AskAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
