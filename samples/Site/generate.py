@@ -99,7 +99,7 @@ page("/ways/with%20space.html", "A space in the name", same("/"))
 page("/ways/nofollow.html", "Follow nothing", [("hidden.html", "/ways/hidden.html", "hidden")], head='<meta name="robots" content="nofollow">', follow=False)
 page("/ways/hidden.html", "Nobody leads here", same("/"))
 page("/ways/noindex.html", "Do not index", same("/"), head='<meta name="robots" content="noindex">')
-page("/ways/traps.html", "What is no link", [("mailto:nobody@example.org", None, "mail"), ("javascript:void(0)", None, "script"), ("https://example.org/", None, "outside"), ("#top", "/ways/traps.html", "here")],
+page("/ways/traps.html", "What is no link", [("mailto:nobody@example.org", None, "mail"), ("javascript:void(0)", None, "script"), ("http://127.0.0.9:9/", None, "outside"), ("#top", "/ways/traps.html", "here")],
      extra='<!-- <a href="commented.html">no</a> --><script>document.write("<a href=\'scripted.html\'>no</a>")</script>'
            '<textarea><a href="typed.html">no</a></textarea><a rel="nofollow" href="unfollowed.html">no</a><a name="anchor">no link</a>')
 
@@ -111,7 +111,7 @@ page("/boats/plans.draft.html", "Draft", same("/"))
 
 # Dead links, redirects, failures that pass, and files that are no HTML.
 redirects.update({"/old-home": "/", "/moved/rivers": "/rivers/", "/moved/chain-1": "/moved/chain-2", "/moved/chain-2": "chain-3", "/moved/chain-3": "/birds/03.html",
-                  "/moved/loop-a": "/moved/loop-b", "/moved/loop-b": "/moved/loop-a", "/moved/outside": "https://example.org/", "/moved/private": "/private/diary.html"})
+                  "/moved/loop-a": "/moved/loop-b", "/moved/loop-b": "/moved/loop-a", "/moved/outside": "http://127.0.0.9:9/", "/moved/private": "/private/diary.html"})
 page("/moved/", "Moved", [(p, p, p) for p in ["/old-home", "/moved/rivers", "/moved/chain-1", "/moved/loop-a", "/moved/outside", "/moved/private"]] + [("/", "/", "home")])
 for n in (1, 2, 3):
     flaky[f"/weather/{n}.html"] = n

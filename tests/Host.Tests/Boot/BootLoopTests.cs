@@ -155,11 +155,10 @@ public sealed class BootLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unknown_interface_is_reported_with_the_existing_ones()
+    public void An_unknown_interface_is_reported_with_the_existing_ones()
     {
-        var failure = await Assert.ThrowsAnyAsync<WetwareException>(() =>
-            BootFinder.FindAsync([$"/ip4/228.8.8.8/udp/{_port}/multicast/nosuch"], s_client, Limit)
-        );
+        // An open socket sends nothing, even if the interface were accepted.
+        var failure = Assert.ThrowsAny<WetwareException>(() => BootSocket.Open(Parse(Group.Replace("/lo", "/nosuch")), answers: false));
         Assert.Contains("no network interface 'nosuch'; there are lo", failure.Message, StringComparison.Ordinal);
     }
 

@@ -112,7 +112,15 @@ internal sealed class BootSocket : IDisposable
 
     private static void JoinGroup(Socket socket, IPEndPoint group, string name)
     {
-        var properties = FindInterface(name).GetIPProperties();
+        var chosen = FindInterface(name);
+        var properties = chosen.GetIPProperties();
+        if (chosen.NetworkInterfaceType == NetworkInterfaceType.Loopback)
+        {
+            // Datagrams without a hop stay on this machine, whichever route the system picks for them (RFC 1112, section 6.1).
+            var level = group.AddressFamily == AddressFamily.InterNetwork ? SocketOptionLevel.IP : SocketOptionLevel.IPv6;
+            socket.SetSocketOption(level, SocketOptionName.MulticastTimeToLive, 0);
+        }
+
         // Every node of a machine is in the group, each with its own socket on the same port. On Linux, a socket that is not bound to the
         // group would also receive the groups that other sockets have joined.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
