@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
@@ -107,7 +107,14 @@ internal sealed class LogReplacement(
         }
 
         Log.LogDamaged(logger, damage, options.JoinTimeout.TotalSeconds);
-        var (since, before) = (Stopwatch.GetTimestamp(), 0UL);
+
+        // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
+        var retry = new Retry(options.RaftTick * options.ElectionTicks * 4, options.Clock)
+        {
+            Timeout = options.JoinTimeout,
+            HasJitter = false,
+        };
+        var before = 0UL;
         do
         {
             var (term, node) = await FindLedTermAsync(cancellationToken).ConfigureAwait(false);
@@ -116,10 +123,9 @@ internal sealed class LogReplacement(
                 return true;
             }
 
-            // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
             before = term;
-            await Task.Delay(options.RaftTick * options.ElectionTicks * 4, cancellationToken).ConfigureAwait(false);
-        } while (Stopwatch.GetElapsedTime(since) < options.JoinTimeout);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
+        } while (!retry.HasExpired);
 
         return false;
     }

@@ -148,10 +148,12 @@ internal sealed class StateRepair(
 
         // If members have sent something unusable, another attempt will probably fail too.
         await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, stop).ConfigureAwait(false);
+
+        // With jitter, members with damage in other groups do not restart at the same time again.
+        var retry = new Retry(1.5 * s_ledFirst);
         do
         {
-            // Members with damage in other groups must not restart at the same time again.
-            await Task.Delay(s_ledFirst * (0.5 + (2 * Random.Shared.NextDouble())), stop).ConfigureAwait(false);
+            await retry.DelayAsync(stop).ConfigureAwait(false);
         } while (!group.Status.IsReady || !await HasHelperAsync(group, stop).ConfigureAwait(false));
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
     }

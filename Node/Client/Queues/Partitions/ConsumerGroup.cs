@@ -119,7 +119,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
 
     private async Task WatchAsync()
     {
-        while (true)
+        for (var retry = new Retry(s_pause); ; )
         {
             try
             {
@@ -131,7 +131,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             catch (WetwareException failure) when (failure.IsTransient)
             {
                 // The renewal reports it if there is no quorum for long.
-                await new Retry(s_pause).DelayAsync(_stop.Token).ConfigureAwait(false);
+                await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
             }
         }
     }

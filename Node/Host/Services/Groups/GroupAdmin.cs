@@ -209,6 +209,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
     )
     {
         var members = await sites.DescribeAsync(await peers.SurveyAsync([], stop).ConfigureAwait(false)).ConfigureAwait(false);
+        var retry = new Retry(s_pause);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             if (
@@ -220,7 +221,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                 return;
             }
 
-            await new Retry(s_pause).DelayAsync(stop).ConfigureAwait(false);
+            await retry.DelayAsync(stop).ConfigureAwait(false);
         }
 
         throw new WetwareException(FailureReason.Unavailable, "a backup is being opened, or the groups change all the time; try again");

@@ -33,7 +33,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
         var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
         // The relay asks for all its clients, and has given each its share.
         var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), Limits.CircuitsMax);
-        while (!stop.IsCancellationRequested)
+        for (var retry = new Retry(s_pause); !stop.IsCancellationRequested; )
         {
             try
             {
@@ -49,7 +49,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
                 }
             }
 
-            await new Retry(s_pause).DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await retry.DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
