@@ -17,9 +17,8 @@ internal static class Kernels
         ("k_clz", 1_000_000, 837799),
     ];
 
-    /// <summary>The kernels in C.</summary>
-    public static string Source { get; } =
-        Path.GetFullPath(Path.Combine(Directory.GetCurrentDirectory(), "..", "shared", "bench", "wasm-kernels.c"));
+    /// <summary>The kernels in C, beside the folder of the conformance data.</summary>
+    public static string Source { get; } = Path.GetFullPath("../bench/wasm-kernels.c", Tooling.ConformanceFolder.FullPath);
 
     /// <summary>
     /// The kernels, compiled by clang -O2 from a source outside the repository that all engines share. Null, with a reason, if the source

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using FsCheck;
 using FsCheck.Experimental;
@@ -56,10 +57,16 @@ internal static class Property
     public static ulong Seed()
     {
         var text = Environment.GetEnvironmentVariable("WW_SEED");
-        var seed = string.IsNullOrEmpty(text) ? (ulong)Random.Shared.NextInt64() : ulong.Parse(text, CultureInfo.InvariantCulture);
+        var seed = string.IsNullOrEmpty(text) ? NewSeed() : ulong.Parse(text, CultureInfo.InvariantCulture);
         Announce(seed);
         return seed;
     }
+
+    /// <summary>With <c>WW_RUN_SEED</c>, each test has its own seed, and the same one in each run.</summary>
+    private static ulong NewSeed() =>
+        Environment.GetEnvironmentVariable("WW_RUN_SEED") is { Length: > 0 } run
+            ? BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes($"{run} {TestContext.Current.Test?.TestDisplayName}"))) >> 1
+            : (ulong)Random.Shared.NextInt64();
 
     private static void Run(FsCheck.Property property, int cases, int size = 100, Func<object, string>? print = null)
     {

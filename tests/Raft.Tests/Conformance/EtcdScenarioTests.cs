@@ -21,8 +21,7 @@ public sealed partial class EtcdScenarioTests
     [Long]
     public void GeneratedFiles()
     {
-        var path = Published.PathOf(Root + "generated.tar.gz");
-        Assert.SkipUnless(File.Exists(path), $"{path} is absent");
+        var path = Published.Require(Root + "generated.tar.gz");
         using var unzipped = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
         using var archive = new TarReader(unzipped);
         var files = new List<(string, string[])>();
