@@ -233,14 +233,7 @@ public class CrawlTests
         }
 
         var before = crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Acked;
-        using (var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5)))
-        {
-            while (crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Acked < before + 20)
-            {
-                await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-            }
-        }
-
+        await Eventually.TrueAsync(() => crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Acked >= before + 20);
         await crawl.StopWorkerAsync();
         var results = await crawl.FinishAsync();
         Assert.Equal(127, results.Count);
@@ -256,12 +249,7 @@ public class CrawlTests
             QueueCommand.Transact(QueueOperation.Enqueue(crawl.Plan.Partitions[0].Urls, "x"u8.ToArray(), "garbage"u8.ToArray()))
         );
         crawl.AddWorker();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
-        while (crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Open > 0)
-        {
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
-
+        await Eventually.TrueAsync(() => crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Open == 0);
         Assert.Contains(crawl.Queue.Results(crawl.Plan.Results), item => item.Error == "not a URL task");
     }
 

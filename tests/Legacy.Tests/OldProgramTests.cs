@@ -61,12 +61,10 @@ public sealed class OldProgramTests : IDisposable
         submitted.EnsureSuccessStatusCode();
 
         // The API has no call that waits for a task.
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        JsonElement runs;
-        do
-        {
-            runs = (await http.GetFromJsonAsync<JsonElement>(greet, _limit.Token)).GetProperty("runs");
-        } while (runs.GetArrayLength() == 0 && await poll.WaitForNextTickAsync(_limit.Token));
+        var runs = await Eventually.ReturnsAsync(
+            async () => (await http.GetFromJsonAsync<JsonElement>(greet, _limit.Token)).GetProperty("runs"),
+            static found => found.GetArrayLength() > 0
+        );
 
         Assert.Equal("hello", runs[0].GetProperty("output").GetString());
         using var deleted = await http.DeleteAsync(greet, _limit.Token);

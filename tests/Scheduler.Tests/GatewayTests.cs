@@ -119,16 +119,11 @@ public sealed class GatewayTests : IDisposable
         return ((IPEndPoint)socket.Client.LocalEndPoint!).Port;
     }
 
-    private async Task<JsonArray> RunsAsync(HttpClient http, int count)
-    {
-        JsonArray runs;
-        while ((runs = JsonNode.Parse(await http.GetStringAsync("tasks/task1", _patience.Token))!["runs"]!.AsArray()).Count < count)
-        {
-            await Task.Delay(200, _patience.Token);
-        }
-
-        return runs;
-    }
+    private Task<JsonArray> RunsAsync(HttpClient http, int count) =>
+        Eventually.ReturnsAsync(
+            async () => JsonNode.Parse(await http.GetStringAsync("tasks/task1", _patience.Token))!["runs"]!.AsArray(),
+            runs => runs.Count >= count
+        );
 
     private Task<SchedulerNode> StartAsync(string name, params string[] role) =>
         SchedulerNode.StartAsync(

@@ -293,22 +293,8 @@ public sealed class SchedulerTests : IDisposable
     private Task<JsonElement> DoneAsync(SchedulerNode scheduler, string id) => UntilAsync(scheduler.Url, id, "done");
 
     /// <summary>Polls until a task has the given state.</summary>
-    private async Task<JsonElement> UntilAsync(Uri url, string id, string state)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Limit);
-        patience.CancelAfter(TimeSpan.FromSeconds(90));
-        while (true)
-        {
-            patience.Token.ThrowIfCancellationRequested();
-            var task = await JsonAsync(url, "tasks/" + id);
-            if (task.GetProperty("state").GetString() == state)
-            {
-                return task;
-            }
-
-            await Task.Delay(20, patience.Token);
-        }
-    }
+    private Task<JsonElement> UntilAsync(Uri url, string id, string state) =>
+        Eventually.ReturnsAsync(() => JsonAsync(url, "tasks/" + id), task => task.GetProperty("state").GetString() == state);
 
     private Task<JsonElement> JsonAsync(SchedulerNode scheduler, string path) => JsonAsync(scheduler.Url, path);
 

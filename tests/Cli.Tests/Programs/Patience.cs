@@ -6,8 +6,6 @@ internal static class Patience
     /// <summary>The limit for any operation. A test that reaches it has found a hang.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
-    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
-
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Waits for a task that ends by itself.</summary>
@@ -25,21 +23,6 @@ internal static class Patience
 
     /// <summary>Polls another process until it returns the expected result, because it cannot notify us.</summary>
     /// <returns>The expected result.</returns>
-    public static async Task<T> Until<T>(Func<Task<T>> ask, Func<T, bool> isIt, string what, Func<string>? evidence = null)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            var answer = await For(ask(), what, evidence);
-            if (isIt(answer))
-            {
-                return answer;
-            }
-
-            var waited = TimeProvider.System.GetElapsedTime(started);
-            Assert.True(waited < Limit, $"waited {Limit.TotalSeconds} s for {what}; the last answer was {answer}\n{evidence?.Invoke()}");
-            // Most questions cost a process or a handshake, so a long wait asks less often.
-            await Task.Delay(s_interval + TimeSpan.FromSeconds(Math.Min(waited.TotalSeconds / 8, 0.5)), Cancellation);
-        }
-    }
+    public static Task<T> Until<T>(Func<Task<T>> ask, Func<T, bool> isIt, string what, Func<string>? evidence = null) =>
+        Eventually.ReturnsAsync(() => For(ask(), what, evidence), isIt, evidence, what);
 }

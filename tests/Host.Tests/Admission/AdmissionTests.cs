@@ -234,34 +234,13 @@ public sealed class AdmissionTests : IDisposable
         ClosedCluster.EndAsync(stop => client.Session.FirstAsync(Query.All, stop));
 
     /// <summary>Starts a node once the one that it joins has read its new certificate.</summary>
-    private async Task<WetwareNode> JoinAsync(string name, PeerKey authority, WetwareNode known)
-    {
-        while (true)
-        {
-            try
-            {
-                return await _cluster.StartAsync(name, authority, known);
-            }
-            catch (WetwareException early) when (early.Message.Contains("no certificate", StringComparison.Ordinal))
-            {
-                await Task.Delay(100, Limit);
-            }
-        }
-    }
+    private Task<WetwareNode> JoinAsync(string name, PeerKey authority, WetwareNode known) =>
+        Eventually.SucceedsAsync(
+            () => _cluster.StartAsync(name, authority, known),
+            (WetwareException early) => early.Message.Contains("no certificate", StringComparison.Ordinal)
+        );
 
     /// <summary>Connects once the node has learned of the certificate's authority.</summary>
-    private static async Task<WetwareClient> SettledAsync(WetwareNode node, string identity)
-    {
-        for (var i = 0; ; i++)
-        {
-            try
-            {
-                return await ClosedCluster.ConnectAsync(node, identity);
-            }
-            catch (WetwareException) when (i < 200)
-            {
-                await Task.Delay(100, Limit);
-            }
-        }
-    }
+    private static Task<WetwareClient> SettledAsync(WetwareNode node, string identity) =>
+        Eventually.SucceedsAsync(() => ClosedCluster.ConnectAsync(node, identity), static (WetwareException _) => true);
 }
