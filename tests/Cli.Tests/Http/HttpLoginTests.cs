@@ -19,7 +19,7 @@ public sealed class HttpLoginTests
         using var stranger = PeerKey.Create();
         var (policy, tomorrow) = (folder.File("policy.toml"), DateTimeOffset.UtcNow.AddDays(1));
         await File.WriteAllTextAsync(policy, $"[peer.{alice.Peer}]\nview = true");
-        await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--allow", alice.Peer.ToString(), "--policy", policy);
+        await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--http-login", "--allow", alice.Peer.ToString(), "--policy", policy);
 
         await ExpectAsync(200, node, "GET /healthz");
         await ExpectAsync(401, node, "GET /metrics");
@@ -57,7 +57,16 @@ public sealed class HttpLoginTests
         using var node = new WwNode("a", folder.FullPath);
         using PeerKey alice = PeerKey.Create(),
             bob = PeerKey.Create();
-        await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--allow", alice.Peer.ToString(), "--allow", bob.Peer.ToString());
+        await node.StartAsync(
+            null,
+            "--http",
+            "http://127.0.0.1:0",
+            "--http-login",
+            "--allow",
+            alice.Peer.ToString(),
+            "--allow",
+            bob.Peer.ToString()
+        );
         List<HttpResponseMessage> streams = [await OpenAsync(alice)];
         while (streams[^1].IsSuccessStatusCode)
         {
