@@ -90,7 +90,6 @@ internal sealed class CrawlBudget
         }
     }
 
-    /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
     private void Add(ref int total, int count)
     {
         Invariant.Check(Interlocked.Add(ref total, count) >= 0);
@@ -100,6 +99,7 @@ internal sealed class CrawlBudget
         }
     }
 
+    /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
     private bool TryAdmit(Download download, int bytes) =>
         _overdraft == download || TryCharge(download, bytes) || (_overdraft ??= download) == download;
 
