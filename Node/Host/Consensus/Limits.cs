@@ -24,9 +24,9 @@ internal static class Limits
     public const int AppendsInFlightMax = 64;
 
     /// <summary>
-    /// Ticks before a leader without disk space tries again to transfer its leadership, because all members may be without space.
+    /// Ticks before an impaired leader retries a failed transfer of its leadership. It takes no commands during a transfer.
     /// </summary>
-    public const int TransferTicks = 600;
+    public const int TransferTicks = 100;
 
     /// <summary>
     /// How long a leader's thread pool must have run no work before the leader hands over, if the election timeout is shorter. After half

@@ -35,7 +35,7 @@ internal sealed class RaftGroup
     private readonly Queue<AppendJob> _durable = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly Members _members;
-    private readonly LeadershipTransfer _succession;
+    private readonly LeadershipTransfer _transfer;
     private readonly GroupSnapshots _snapshots;
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
@@ -75,7 +75,7 @@ internal sealed class RaftGroup
         _reserve = new DiskReserve(node.Id, machine, log, _members);
         _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
         _notices = new CommitNotices(id, links);
-        _succession = new LeadershipTransfer(node, log, _members);
+        _transfer = new LeadershipTransfer(node, log, _members);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
         _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, new CommandClock(settings.TimeAtZero));
@@ -204,7 +204,7 @@ internal sealed class RaftGroup
         _members.Tick();
         _heartbeats.Tick(now);
         _snapshots.Tick(_applied);
-        _succession.Tick();
+        _transfer.Tick();
         _notices.Tick();
         Waiters.Tick();
         if (Starvation > TimeSpan.Zero)
@@ -291,8 +291,8 @@ internal sealed class RaftGroup
     /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
     public ulong ReadClock(long now, ulong floor = 0) => _heartbeats.Time(now, floor);
 
-    /// <inheritdoc cref="LeadershipTransfer.Transfer()"/>
-    public void TransferLeadership() => _succession.Transfer();
+    /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
+    public void TransferLeadership() => _transfer.Transfer();
 
     /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the loop.</summary>
     public void AbandonProposals() => _pending.Abandon("the leadership changed while the command was in progress");
@@ -364,7 +364,7 @@ internal sealed class RaftGroup
         // The followers must say whether they are better off.
         _idleTicks = 0;
         _node.Wake();
-        if (Starvation >= Limits.StarvationMin && Starvation.TotalMilliseconds >= _settings.ElectionMilliseconds && _succession.TryLeave())
+        if (Starvation >= Limits.StarvationMin && Starvation.TotalMilliseconds >= _settings.ElectionMilliseconds && _transfer.TryLeave(VoterHealth.Healthy))
         {
             Log.Starved(_logger, Id.Value, Starvation.TotalSeconds);
         }

@@ -45,6 +45,23 @@ internal sealed class MemberLab
 
     public IReadOnlyList<NodeId> Learners => Leader.Raft.ConfState.Learners;
 
+    /// <summary>Starts a group of some members, and waits until it has all its voters.</summary>
+    public static MemberLab Grown(int size)
+    {
+        var lab = new MemberLab();
+        for (var i = 0; i < size; i++)
+        {
+            lab.Start();
+        }
+
+        lab.Until(
+            () => lab.Voters.Count == size - (size > 2 && size % 2 == 0 ? 1 : 0) && lab.Voters.Count + lab.Learners.Count == size,
+            "a group"
+        );
+        lab.Write();
+        return lab;
+    }
+
     /// <summary>Starts a machine with an empty disk, which asks to be a member. The first one founds the group.</summary>
     /// <param name="zone">Its zone.</param>
     /// <param name="former">The former member with the same identity.</param>

@@ -40,7 +40,7 @@ public class MembersTests
     [InlineData(7)]
     public void All_members_are_replaced_one_at_a_time(int size)
     {
-        var lab = Grown(size);
+        var lab = MemberLab.Grown(size);
         foreach (var old in lab.Up.ToArray())
         {
             var fresh = lab.Start();
@@ -59,7 +59,7 @@ public class MembersTests
     [Fact]
     public void A_leader_refuses_commands_while_no_majority_can_store_them()
     {
-        var lab = Grown(5);
+        var lab = MemberLab.Grown(5);
         var others = lab.Voters.Where(voter => voter != lab.Leader.Id).ToArray();
         lab.SetDisk(others[0], DiskFault.Full);
         lab.Stop(others[1]);
@@ -79,7 +79,7 @@ public class MembersTests
     [Fact]
     public void A_learner_replaces_a_silent_voter_which_returns_as_a_learner()
     {
-        var lab = Grown(4);
+        var lab = MemberLab.Grown(4);
         var (learner, dead) = (lab.Learners[0], lab.Voters.First(voter => voter != lab.Leader.Id));
         lab.Stop(dead);
         lab.Until(() => lab.Voters.Contains(learner), "a substitute");
@@ -96,7 +96,7 @@ public class MembersTests
     [InlineData(false)]
     public void A_machine_with_an_empty_disk_replaces_its_former_member(bool hasIdentity)
     {
-        var lab = Grown(3);
+        var lab = MemberLab.Grown(3);
         // Twice: a cluster that kept dead voters would have lost its majority now.
         for (var i = 0; i < 2; i++)
         {
@@ -148,7 +148,7 @@ public class MembersTests
     [Fact]
     public void A_change_that_leaves_too_few_running_voters_is_refused()
     {
-        var lab = Grown(3);
+        var lab = MemberLab.Grown(3);
         var followers = lab.Voters.Where(voter => voter != lab.Leader.Id).ToArray();
         lab.Stop(followers[0]);
         lab.Until(() => !lab.Leader.Group.DescribeMembers(TimeSpan.Zero).Single(member => member.Node == followers[0]).IsLive, "silence");
@@ -161,7 +161,7 @@ public class MembersTests
     [Fact]
     public void A_new_leader_does_not_count_on_voters_that_it_never_heard()
     {
-        var lab = Grown(5);
+        var lab = MemberLab.Grown(5);
         var (next, leaving) = (lab.Voters.First(voter => voter != lab.Leader.Id), lab.Leader.Id);
         foreach (var dead in lab.Voters.Where(voter => voter != next && voter != leaving).Take(2).ToArray())
         {
@@ -176,7 +176,7 @@ public class MembersTests
     [Fact]
     public void A_removed_member_does_not_come_back_by_itself()
     {
-        var lab = Grown(3);
+        var lab = MemberLab.Grown(3);
         var removed = lab.Voters.First(voter => voter != lab.Leader.Id);
         Assert.Null(lab.Order(MemberOrderKind.Remove, removed));
         for (var i = 0; i < 20; i++)
@@ -192,27 +192,11 @@ public class MembersTests
     [Fact]
     public void Leadership_passes_to_the_given_member()
     {
-        var lab = Grown(3);
+        var lab = MemberLab.Grown(3);
         foreach (var voter in lab.Voters.ToArray())
         {
             Assert.Null(lab.Order(MemberOrderKind.Transfer, voter));
             Assert.Equal(voter, lab.Leader.Id);
         }
-    }
-
-    private static MemberLab Grown(int size)
-    {
-        var lab = new MemberLab();
-        for (var i = 0; i < size; i++)
-        {
-            lab.Start();
-        }
-
-        lab.Until(
-            () => lab.Voters.Count == size - (size > 2 && size % 2 == 0 ? 1 : 0) && lab.Voters.Count + lab.Learners.Count == size,
-            "a group"
-        );
-        lab.Write();
-        return lab;
     }
 }

@@ -1,66 +1,59 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
 
-/// <summary>Transfers the leadership of a group from this node to another voter. Owned by the loop.</summary>
-internal sealed class LeadershipTransfer(RawNode node, ILogWriter log, Members members)
+/// <summary>Transfers the leadership of a group from this node to the healthiest other voter. Owned by the loop.</summary>
+internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members members)
 {
-    /// <summary>Ticks before a starved leader tries again. It takes no commands during a transfer, so failing ones must be rare.</summary>
-    private const int LeaveTicks = 100;
-
-    private int _pause;
-    private int _leavePause;
+    /// <summary>The delay after a failed transfer. It ends with the term, so that a member that leads again can leave at once.</summary>
+    private (Term Term, int Ticks) _backoff;
 
     /// <summary>Transfers the leadership if the leader's disk is full or hangs, because another voter may be able to write.</summary>
     public void Tick()
     {
-        _pause = Math.Max(0, _pause - 1);
-        _leavePause = node.SoftState.Role == Role.Leader ? Math.Max(0, _leavePause - 1) : 0;
+        _backoff.Ticks = _backoff.Term == node.HardState.Term ? Math.Max(0, _backoff.Ticks - 1) : 0;
         // If most disks are full, another leader would not help, and the changes would disturb the removal of data.
         var isFutile = log.Trouble == DiskFault.Full && members.Hindrance.Length > 0;
-        if (log.Trouble != DiskFault.None && !isFutile && _pause == 0 && node.SoftState.Role == Role.Leader)
+        if (log.Trouble != DiskFault.None && !isFutile && node.SoftState.Role == Role.Leader)
         {
-            Transfer();
-            // Directly after a check of the quorum, no voter counts as active. Then the next tick tries again.
-            _pause = node.Transferee == NodeId.None ? 0 : Limits.TransferTicks;
+            // A full disk can still remove data, so it is better than one that hangs.
+            _ = TryLeave(log.Trouble == DiskFault.Full ? VoterHealth.Starved : VoterHealth.Unfit);
         }
     }
 
-    /// <summary>On a starved leader: transfers the leadership to a voter that is well, if there is one.</summary>
+    /// <summary>On an impaired leader: transfers the leadership to a voter with at least this health, if there is one.</summary>
     /// <returns>Whether a transfer has begun.</returns>
-    public bool TryLeave()
+    public bool TryLeave(VoterHealth healthMin)
     {
-        if (_leavePause > 0 || node.Transferee != NodeId.None)
+        if (_backoff.Ticks > 0 || node.Transferee != NodeId.None)
         {
             return false;
         }
 
-        Transfer(isChoosy: true);
-        _leavePause = node.Transferee == NodeId.None ? 0 : LeaveTicks;
-        return _leavePause > 0;
+        // Directly after a check of the quorum, no voter counts as active. Then the next tick tries again.
+        Transfer(healthMin);
+        _backoff = (node.HardState.Term, node.Transferee == NodeId.None ? 0 : Limits.TransferTicks);
+        return _backoff.Ticks > 0;
     }
 
-    /// <summary>On the leader: asks the voter with most of the log to lead. Does nothing on other members.</summary>
-    public void Transfer() => Transfer(isChoosy: false);
-
-    private void Transfer(bool isChoosy)
+    /// <summary>On the leader: asks the healthiest voter with most of the log to lead. Does nothing on other members.</summary>
+    public void Transfer(VoterHealth healthMin = VoterHealth.Unfit)
     {
-        var (next, most) = (NodeId.None, LogIndex.Zero);
+        var (next, best) = (NodeId.None, (healthMin, LogIndex.Zero.Value));
         foreach (var voter in node.ConfState.Voters)
         {
-            var isCandidate = voter != node.Id && (!isChoosy || members.CanLead(voter));
-            if (isCandidate && node.TryProgress(voter, out var progress) && progress.RecentActive && progress.Match > most)
+            var isCandidate = voter != node.Id && !node.ConfState.Witnesses.Contains(voter);
+            if (isCandidate && node.TryProgress(voter, out var progress) && progress is { RecentActive: true, Match.Value: > 0 })
             {
-                (next, most) = (voter, progress.Match);
+                var rank = (members.HealthOf(voter), progress.Match.Value);
+                (next, best) = rank.CompareTo(best) > 0 ? (voter, rank) : (next, best);
             }
         }
 
         if (next != NodeId.None)
         {
-            Invariant.Check(next != node.Id && most > LogIndex.Zero);
             node.TransferLeader(next);
         }
     }

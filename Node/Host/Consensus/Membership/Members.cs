@@ -27,8 +27,8 @@ internal sealed class Members
         (_group, _node, _directory, _logger) = (group, node, directory, logger);
         _watch = new MemberLiveness(group, node, logger);
         _plan = new MembershipPlanner(node, directory, _watch, policy);
-        _orders = new OperatorChanges(node, directory, _plan);
         _quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
+        _orders = new OperatorChanges(node, directory, _plan, _quorum);
         Steering = new VoterReconciler(node, _plan, _quorum);
     }
 
@@ -49,8 +49,8 @@ internal sealed class Members
     /// <inheritdoc cref="QuorumMonitor.HearStarved"/>
     public void HearStarved(NodeId member, bool isStarved) => _quorum.HearStarved(member, isStarved);
 
-    /// <inheritdoc cref="QuorumMonitor.CanLead"/>
-    public bool CanLead(NodeId voter) => _quorum.CanLead(voter);
+    /// <inheritdoc cref="QuorumMonitor.HealthOf"/>
+    public VoterHealth HealthOf(NodeId voter) => _quorum.HealthOf(voter);
 
     /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
     public void Admit(MemberInfo member)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 
@@ -8,7 +9,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// Performs the membership changes that an operator requests, on the leader. A request describes the desired state, not a step: the leader
 /// compares it with the current state, takes the next step, and is asked again. Owned by the loop.
 /// </summary>
-internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, MembershipPlanner plan)
+internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, MembershipPlanner plan, QuorumMonitor quorum)
 {
     public Verdict Judge(MemberOrder order)
     {
@@ -151,13 +152,19 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Refused($"member {voter} cannot lead: it is silent");
         }
 
+        // It would hand the leadership on at once.
+        if (quorum.FaultOf(voter) is not DiskFault.None and var fault)
+        {
+            return Verdict.Refused($"member {voter} cannot lead: {DiskMonitor.Describe(fault)}");
+        }
+
         node.TransferLeader(voter);
         return Verdict.Waits($"member {voter} has been asked to lead");
     }
 
     private Verdict TransferAway()
     {
-        var next = node.ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter)).OrderByDescending(MatchOf).FirstOrDefault();
+        var next = node.ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter)).OrderByDescending(quorum.HealthOf).ThenByDescending(MatchOf).FirstOrDefault();
         if (next == NodeId.None)
         {
             return Verdict.Refused($"member {node.Id} leads, and no other voter is running");

@@ -19,6 +19,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
 {
     private readonly Dictionary<NodeId, DiskFault> _troubles = [];
     private readonly HashSet<NodeId> _starved = [];
+    private readonly HashSet<NodeId> _reported = [];
     private volatile string _hindrance = "";
 
     /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
@@ -30,6 +31,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>Handles what a member says about its disk.</summary>
     public void Hear(NodeId member, DiskFault trouble)
     {
+        _ = node.ConfState.Contains(member) ? _reported.Add(member) : _reported.Remove(member);
         if (trouble == DiskFault.None || !node.ConfState.Contains(member))
         {
             _troubles.Remove(member);
@@ -44,8 +46,14 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     public void HearStarved(NodeId member, bool isStarved) =>
         _ = isStarved && node.ConfState.Contains(member) ? _starved.Add(member) : _starved.Remove(member);
 
-    /// <summary>Whether a voter can store commands, and its thread pool works.</summary>
-    public bool CanLead(NodeId voter) => CanStore(voter) && !_starved.Contains(voter);
+    /// <summary>What a member has last said about its disk.</summary>
+    public DiskFault FaultOf(NodeId member) => _troubles.GetValueOrDefault(member);
+
+    /// <summary>How well another voter could lead.</summary>
+    public VoterHealth HealthOf(NodeId voter) =>
+        !_reported.Contains(voter) || !CanStore(voter) ? VoterHealth.Unfit
+        : _starved.Contains(voter) ? VoterHealth.Starved
+        : VoterHealth.Healthy;
 
     /// <summary>Judges the voters.</summary>
     public void Tick()
@@ -54,6 +62,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         {
             _troubles.Clear();
             _starved.Clear();
+            _reported.Clear();
         }
 
         var config = node.ConfState;
@@ -81,7 +90,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     private bool IsShort(ImmutableArray<NodeId> voters) => voters.Length > 0 && voters.Count(CanStore) <= voters.Length / 2;
 
     private bool HasReserve(NodeId voter) =>
-        _troubles.GetValueOrDefault(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
+        FaultOf(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
 
     /// <summary>Whether a voter answers, and its disk works.</summary>
     private bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
