@@ -24,7 +24,7 @@ internal sealed record CrawlPlan(
     public QueueId Archive => Partitions[0].Archive;
 
     /// <summary>Changes nothing, but fails when the frontier is gone. So no key of its transaction outlives the crawl.</summary>
-    public QueueOperation Guard => Pace(new LanePace(0, 0, 0));
+    public QueueOperation Guard => Pace(new LaneRateLimit(0, 0, 0));
 
     /// <summary>Whether all pages of a depth come before those of the next, so that each URL gets its least one.</summary>
     public bool HasRounds => Request is { DepthMax: < uint.MaxValue, Scores.Count: 0 } && Partitions.Count == 1;
@@ -65,18 +65,19 @@ internal sealed record CrawlPlan(
 
     public QueueId UrlsOf(ulong lane) => Partitions[PartitionOf(lane)].Urls;
 
-    public QueueId UrlsOf(Turn turn) => Partitions[turn.Partition].Urls;
+    public QueueId UrlsOf(LeasedUrl leased) => Partitions[leased.Partition].Urls;
 
-    public Turn TurnOf(LeasedMessage lease, UrlTask task)
+    public LeasedUrl UrlOf(LeasedMessage lease, UrlTask task)
     {
         var lane = LaneOf(task.Next);
         return new(lease, task, lane, PartitionOf(lane));
     }
 
-    public QueueOperation Pace(LanePace pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
+    public QueueOperation Pace(LaneRateLimit pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
 
     /// <summary>Ends a lease, and lets its URL wait for the host of its next request. It does not count as another URL.</summary>
-    public QueueOperation[] Continue(Turn turn, UrlTask next) => [QueueOperation.Ack(UrlsOf(turn), turn.Lease.Token), Resume(next)];
+    public QueueOperation[] Continue(LeasedUrl leased, UrlTask next) =>
+        [QueueOperation.Ack(UrlsOf(leased), leased.Lease.Token), Resume(next)];
 
     /// <summary>Adds a task without a key, before the others of its host. No budget counts it.</summary>
     public QueueOperation Resume(UrlTask task) =>
@@ -94,19 +95,19 @@ internal sealed record CrawlPlan(
     /// Only messages can leave the group of a transaction. So keys and paces for other groups get earlier ones, which are safe to repeat.
     /// Counts are not, and stay with the lease.
     /// </summary>
-    public CrawlDecision Separate(Turn turn, CrawlDecision decision)
+    public CrawlDecision Separate(LeasedUrl leased, CrawlDecision decision)
     {
         if (Partitions.Count == 1)
         {
             return decision;
         }
 
-        var home = UrlsOf(turn);
+        var home = UrlsOf(leased);
         var stays = decision.Command.Operations.ToLookup(one => one.Kind == OperationKind.Enqueue || one.Queue.Group == home.Group);
         var counts =
             from one in stays[false]
             where one.NewPace?.Counts is not null
-            select Pace(new LanePace(turn.Lane, 0, 0, Counts: one.NewPace!.Counts));
+            select Pace(new LaneRateLimit(leased.Lane, 0, 0, Counts: one.NewPace!.Counts));
         // The keys come last, so that a host has its Crawl-delay before other workers find its robots.txt.
         var earlier =
             from one in stays[false]

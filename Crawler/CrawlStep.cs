@@ -15,34 +15,43 @@ internal sealed class CrawlStep(CrawlPlan plan)
     private readonly SimilarPages? _similar = plan.Request.SkipSimilar ? new() : null;
 
     /// <summary>The URL has a response, or its request has failed.</summary>
-    /// <param name="turn">The URL.</param>
+    /// <param name="leased">The URL.</param>
     /// <param name="visit">The response.</param>
     /// <param name="page">What the response says.</param>
     /// <param name="rules">The robots.txt of its host.</param>
-    public CrawlDecision Decide(Turn turn, Visit visit, PageLinks page, RobotsRules rules)
+    public CrawlDecision Decide(LeasedUrl leased, Visit visit, PageLinks page, RobotsRules rules)
     {
-        var pace = PaceAfter(turn, visit, rules);
-        if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
+        var pace = PaceAfter(leased, visit, rules);
+        if (plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var delay))
         {
-            return Retry(turn, pace, delay, Rest(visit));
+            return Retry(leased, pace, delay, Rest(visit));
         }
 
-        var twin = visit.IsPage && !turn.Task.IsSitemap ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
+        var twin = visit.IsPage && !leased.Task.IsSitemap ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
         var refusal =
             twin is not null ? $"trap: nearly the same as {twin}"
-            : turn.Task.IsSitemap || plan.Scope.Wants(page.Language) ? null
+            : leased.Task.IsSitemap || plan.Scope.Wants(page.Language) ? null
             : "language not wanted";
         // A start page in another language leads to those in the right one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
-        var follows = !page.NoFollow && (refusal is null || turn.Task.Depth == 0);
-        var (links, skipped) = Sort(turn.Task, visit.FinalUrl, follows ? found : [], page.Skipped);
-        var batches = Batch(turn, links, pace);
-        var item = PageReport.Describe(turn.Task, visit, page with { Skipped = skipped }, turn.Lease.Attempts, links.Count + page.Sitemaps);
+        var follows = !page.NoFollow && (refusal is null || leased.Task.Depth == 0);
+        var (links, skipped) = Sort(leased.Task, visit.FinalUrl, follows ? found : [], page.Skipped);
+        var batches = Batch(leased, links, pace);
+        var item = PageReport.Describe(
+            leased.Task,
+            visit,
+            page with
+            {
+                Skipped = skipped,
+            },
+            leased.Lease.Attempts,
+            links.Count + page.Sitemaps
+        );
         item = plan.Request.CheckLinks ? WithTargets(item, links) : item;
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
         Count(pace, item, isTrap: twin is not null);
-        var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn, visit);
-        QueueOperation[] end = [Pace(pace), Ack(turn), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
+        var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(leased, visit);
+        QueueOperation[] end = [Pace(pace), Ack(leased), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
         return new CrawlDecision(QueueCommand.Transact(end))
         {
             EarlyParts = early,
@@ -52,46 +61,48 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>The URL gets its result without a request, so its host need not rest.</summary>
-    /// <param name="turn">The URL.</param>
+    /// <param name="leased">The URL.</param>
     /// <param name="visit">Says why.</param>
     /// <param name="rules">The robots.txt of its host.</param>
     /// <param name="trap">Why it looks like a trap; null if it has another problem.</param>
-    public CrawlDecision Skip(Turn turn, Visit visit, RobotsRules rules, string? trap = null)
+    public CrawlDecision Skip(LeasedUrl leased, Visit visit, RobotsRules rules, string? trap = null)
     {
         Invariant.Check(!visit.IsPage);
-        var item = PageReport.Describe(turn.Task, visit, PageLinks.None, turn.Lease.Attempts, 0);
+        var item = PageReport.Describe(leased.Task, visit, PageLinks.None, leased.Lease.Attempts, 0);
         item = trap is null ? item : item with { Outcome = PageOutcome.Refused, Error = trap };
-        var pace = PaceAfter(turn, visit, rules);
+        var pace = PaceAfter(leased, visit, rules);
         Count(pace, item, trap is not null);
-        var none = new LanePace(turn.Lane, pace.LeasesMax, DelayMilliseconds: 0);
-        return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(turn), Pace(pace), Append(item))) { Item = item };
+        var none = new LaneRateLimit(leased.Lane, pace.LeasesMax, DelayMilliseconds: 0);
+        return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(leased), Pace(pace), Append(item))) { Item = item };
     }
 
     /// <summary>The URL has its result from another task, which the frontier does not count.</summary>
-    public CrawlDecision Drop(Turn turn, RobotsRules rules)
+    public CrawlDecision Drop(LeasedUrl leased, RobotsRules rules)
     {
-        var pace = PaceAfter(turn, new Visit { FinalUrl = turn.Task.Url }, rules);
-        return new(QueueCommand.Transact(Pace(new LanePace(turn.Lane, pace.LeasesMax, DelayMilliseconds: 0)), Ack(turn), Pace(pace)));
+        var pace = PaceAfter(leased, new Visit { FinalUrl = leased.Task.Url }, rules);
+        return new(
+            QueueCommand.Transact(Pace(new LaneRateLimit(leased.Lane, pace.LeasesMax, DelayMilliseconds: 0)), Ack(leased), Pace(pace))
+        );
     }
 
-    /// <summary>A redirect must wait for the turn of its target.</summary>
-    public CrawlDecision Redirect(Turn turn, Visit visit, RobotsRules rules, UrlTask next)
+    /// <summary>A redirect must wait for a lease of its target.</summary>
+    public CrawlDecision Redirect(LeasedUrl leased, Visit visit, RobotsRules rules, UrlTask next)
     {
-        Invariant.Check(next.Url.Equals(turn.Task.Url) && next.Hops.Count > turn.Task.Hops.Count);
-        var (archive, early) = VisitArchive.Of(turn, visit);
-        QueueOperation[] end = [Pace(PaceAfter(turn, visit, rules)), .. plan.Continue(turn, next), .. archive.Select(Archive)];
+        Invariant.Check(next.Url.Equals(leased.Task.Url) && next.Hops.Count > leased.Task.Hops.Count);
+        var (archive, early) = VisitArchive.Of(leased, visit);
+        QueueOperation[] end = [Pace(PaceAfter(leased, visit, rules)), .. plan.Continue(leased, next), .. archive.Select(Archive)];
         return new(QueueCommand.Transact(end)) { EarlyParts = early };
     }
 
-    /// <summary>The turn was used for the robots.txt. The URL gets the next one.</summary>
-    public CrawlDecision Yield(Turn turn, LanePace pace, params QueueOperation[] more) =>
-        new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(turn), turn.Lease.Token, givesBack: true), .. more]));
+    /// <summary>The lease was used for the robots.txt. The URL gets the next one.</summary>
+    public CrawlDecision Yield(LeasedUrl leased, LaneRateLimit pace, params QueueOperation[] more) =>
+        new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(leased), leased.Lease.Token, givesBack: true), .. more]));
 
     /// <summary>A request has failed, and is repeated after a delay.</summary>
-    public CrawlDecision Retry(Turn turn, LanePace pace, uint delay, params QueueOperation[] more)
+    public CrawlDecision Retry(LeasedUrl leased, LaneRateLimit pace, uint delay, params QueueOperation[] more)
     {
         pace.Counts![(int)HostCounter.Retries]++;
-        return new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(turn), turn.Lease.Token, delay), .. more]))
+        return new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(leased), leased.Lease.Token, delay), .. more]))
         {
             IsRetry = true,
         };
@@ -109,7 +120,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
             Attempts = lease.Attempts,
             Error = error,
         };
-        var pace = new LanePace(task is null ? 0 : plan.LaneOf(task.Next), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
+        var pace = new LaneRateLimit(task is null ? 0 : plan.LaneOf(task.Next), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
         Count(pace, item, isTrap: false);
         return new(QueueCommand.Transact(QueueOperation.Pace(urls, pace), QueueOperation.Ack(urls, lease.Token), Append(item)))
         {
@@ -118,17 +129,17 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
-    public LanePace PaceAfter(Turn turn, Visit visit, RobotsRules rules)
+    public LaneRateLimit PaceAfter(LeasedUrl leased, Visit visit, RobotsRules rules)
     {
         var rest =
             AskedRest(visit) is > 0 and var asked ? asked
-            : visit.Status == 429 ? plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url)
+            : visit.Status == 429 ? plan.Retry.PauseAfter(leased.Lease.Attempts, leased.Task.Url)
             : 0;
         // The hosts of a domain can have different delays, which hold only if their requests do not overlap.
         var leases = rest > 0 || visit.Problem == FetchProblem.Timeout || plan.Request.ByDomain ? 1 : plan.Request.HostRequestsMax;
         var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);
         Invariant.Check(leases > 0 && delay <= QueueLimits.DelayMillisecondsMax);
-        return new LanePace(turn.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
+        return new LaneRateLimit(leased.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
     }
 
     /// <summary>Remembers the links of a transaction that tend to come again: known ones, and those to another partition.</summary>
@@ -153,7 +164,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
     private static uint AskedRest(Visit visit) =>
         visit.Status is 429 or 503 ? (uint)Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax) : 0;
 
-    private static void Count(LanePace pace, PageItem item, bool isTrap)
+    private static void Count(LaneRateLimit pace, PageItem item, bool isTrap)
     {
         var counter = item.Outcome switch
         {
@@ -216,13 +227,13 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>The operations for the links that may be new, in batches that fit a command.</summary>
-    private List<List<QueueOperation>> Batch(Turn turn, List<ScoredLink> links, LanePace pace)
+    private List<List<QueueOperation>> Batch(LeasedUrl leased, List<ScoredLink> links, LaneRateLimit pace)
     {
         List<List<QueueOperation>> batches =
         [
             [],
         ];
-        var (task, bytes) = (turn.Task, 0);
+        var (task, bytes) = (leased.Task, 0);
 
         // The last depth adds no links, so it need not wait for its round. In a link check, that is one more.
         var isHeld = plan.HasRounds && task.Depth + (plan.Request.CheckLinks ? 0 : 1) < plan.Request.DepthMax;
@@ -241,7 +252,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
                 bytes = 0;
             }
 
-            var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
+            var lane = url.Origin == task.Target.Origin ? leased.Lane : plan.LaneOf(url);
             var add = Frontier.Add(plan.UrlsOf(lane), key, new(url, task.Depth + 1, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
             batches[^1].Add(add with { IsHeld = isHeld });
             bytes += key.Length + add.Payload.Length;
@@ -253,9 +264,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
 
     private QueueOperation Archive(byte[] part) => QueueOperation.Enqueue(plan.Archive, part);
 
-    private QueueOperation Pace(LanePace pace) => plan.Pace(pace);
+    private QueueOperation Pace(LaneRateLimit pace) => plan.Pace(pace);
 
-    private QueueOperation Ack(Turn turn) => QueueOperation.Ack(plan.UrlsOf(turn), turn.Lease.Token);
+    private QueueOperation Ack(LeasedUrl leased) => QueueOperation.Ack(plan.UrlsOf(leased), leased.Lease.Token);
 
     private QueueOperation Append(PageItem item) => QueueOperation.Enqueue(plan.Results, PageItemCodec.Encode(item));
 }

@@ -12,7 +12,7 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>The targets of the redirects so far.</summary>
     public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
 
-    /// <summary>The redirects of the robots.txt for <see cref="Target"/>, while the last one waits for the turn of another host.</summary>
+    /// <summary>The redirects of the robots.txt for <see cref="Target"/>, while the last one waits for a lease of another host.</summary>
     internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
     /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>

@@ -12,12 +12,12 @@ internal static class VisitArchive
     /// The messages for the command with which the visit ends, and the parts of responses that are stored before it: a large last one, and
     /// all that stay in another partition than the first.
     /// </summary>
-    public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(Turn turn, Visit visit)
+    public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(LeasedUrl leased, Visit visit)
     {
         var (messages, early) = (new List<byte[]>(), new List<List<byte[]>>());
-        foreach (var response in visit.Exchanges.Select(exchange => Archive(turn.Task, visit, exchange)))
+        foreach (var response in visit.Exchanges.Select(exchange => Archive(leased.Task, visit, exchange)))
         {
-            if (turn.Partition > 0 || response.Records.Length > Limits.ArchiveBytesMax)
+            if (leased.Partition > 0 || response.Records.Length > Limits.ArchiveBytesMax)
             {
                 early.Add(ArchiveCodec.Encode(response, isEarly: true));
             }

@@ -4,7 +4,7 @@ using Wetware.Crawler.Fetch;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// One turn of a URL, from its first request to its outcome: redirects, cookie walls, and probes of targets that have their own results.
+/// One lease of a URL, from its first request to its outcome: redirects, cookie walls, and probes of targets that have their own results.
 /// Its driver answers what <see cref="State"/> asks for.
 /// Invariant: it ends with a page only at the URL of its task, or at a URL whose claim it has won. So each final URL yields one page.
 /// </summary>

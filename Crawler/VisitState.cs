@@ -15,7 +15,7 @@ internal enum VisitState
     /// <summary>It leaves its subject to another result, and needs to know whether the redirects of that one end.</summary>
     Tracing,
 
-    /// <summary>The next request must wait for the turn of its host.</summary>
+    /// <summary>The next request must wait for a lease of its host.</summary>
     Deferred,
 
     /// <summary>The URL has its outcome.</summary>

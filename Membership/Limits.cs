@@ -109,7 +109,7 @@ public static class Limits
 
     /// <summary>
     /// How many frames per second a node accepts from one peer. A correct peer sends a few, and one for each message of a topic. The others
-    /// are dropped, and lower the peer's standing.
+    /// are dropped, and lower the peer's score.
     /// </summary>
     public const int PeerFramesPerSecondMax = 1_000;
 
@@ -123,19 +123,19 @@ public static class Limits
     public const int SecurityAssociationsMax = 1 << 16;
 
     /// <summary>
-    /// The standing of a peer starts at zero and falls with each offence. Below this value, the peer receives digests instead of records.
+    /// The score of a peer starts at zero and falls with each offence. Below this value, the peer receives digests instead of records.
     /// </summary>
     public const double StandingLazy = -20;
 
     /// <summary>
-    /// Below this value, frames of the peer are dropped until its standing is above <see cref="StandingLazy"/> again, which takes two
+    /// Below this value, frames of the peer are dropped until its score is above <see cref="StandingLazy"/> again, which takes two
     /// half-lives.
     /// </summary>
     public const double StandingIgnored = -80;
 
-    /// <summary>The lowest standing. So a peer that behaves correctly again is accepted after a few half-lives.</summary>
+    /// <summary>The lowest score. So a peer that behaves correctly again is accepted after a few half-lives.</summary>
     public const double StandingMin = -300;
 
-    /// <summary>The time in milliseconds after which half of a negative standing is forgiven. A short fault soon counts less.</summary>
+    /// <summary>The time in milliseconds after which half of a negative score is forgiven. A short fault soon counts less.</summary>
     public const int StandingHalfLifeMs = 15_000;
 }

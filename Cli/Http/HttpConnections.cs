@@ -13,8 +13,11 @@ namespace Wetware.Cli.Http;
 /// </summary>
 internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnectionListenerFactory
 {
-    private readonly Strangers _strangers = new(PortLimits.StrangersPerAddressMax, Math.Min(PortLimits.StrangersMax, Descriptors.Max / 16));
-    private readonly Strangers _idle = new(int.MaxValue, Math.Min(PortLimits.IdleMax, Descriptors.Max / 8));
+    private readonly UnauthenticatedConnections _strangers = new(
+        PortLimits.StrangersPerAddressMax,
+        Math.Min(PortLimits.StrangersMax, Descriptors.Max / 16)
+    );
+    private readonly UnauthenticatedConnections _idle = new(int.MaxValue, Math.Min(PortLimits.IdleMax, Descriptors.Max / 8));
 
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new Listener(await sockets.BindAsync(endpoint, cancellationToken), this);
@@ -22,7 +25,11 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
     /// <summary>Serves a connection until it ends or is pushed out.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        using var stranger = new Stranger(((IPEndPoint)connection.RemoteEndPoint!).Address, TimeProvider.System, CancellationToken.None);
+        using var stranger = new UnauthenticatedConnection(
+            ((IPEndPoint)connection.RemoteEndPoint!).Address,
+            TimeProvider.System,
+            CancellationToken.None
+        );
         await using var dismissal = stranger.Token.Register(connection.Abort);
         connection.Features.Set<IAdmissionFeature>(new Admission(this, stranger));
         _strangers.Add(stranger);
@@ -37,7 +44,7 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
         }
     }
 
-    private sealed class Admission(HttpConnections all, Stranger connection) : IAdmissionFeature
+    private sealed class Admission(HttpConnections all, UnauthenticatedConnection connection) : IAdmissionFeature
     {
         public void Keep(HttpResponse response)
         {

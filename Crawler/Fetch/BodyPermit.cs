@@ -66,7 +66,7 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
         }
     }
 
-    /// <summary>Takes the turn for a large body if it is free.</summary>
+    /// <summary>Takes the permit for a large body if it is free.</summary>
     public bool TryHoldLarge() => _isDecoding = _isDecoding || budget.Decoder.Wait(0, CancellationToken.None);
 
     public void Dispose()

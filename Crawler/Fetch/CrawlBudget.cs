@@ -5,7 +5,7 @@ using Wetware.Core.Threading;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// What all crawls of a node share: memory for downloads, room in temporary files, the turn to decode a large body, and a number of visits.
+/// What all crawls of a node share: memory for downloads, room in temporary files, the permit to decode a large body, and a number of visits.
 /// Beyond the memory, one download at a time may go on, so that they cannot all wait for each other. Safe for concurrent use.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its semaphore has no wait handle.")]
@@ -21,7 +21,7 @@ internal sealed class CrawlBudget
     private int _visits;
     private int _partitions;
 
-    /// <summary>The turn for a large body.</summary>
+    /// <summary>The permit for a large body.</summary>
     public SemaphoreSlim Decoder { get; } = new(1);
 
     /// <summary>The number of running visits.</summary>

@@ -205,10 +205,10 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             return visitor.Step.Discard(Urls, message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
         }
 
-        var turn = plan.TurnOf(message, task) with { Partition = Partition };
+        var leased = plan.UrlOf(message, task) with { Partition = Partition };
         if (visit.IsDeferred)
         {
-            return visitor.PutOff(turn);
+            return visitor.PutOff(leased);
         }
 
         span?.SetTag("url.full", task.Url.Text);
@@ -217,7 +217,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
         using var permit = new BodyPermit(options.Budget, stop.Token) { Visit = visit };
-        var decision = plan.Separate(turn, await visitor.VisitAsync(turn, now, permit, stop.Token).ConfigureAwait(false));
+        var decision = plan.Separate(leased, await visitor.VisitAsync(leased, now, permit, stop.Token).ConfigureAwait(false));
         foreach (var command in decision.Before)
         {
             if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)

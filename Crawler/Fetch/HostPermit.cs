@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// The permission of the cluster for one request without a frontier. It consists of keys that expire: one of the slots of a host, and if
-/// the request must be alone, also the key of <see cref="HostTurns"/>. Not safe for concurrent use.
+/// the request must be alone, also the key of <see cref="HostLock"/>. Not safe for concurrent use.
 /// </summary>
 /// <param name="store">The replicated keys.</param>
 /// <param name="url">The URL.</param>
@@ -18,12 +18,12 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <summary>Exists while such requests have delays or rests that running crawls must look for.</summary>
     public const string InUseKey = "ww/crawls/turns/programs";
 
-    /// <summary>How long a request must find the next turn vacant before it reserves it, so that a crawl can find it too.</summary>
-    private const uint VacantMillisecondsMin = 3 * HostTurns.LookMilliseconds;
+    /// <summary>How long a request must find the reservation of the lock vacant before it takes it, so that a crawl can find it too.</summary>
+    private const uint VacantMillisecondsMin = 3 * HostLock.LookMilliseconds;
 
     private readonly byte[] _name = Guid.NewGuid().ToByteArray();
-    private readonly byte[] _turn = HostTurns.KeyOf(url, "");
-    private readonly byte[] _next = HostTurns.KeyOf(url, HostTurns.Next);
+    private readonly byte[] _lock = HostLock.KeyOf(url, "");
+    private readonly byte[] _next = HostLock.KeyOf(url, HostLock.Next);
     private byte[] _slot = [];
     private ulong? _vacantSince;
 
@@ -67,7 +67,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
 
     /// <summary>Renews the permit until a request has ended.</summary>
     public Task<T> KeepAsync<T>(Task<T> request, CancellationToken stop) =>
-        HostTurns.RenewAsync(request, QueueCommand.Transact(Hold(_name, HostTurns.LifeMilliseconds, delay ?? 0)), store, time, stop);
+        HostLock.RenewAsync(request, QueueCommand.Transact(Hold(_name, HostLock.LifeMilliseconds, delay ?? 0)), store, time, stop);
 
     /// <summary>Lets the next request begin after a pause, and after the rest that a response asks for.</summary>
     public Task ReleaseAsync(uint pause, Visit? visit)
@@ -76,7 +76,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         // The clock is rounded down, so a pause takes one millisecond more.
         var end =
             pause > 0 ? Hold([], 1, pause)
-            : IsAlone ? [QueueOperation.Delete(_slot), QueueOperation.Delete(_turn)]
+            : IsAlone ? [QueueOperation.Delete(_slot), QueueOperation.Delete(_lock)]
             : [QueueOperation.Delete(_slot)];
         QueueOperation[] note =
             pause > 0 || rest.Length > 0
@@ -91,9 +91,9 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         // These reads only spare the log. The conditions of the transaction decide.
         var restKey = Frontier.RestKeyOf(url);
         var rest = await store.AskAsync(QueueQuery.Get(restKey), isLinear: false).ConfigureAwait(false);
-        var turns = await store.AskAsync(QueueQuery.List(_turn, default, isReserved: true), isLinear: false).ConfigureAwait(false);
-        var now = Math.Max(turns.Clock, (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
-        var live = turns.Keys.Concat(rest.Keys).Where(key => key.Expires > now).ToList();
+        var locks = await store.AskAsync(QueueQuery.List(_lock, default, isReserved: true), isLinear: false).ConfigureAwait(false);
+        var now = Math.Max(locks.Clock, (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
+        var live = locks.Keys.Concat(rest.Keys).Where(key => key.Expires > now).ToList();
         if (Find(restKey) is { } resting)
         {
             _vacantSince = null;
@@ -107,14 +107,14 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             return busy;
         }
 
-        if (IsAlone && Find(_turn) is not null)
+        if (IsAlone && Find(_lock) is not null)
         {
             return Find(_next) is null ? await ReserveAsync(busy, now, stop).ConfigureAwait(false) : busy;
         }
 
         // The first slot is for requests that are alone, so that the others cannot keep a node from its robots.txt.
         var free = (IsAlone ? [0] : Enumerable.Range(1, CrawlLimits.HostPermitsMax - 1))
-            .Select(slot => HostTurns.KeyOf(url, $"/{slot}"))
+            .Select(slot => HostLock.KeyOf(url, $"/{slot}"))
             .Where(key => Find(key) is null)
             .ToList();
         if (free.Count == 0)
@@ -123,18 +123,18 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         }
 
         _slot = free[_name[0] % free.Count];
-        QueueOperation[] turn = IsAlone ? [QueueOperation.Expect(_turn, 0), QueueOperation.Delete(_next)] : [];
-        var hold = Hold(_name, HostTurns.LifeMilliseconds, delay ?? 0);
-        var isTaken = await TransactAsync([QueueOperation.Expect(restKey, 0), QueueOperation.Expect(_slot, 0), .. turn, .. hold], stop)
+        QueueOperation[] locking = IsAlone ? [QueueOperation.Expect(_lock, 0), QueueOperation.Delete(_next)] : [];
+        var hold = Hold(_name, HostLock.LifeMilliseconds, delay ?? 0);
+        var isTaken = await TransactAsync([QueueOperation.Expect(restKey, 0), QueueOperation.Expect(_slot, 0), .. locking, .. hold], stop)
             .ConfigureAwait(false);
 
         // This replica is behind, and does not know which key is in the way.
-        return isTaken ? null : busy with { Milliseconds = HostTurns.LookMilliseconds };
+        return isTaken ? null : busy with { Milliseconds = HostLock.LookMilliseconds };
 
         KeyValue? Find(byte[] key) => live.FindIndex(one => one.Key.Span.SequenceEqual(key)) is >= 0 and var at ? live[at] : null;
     }
 
-    /// <summary>Reserves the next turn if it has been vacant for long enough.</summary>
+    /// <summary>Reserves the lock if the reservation has been vacant for long enough.</summary>
     private async Task<Blocker> ReserveAsync(Blocker busy, ulong now, CancellationToken stop)
     {
         var due = (_vacantSince ??= now) + VacantMillisecondsMin;
@@ -143,16 +143,16 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             return busy with { Milliseconds = Math.Min(busy.Milliseconds, due - now) };
         }
 
-        await TransactAsync([QueueOperation.Expect(_next, 0), QueueOperation.Put(_next, _name, HostTurns.GraceMilliseconds)], stop)
+        await TransactAsync([QueueOperation.Expect(_next, 0), QueueOperation.Put(_next, _name, HostLock.GraceMilliseconds)], stop)
             .ConfigureAwait(false);
-        return busy with { Milliseconds = Math.Min(busy.Milliseconds, HostTurns.GraceMilliseconds) };
+        return busy with { Milliseconds = Math.Min(busy.Milliseconds, HostLock.GraceMilliseconds) };
     }
 
-    /// <summary>The slot lasts for the whole pause, and the turn only as long as crawls wait for each other.</summary>
+    /// <summary>The slot lasts for the whole pause, and the lock only as long as crawls wait for each other.</summary>
     private QueueOperation[] Hold(byte[] value, uint life, uint pause)
     {
         var slot = QueueOperation.Put(_slot, value, life + pause);
-        return IsAlone ? [slot, QueueOperation.Put(_turn, value, life + Math.Min(pause, CrawlLimits.SharedDelayMillisecondsMax))] : [slot];
+        return IsAlone ? [slot, QueueOperation.Put(_lock, value, life + Math.Min(pause, CrawlLimits.SharedDelayMillisecondsMax))] : [slot];
     }
 
     private async Task<bool> TransactAsync(QueueOperation[] operations, CancellationToken stop) =>
@@ -160,7 +160,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         {
             QueueStatus.Ok => true,
             QueueStatus.KeyChanged => false,
-            var status => throw new WetwareException(FailureReason.Exhausted, $"the cluster cannot store the turn of a host: {status}"),
+            var status => throw new WetwareException(FailureReason.Exhausted, $"the cluster cannot store the lock of a host: {status}"),
         };
 
     /// <summary>What a request waits for: a change of one of some keys, or else the end of a time.</summary>

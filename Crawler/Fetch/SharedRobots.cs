@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches each robots.txt once for the cluster. The worker that misses it claims it, uses its turn for it, and stores it under a key.
+/// Fetches each robots.txt once for the cluster. The worker that misses it claims it, uses its lease for it, and stores it under a key.
 /// Safe for concurrent use.
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
@@ -31,42 +31,42 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <summary>The rules of a site that this node has read, however old; null if it has none.</summary>
     public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
 
-    /// <summary>How a turn ends if its host has asked any crawl for a rest; null if it has not.</summary>
-    public async Task<CrawlDecision?> FindRestAsync(Turn turn, ulong now, CancellationToken cancellationToken) =>
+    /// <summary>How a lease ends if its host has asked any crawl for a rest; null if it has not.</summary>
+    public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken) =>
         // The key can be in a group with another clock.
-        await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
+        await store.GetAsync(Frontier.RestKeyOf(leased.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
         && rest.Expires > now
-            ? step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
+            ? step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
             : null;
 
     /// <summary>Returns the rules for a URL, or else how its turn ends.</summary>
-    /// <param name="turn">The URL.</param>
+    /// <param name="leased">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
     /// <param name="permit">Pays for the memory of the file.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async ValueTask<(SiteRules? Site, CrawlDecision? Instead)> FindAsync(
-        Turn turn,
+        LeasedUrl leased,
         ulong now,
         BodyPermit permit,
         CancellationToken cancellationToken
     )
     {
-        var (page, isAway) = (turn.Task.Target, turn.Task.RobotsHops.Count > 0);
+        var (page, isAway) = (leased.Task.Target, leased.Task.RobotsHops.Count > 0);
         if (!isAway && _sites.GetValueOrDefault(page.Origin) is { } site && site.FreshUntil > now)
         {
             return (site, null);
         }
 
         var (old, revision) = await LoadAsync(page, cancellationToken).ConfigureAwait(false);
-        if (await FindRestAsync(turn, now, cancellationToken).ConfigureAwait(false) is { } rest)
+        if (await FindRestAsync(leased, now, cancellationToken).ConfigureAwait(false) is { } rest)
         {
             return (null, rest);
         }
 
         if (old?.FreshUntil > now)
         {
-            return isAway ? (null, Move(turn, [], [])) : (Remember(page, old), null);
+            return isAway ? (null, Move(leased, [], [])) : (Remember(page, old), null);
         }
 
         if (plan.Request.IgnoreRobots)
@@ -74,35 +74,35 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return (Remember(page, new(default, FetchProblem.None, ulong.MaxValue)), null);
         }
 
-        Invariant.Check(turn.Lease.Deadline > now);
+        Invariant.Check(leased.Lease.Deadline > now);
         var take = QueueCommand.Transact(
             QueueOperation.Expect(KeyOf(page, ""), revision),
             QueueOperation.Expect(KeyOf(page, Claim), 0),
-            QueueOperation.Put(KeyOf(page, Claim), default, turn.Lease.Deadline - now)
+            QueueOperation.Put(KeyOf(page, Claim), default, leased.Lease.Deadline - now)
         );
         if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.KeyChanged)
         {
-            return (null, step.Yield(turn, new LanePace(turn.Lane, 0, 0, ClaimedMilliseconds)));
+            return (null, step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, ClaimedMilliseconds)));
         }
 
-        var (visit, hops) = await FetchAsync(turn, permit, cancellationToken).ConfigureAwait(false);
+        var (visit, hops) = await FetchAsync(leased, permit, cancellationToken).ConfigureAwait(false);
         var release = QueueOperation.Delete(KeyOf(page, Claim));
         return (
             null,
             visit is null
-                ? Move(turn, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release])
-                : Conclude(turn, visit, old, now, [release, .. CrawlStep.Rest(visit)])
+                ? Move(leased, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release])
+                : Conclude(leased, visit, old, now, [release, .. CrawlStep.Rest(visit)])
         );
     }
 
     private byte[] KeyOf(CanonicalUrl page, string end) =>
         Encoding.UTF8.GetBytes($"{plan.Keys}robots/{page.Scheme}/{Frontier.LaneOf(page):x}{end}");
 
-    private QueueOperation Rest(ulong lane, uint milliseconds) => plan.Pace(new LanePace(lane, 0, 0, milliseconds));
+    private QueueOperation Rest(ulong lane, uint milliseconds) => plan.Pace(new LaneRateLimit(lane, 0, 0, milliseconds));
 
     /// <summary>Lets a URL wait for the host of the last hop, or for its own if there is none.</summary>
-    private CrawlDecision Move(Turn turn, List<CanonicalUrl> hops, QueueOperation[] more) =>
-        new(QueueCommand.Transact([.. plan.Continue(turn, turn.Task with { RobotsHops = hops }), .. more]));
+    private CrawlDecision Move(LeasedUrl leased, List<CanonicalUrl> hops, QueueOperation[] more) =>
+        new(QueueCommand.Transact([.. plan.Continue(leased, leased.Task with { RobotsHops = hops }), .. more]));
 
     private async Task<(RobotsFile? File, ulong Revision)> LoadAsync(CanonicalUrl page, CancellationToken cancellationToken)
     {
@@ -116,24 +116,29 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         return (RobotsFile.Decode([.. first.Value.Span, .. more?.Revision == first.Revision ? more.Value.Value.Span : []]), first.Revision);
     }
 
-    private CrawlDecision Conclude(Turn turn, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
+    private CrawlDecision Conclude(LeasedUrl leased, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
         var verdict = new FetchResponse { Problem = visit.Problem, Status = visit.Status }.AsRobots(plan.Request.Fetch);
         var (isReached, problem) = (!verdict.IsUnreachable, verdict.Refusal);
         var (home, page) = (
-            plan.TurnOf(turn.Lease, turn.Task with { RobotsHops = [] }) with
+            plan.UrlOf(leased.Lease, leased.Task with { RobotsHops = [] }) with
             {
-                Partition = turn.Partition,
+                Partition = leased.Partition,
             },
-            turn.Task.Target
+            leased.Task.Target
         );
-        var isHopeless = problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown && turn.Lease.Attempts >= UnreachedAttemptsMax;
-        if (!isReached && old is null && !isHopeless && plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var pause))
+        var isHopeless = problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown && leased.Lease.Attempts >= UnreachedAttemptsMax;
+        if (
+            !isReached
+            && old is null
+            && !isHopeless
+            && plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var pause)
+        )
         {
             // The whole host rests, and the same URL asks again. So its attempts count those for the file. Another host keeps its pace.
-            var slow = step.PaceAfter(turn, visit, RobotsRules.AllowAll) with { LeasesMax = home.Lane == turn.Lane ? 1u : 0 };
+            var slow = step.PaceAfter(leased, visit, RobotsRules.AllowAll) with { LeasesMax = home.Lane == leased.Lane ? 1u : 0 };
             return step.Retry(
-                turn,
+                leased,
                 slow with
                 {
                     RestMilliseconds = Math.Max(pause, slow.RestMilliseconds),
@@ -152,18 +157,18 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         var life = file.Problem == FetchProblem.None ? Limits.RobotsCacheMilliseconds : Limits.RobotsRetryMilliseconds;
         var values = (file with { FreshUntil = now + visit.ElapsedMilliseconds + wait + life }).Encode().Chunk(QueueLimits.ValueBytesMax);
         more = [.. more, .. values.Select((value, i) => QueueOperation.Put(KeyOf(page, i == 0 ? "" : More), value))];
-        if (file.Problem == FetchProblem.None && turn.Task.RobotsHops.Count == 0)
+        if (file.Problem == FetchProblem.None && leased.Task.RobotsHops.Count == 0)
         {
-            return step.Yield(turn, pace, more);
+            return step.Yield(leased, pace, more);
         }
 
-        more = [.. more, plan.Pace(pace with { RestMilliseconds = wait }), Rest(turn.Lane, wait)];
+        more = [.. more, plan.Pace(pace with { RestMilliseconds = wait }), Rest(leased.Lane, wait)];
         if (file.Problem == FetchProblem.None)
         {
-            return Move(turn, [], more);
+            return Move(leased, [], more);
         }
 
-        // The URL fails now. Among many hosts, its next turn can come so late that it would be used for the file again.
+        // The URL fails now. Among many hosts, its next lease can come so late that it would be used for the file again.
         var failed = step.Skip(
             home,
             new Visit
@@ -207,17 +212,17 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>
     /// <returns>The last response, or null if the last hop needs a turn of its own.</returns>
     private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(
-        Turn turn,
+        LeasedUrl leased,
         BodyPermit permit,
         CancellationToken cancellationToken
     )
     {
-        if (!CanonicalUrl.TryResolve(turn.Task.Target, "/robots.txt", out var own))
+        if (!CanonicalUrl.TryResolve(leased.Task.Target, "/robots.txt", out var own))
         {
-            return (new Visit { FinalUrl = turn.Task.Target }, []);
+            return (new Visit { FinalUrl = leased.Task.Target }, []);
         }
 
-        var (hops, started) = (turn.Task.RobotsHops.ToList(), time.GetTimestamp());
+        var (hops, started) = (leased.Task.RobotsHops.ToList(), time.GetTimestamp());
         var isPaced = hops.Count > 0 || plan.Request.Delay > TimeSpan.Zero;
         while (true)
         {

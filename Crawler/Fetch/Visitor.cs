@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Uses the turn of a URL: checks robots.txt and traps, and drives a <see cref="VisitMachine"/>. Safe for concurrent use.
+/// Uses the lease of a URL: checks robots.txt and traps, and drives a <see cref="VisitMachine"/>. Safe for concurrent use.
 /// </summary>
 internal sealed class Visitor
 {
@@ -16,7 +16,7 @@ internal sealed class Visitor
     private readonly SharedRobots _robots;
     private readonly SharedCookies _cookies;
     private readonly SharedClaims _claims;
-    private readonly HostTurns _turns;
+    private readonly HostLock _hostLock;
     private readonly SessionPages _sessions = new();
 
     /// <summary>Pages that this node has reached by redirects. They need no probe.</summary>
@@ -29,7 +29,7 @@ internal sealed class Visitor
         _cookies = new SharedCookies(plan, store, fetcher, _time);
         _claims = new SharedClaims(plan, store);
         _robots = new SharedRobots(plan, Step, store, _cookies, _time);
-        _turns = new HostTurns(plan, Step, store, TimeProvider.System);
+        _hostLock = new HostLock(plan, Step, store, TimeProvider.System);
     }
 
     public CrawlStep Step { get; }
@@ -60,59 +60,59 @@ internal sealed class Visitor
     }
 
     /// <summary>Gives a URL back for some seconds. If its robots.txt is still missing, the other URLs of its host wait too.</summary>
-    public CrawlDecision PutOff(Turn turn) =>
-        _robots.Peek(turn.Task.Target) is null
-            ? Step.Yield(turn, new LanePace(turn.Lane, 0, 0, CrawlLimits.PutOffMilliseconds))
+    public CrawlDecision PutOff(LeasedUrl leased) =>
+        _robots.Peek(leased.Task.Target) is null
+            ? Step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, CrawlLimits.PutOffMilliseconds))
             : new(
                 QueueCommand.Transact(
-                    QueueOperation.Nack(_plan.UrlsOf(turn), turn.Lease.Token, CrawlLimits.PutOffMilliseconds, givesBack: true)
+                    QueueOperation.Nack(_plan.UrlsOf(leased), leased.Lease.Token, CrawlLimits.PutOffMilliseconds, givesBack: true)
                 )
             );
 
     /// <summary>Visits a URL, and says how its lease ends.</summary>
-    /// <param name="turn">The URL.</param>
+    /// <param name="leased">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
     /// <param name="permit">Pays for the memory of the body.</param>
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
-    public ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
+    public ValueTask<CrawlDecision> VisitAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
         SinceOtherLanes() <= CrawlLimits.WaitMillisecondsMax
-            ? ShareAsync(turn, now, permit, cancellationToken)
-            : UseAsync(turn, now, permit, cancellationToken);
+            ? ShareAsync(leased, now, permit, cancellationToken)
+            : UseAsync(leased, now, permit, cancellationToken);
 
-    private async ValueTask<CrawlDecision> ShareAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
+    private async ValueTask<CrawlDecision> ShareAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken)
     {
-        var rules = _robots.Peek(turn.Task.Next);
+        var rules = _robots.Peek(leased.Task.Next);
         var delay = _plan.DelayAfter(rules ?? RobotsRules.AllowAll, 0);
-        if (await _robots.FindRestAsync(turn, now, cancellationToken).ConfigureAwait(false) is { } rest)
+        if (await _robots.FindRestAsync(leased, now, cancellationToken).ConfigureAwait(false) is { } rest)
         {
             return rest;
         }
 
         return (rules is not null && delay == 0) || SinceOtherLanes() > CrawlLimits.SharedDelayMillisecondsMax
-            ? await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false)
-            : await _turns.TakeAsync(turn, delay, now, permit.Visit, cancellationToken).ConfigureAwait(false)
-                ?? await _turns
-                    .KeepAsync(turn, delay, UseAsync(turn, now, permit, cancellationToken).AsTask(), cancellationToken)
+            ? await UseAsync(leased, now, permit, cancellationToken).ConfigureAwait(false)
+            : await _hostLock.TakeAsync(leased, delay, now, permit.Visit, cancellationToken).ConfigureAwait(false)
+                ?? await _hostLock
+                    .KeepAsync(leased, delay, UseAsync(leased, now, permit, cancellationToken).AsTask(), cancellationToken)
                     .ConfigureAwait(false);
     }
 
-    private async ValueTask<CrawlDecision> UseAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
+    private async ValueTask<CrawlDecision> UseAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken)
     {
-        var (site, instead) = await _robots.FindAsync(turn, now, permit, cancellationToken).ConfigureAwait(false);
+        var (site, instead) = await _robots.FindAsync(leased, now, permit, cancellationToken).ConfigureAwait(false);
         if (site is null)
         {
             return instead!;
         }
 
-        var (task, today, started) = (turn.Task, _time.GetUtcNow(), _time.GetTimestamp());
+        var (task, today, started) = (leased.Task, _time.GetUtcNow(), _time.GetTimestamp());
         var at = (ulong)today.ToUnixTimeMilliseconds();
         var rival = task is { Hops.Count: 0, SitemapLevel: 0 }
             ? await _claims.FindRivalAsync(task.Url, cancellationToken).ConfigureAwait(false)
             : SharedClaims.Kind.None;
         if (rival == SharedClaims.Kind.Sitemap)
         {
-            return Step.Drop(turn, site.Rules);
+            return Step.Drop(leased, site.Rules);
         }
 
         var problem =
@@ -131,15 +131,15 @@ internal sealed class Visitor
                 Redirects = task.Hops.Count,
                 FetchedAt = at,
             };
-            return Step.Skip(turn, none, site.Rules, trap);
+            return Step.Skip(leased, none, site.Rules, trap);
         }
 
         var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, task);
         await DriveAsync(machine, permit, cancellationToken).ConfigureAwait(false);
         var visit = machine.Visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
-        return machine.State == VisitState.Deferred ? Step.Redirect(turn, visit, site.Rules, machine.Progress)
-            : _plan.OnlyChecks(machine.Progress) ? Step.Decide(turn, visit, PageLinks.None, site.Rules)
-            : await ReadAsync(turn, visit, site, permit, cancellationToken).ConfigureAwait(false);
+        return machine.State == VisitState.Deferred ? Step.Redirect(leased, visit, site.Rules, machine.Progress)
+            : _plan.OnlyChecks(machine.Progress) ? Step.Decide(leased, visit, PageLinks.None, site.Rules)
+            : await ReadAsync(leased, visit, site, permit, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask DriveAsync(VisitMachine machine, BodyPermit permit, CancellationToken stop)
@@ -178,9 +178,15 @@ internal sealed class Visitor
     }
 
     /// <summary>Takes the items, the sitemaps and the links of a response.</summary>
-    private async ValueTask<CrawlDecision> ReadAsync(Turn turn, Visit visit, SiteRules site, BodyPermit permit, CancellationToken stop)
+    private async ValueTask<CrawlDecision> ReadAsync(
+        LeasedUrl leased,
+        Visit visit,
+        SiteRules site,
+        BodyPermit permit,
+        CancellationToken stop
+    )
     {
-        var task = turn.Task;
+        var task = leased.Task;
         if (_processor is not null && visit.IsPage)
         {
             visit = visit with { Extract = await _processor.ProcessAsync(task, visit, stop).ConfigureAwait(false) };
@@ -199,7 +205,7 @@ internal sealed class Visitor
             page = page with { Skipped = page.Skipped with { Sitemaps = (uint)refused } };
         }
 
-        return Step.Decide(turn, visit, page, site.Rules);
+        return Step.Decide(leased, visit, page, site.Rules);
     }
 
     /// <summary>

@@ -10,8 +10,8 @@ namespace Wetware.Membership.Gossip;
 
 /// <summary>
 /// Verifies frames and drops those that are not authentic. Each pair of peers seals its frames, and each record in them is signed by its
-/// own peer. Each rejected item is counted once, and lowers its sender's standing if the sender is proved. Frames from a peer with a very
-/// low standing are ignored, except for their probes, because the peer is alive.
+/// own peer. Each rejected item is counted once, and lowers its sender's score if the sender is proved. Frames from a peer with a very
+/// low score are ignored, except for their probes, because the peer is alive.
 /// </summary>
 internal sealed class FrameGate : IDisposable
 {
@@ -161,11 +161,11 @@ internal sealed class FrameGate : IDisposable
 
         if (!isWhole)
         {
-            _node.Standings.Blame(frame.From, Offence.Malformed);
+            _node.PeerScores.Blame(frame.From, Offence.Malformed);
             return false;
         }
 
-        if (!_node.Standings.TryFrame(frame.From))
+        if (!_node.PeerScores.TryFrame(frame.From))
         {
             Counters.Excess++;
             return false;
@@ -261,7 +261,7 @@ internal sealed class FrameGate : IDisposable
     /// <summary>The part of an accepted frame that is processed: all of it, or only its probes.</summary>
     private Frame Heard(Frame frame)
     {
-        if (_node.Standings.IsIgnored(frame.From))
+        if (_node.PeerScores.IsIgnored(frame.From))
         {
             Counters.Ignored++;
             return new Frame
@@ -295,7 +295,7 @@ internal sealed class FrameGate : IDisposable
         if (!_heartbeats.TryPeek(envelope, out var peer, out var server, out var seq))
         {
             Counters.Malformed++;
-            _node.Standings.Blame(from, Offence.Malformed);
+            _node.PeerScores.Blame(from, Offence.Malformed);
             return null;
         }
 
@@ -315,7 +315,7 @@ internal sealed class FrameGate : IDisposable
         if (!_heartbeats.TryOpen(envelope, known?.Record.Profile, out var record))
         {
             Counters.Forged++;
-            _node.Standings.Blame(from, Offence.BadSignature);
+            _node.PeerScores.Blame(from, Offence.BadSignature);
         }
         else if (!record.IsAdmitted)
         {
@@ -335,7 +335,7 @@ internal sealed class FrameGate : IDisposable
             if (!_topics.TryPeek(envelope.Span, out var id))
             {
                 Counters.Malformed++;
-                _node.Standings.Blame(frame.From, Offence.Malformed);
+                _node.PeerScores.Blame(frame.From, Offence.Malformed);
             }
             else if (_node.IsSeen(in id))
             {
@@ -355,7 +355,7 @@ internal sealed class FrameGate : IDisposable
             else
             {
                 Counters.Forged++;
-                _node.Standings.Blame(frame.From, Offence.BadSignature);
+                _node.PeerScores.Blame(frame.From, Offence.BadSignature);
             }
         }
     }

@@ -24,7 +24,7 @@ public sealed class GossipCounters
     /// <summary>Frames dropped because their sender exceeded the rate limit.</summary>
     public long Excess { get; set; }
 
-    /// <summary>Frames ignored, except for their probes, because of their sender's low standing.</summary>
+    /// <summary>Frames ignored, except for their probes, because of their sender's low score.</summary>
     public long Ignored { get; set; }
 
     /// <summary>Records that were not newer than the known ones.</summary>

@@ -85,8 +85,8 @@ public sealed class GossipNode
     /// <summary>Adds an address where another member may listen.</summary>
     public void AddSeed(Multiaddr address) => _state.Joiner.Add(address);
 
-    /// <summary>The standings of the peers.</summary>
-    internal Standings Standings => _state.Standings;
+    /// <summary>The scores of the peers.</summary>
+    internal PeerScores PeerScores => _state.PeerScores;
 
     /// <summary>The peers that this node remembers.</summary>
     internal PexView Sample => _state.Sampler.View;
@@ -144,7 +144,7 @@ public sealed class GossipNode
 
         // Until it leaves, a node is in its own view with its latest record.
         Invariant.Check(_state.View.TryGet(_state.Tail, out var own) && ReferenceEquals(own, _own.Latest));
-        _state.Standings.Tick(_state.Now);
+        _state.PeerScores.Tick(_state.Now);
         _burials.LoseUnrenewed();
         foreach (var dead in _state.Detector.Tick(_state.Now, ref _state.Random))
         {

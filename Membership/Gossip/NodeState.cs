@@ -20,8 +20,8 @@ internal sealed class NodeState
         Rings = new Rings(tail, options.Rings, View);
         Tombstones = new Tombstones(options.TombstonesMax, (ulong)options.TombstoneMs);
         Outbox = new Outbox(tail, options);
-        Standings = new Standings(now);
-        Links = new Links(Standings);
+        PeerScores = new PeerScores(now);
+        Links = new Links(PeerScores);
         Tree = new BroadcastTree(options, View, Tombstones, Rings, Links, Outbox);
         Topics = new TopicTree(options, Rings, Links, Outbox, Counters);
         Probes = new Probes(options, tail, View, Rings, Outbox);
@@ -49,7 +49,7 @@ internal sealed class NodeState
 
     internal Outbox Outbox { get; }
 
-    internal Standings Standings { get; }
+    internal PeerScores PeerScores { get; }
 
     internal Links Links { get; }
 

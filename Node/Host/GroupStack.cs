@@ -28,9 +28,9 @@ internal sealed class GroupStack : IAsyncDisposable
     private readonly GroupDirectory _directory;
     private readonly GroupController _controller;
     private readonly FormerMember _former;
-    private readonly Chore _following;
-    private readonly Chore _placing;
-    private readonly Chore _splitting;
+    private readonly BackgroundJob _following;
+    private readonly BackgroundJob _placing;
+    private readonly BackgroundJob _splitting;
     private readonly LevelSync _levels;
     private (ulong Keys, ulong Directory) _revisions;
     private int _level = Protocol.ClusterLevel.First;
@@ -40,35 +40,35 @@ internal sealed class GroupStack : IAsyncDisposable
         ConsensusStack consensus,
         MembershipStack membership,
         PeerPool pool,
-        MemberDesk desk,
+        MemberHandler handler,
         ILogger logger
     )
     {
         var (loop, first) = (consensus.Loop, consensus.Group);
         var proposer = NewProposer(first, () => consensus.Note);
         var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
-        var sites = new GroupSites(first.Directory, () => desk.DescribeAsync(first.Id), options.ReplaceDeadAfter);
+        var sites = new GroupSites(first.Directory, () => handler.DescribeAsync(first.Id), options.ReplaceDeadAfter);
         (_consensus, Commands) = (consensus, new QueueSender(proposer, first.Id));
         var keys = new ReservedKeys(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: true));
         _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
         Admission = new CommandAdmission(options.Budget, consensus.Queues.Memory, () => first.Alarms);
-        Homes = new QueueHomes(keys, Router, FindLedAsync);
+        Homes = new QueueDirectory(keys, Router, FindLedAsync);
         Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
-        Desk = new GroupDesk(loop, consensus.StoredLog, Router, _directory, Backups);
+        Handler = new GroupHandler(loop, consensus.StoredLog, Router, _directory, Backups);
         Upgrade = new ClusterUpgrade(first, consensus.Folder, peers, Router, _directory, logger);
         Digests = new DigestExchange(loop, peers, options.Release);
         _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
-        desk.WhyNeeded = Admin.WhyNeeded;
+        handler.WhyNeeded = Admin.WhyNeeded;
         Machines = new MachineStack(options, consensus, this, _directory, sites, logger);
         Router.Machines = Machines.Replicas;
         _controller = new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger);
         _former = new FormerMember(first, peers);
-        _following = new Chore("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
-        _placing = new Chore("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
-        _splitting = new Chore("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), logger);
+        _following = new BackgroundJob("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
+        _placing = new BackgroundJob("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
+        _splitting = new BackgroundJob("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), logger);
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, first.Id) { Subject = () => Start(Change) });
 
         Proposer NewProposer(RaftGroup group, Func<string> note) =>
@@ -104,7 +104,7 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public CommandAdmission Admission { get; }
 
-    public QueueHomes Homes { get; }
+    public QueueDirectory Homes { get; }
 
     public GroupAdmin Admin { get; }
 
@@ -112,7 +112,7 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public MachineStack Machines { get; }
 
-    public GroupDesk Desk { get; }
+    public GroupHandler Handler { get; }
 
     public ClusterUpgrade Upgrade { get; }
 

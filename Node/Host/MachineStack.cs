@@ -13,7 +13,7 @@ namespace Wetware.Host;
 internal sealed class MachineStack : IAsyncDisposable
 {
     private readonly MachineDirectory _local;
-    private readonly Chore _placing;
+    private readonly BackgroundJob _placing;
 
     /// <param name="options">The options of the node.</param>
     /// <param name="consensus">The groups of this node.</param>
@@ -36,7 +36,7 @@ internal sealed class MachineStack : IAsyncDisposable
         _local = NewDirectory(isLinear: false);
         Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, options.ProposalTimeout, logger);
         Service = new MachinesService(router, new MachineLocator(options.Machines, machines, _local, directory, router), groups.Admission);
-        _placing = new Chore("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, logger);
+        _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, logger);
         if (options.Machines.Count > 0)
         {
             Wake();

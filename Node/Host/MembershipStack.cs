@@ -112,7 +112,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     {
         Invariant.Check(_listeners.Count == 0);
         var remembered = GossipEndpoint.AddressesIn(_folder.LoadPeers(out _), _options.Namespace);
-        return new TwinSearch(_peer, pool).RequireNoneAsync(
+        return new DuplicateIdentityProbe(_peer, pool).RequireNoneAsync(
             [.. _options.Join.Select(Endpoints.ParseDial), .. remembered],
             cancellationToken
         );

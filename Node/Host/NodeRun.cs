@@ -226,7 +226,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
-        var reception = new Reception(_membership.Listeners, _security, repair, _peerMemory, _heap, _logger, _stop.Token);
+        var acceptor = new ConnectionAcceptor(_membership.Listeners, _security, repair, _peerMemory, _heap, _logger, _stop.Token);
         var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
         _consensus = await replacement
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
@@ -235,8 +235,8 @@ internal sealed class NodeRun : IAsyncDisposable
         var damage = WatchDamage(_consensus, repair);
         await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
-        var servers = reception.Servers;
-        _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
+        var servers = acceptor.Servers;
+        _tasks.Add(acceptor.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
         _tasks.Add(_consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
         _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));

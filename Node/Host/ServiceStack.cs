@@ -46,7 +46,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private NodeServices? _services;
     private HeldSession? _own;
     private RightsLife? _ownLife;
-    private PeeringDoor? _door;
+    private PeerEndpoint? _peerEndpoint;
     private ClientGuide? _guide;
 
     /// <param name="options">The options of the node.</param>
@@ -131,8 +131,8 @@ internal sealed class ServiceStack : IAsyncDisposable
             _admission.Authorities
         );
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
-        var desk = NewDesk(consensus, membership, pool);
-        var groups = _groups = new GroupStack(_options, consensus, membership, pool, desk, _logger);
+        var handler = NewMemberHandler(consensus, membership, pool);
+        var groups = _groups = new GroupStack(_options, consensus, membership, pool, handler, _logger);
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
@@ -164,8 +164,8 @@ internal sealed class ServiceStack : IAsyncDisposable
             _logger
         );
         var known = new KnownSenders(consensus.Loop, TimeProvider.System);
-        consensus.Links.NewWayBack = (other, route) => Capability.Serve(NewConsensusServer(consensus, desk, known, other, route));
-        _door = new PeeringDoor(other => NewConsensusServer(consensus, desk, known, other, null), membership.Gossip);
+        consensus.Links.NewReverseLink = (other, route) => Capability.Serve(NewConsensusServer(consensus, handler, known, other, route));
+        _peerEndpoint = new PeerEndpoint(other => NewConsensusServer(consensus, handler, known, other, null), membership.Gossip);
         _services = new NodeServices(
             new LocalNode(peer, server, _options.Namespace, Dns.GetHostName(), pool.Gate),
             [
@@ -175,7 +175,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 .. _options.Services.Any(static own => own.Name == ServiceNames.Http)
                     ? []
                     : (IService[])[new FetchService(book, _crawls.Network)],
-                NewMemberAdmin(desk, consensus),
+                NewMemberAdmin(handler, consensus),
                 new ProcessesService(_processes, _bytecode),
                 new PubSubService(_topics, _options.PublishesPerSecondMax, TimeProvider.System),
                 new ChannelsService(_options.Budget),
@@ -210,7 +210,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)),
             _options.BlobBytesMax
         );
-        var pins = new PinBook(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
+        var pins = new PinStore(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
         var exchange = new BlockExchange(folder, hosts);
         _groups!.Backups.OpenBlobs = stop => BlobArchive.OpenAsync(pins, exchange, _groups.Router.First.Group.Status.Level, stop);
         (_processes.Server, _bytecode.ReadBlob) = (server, exchange.ReadAllAsync);
@@ -221,7 +221,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         ];
     }
 
-    private MemberDesk NewDesk(ConsensusStack consensus, MembershipStack membership, PeerPool pool) =>
+    private MemberHandler NewMemberHandler(ConsensusStack consensus, MembershipStack membership, PeerPool pool) =>
         new(
             consensus.Loop,
             pool,
@@ -233,13 +233,19 @@ internal sealed class ServiceStack : IAsyncDisposable
             _logger
         );
 
-    private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
+    private MemberAdminService NewMemberAdmin(MemberHandler handler, ConsensusStack consensus) =>
         new(
-            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Security, Revocations),
-            new PolicyDesk(_admission.Rules, _policy, Policies, () => consensus.Group.Status.Level)
+            new MemberAdminServer(handler, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Security, Revocations),
+            new PolicyHandler(_admission.Rules, _policy, Policies, () => consensus.Group.Status.Level)
         );
 
-    private ConsensusServer NewConsensusServer(ConsensusStack consensus, MemberDesk desk, KnownSenders known, PeerId peer, Route? route) =>
+    private ConsensusServer NewConsensusServer(
+        ConsensusStack consensus,
+        MemberHandler handler,
+        KnownSenders known,
+        PeerId peer,
+        Route? route
+    ) =>
         new(
             peer,
             consensus.Links,
@@ -248,8 +254,8 @@ internal sealed class ServiceStack : IAsyncDisposable
             consensus.Snapshots,
             consensus.Backups,
             consensus.Self.Node,
-            desk,
-            _groups!.Desk,
+            handler,
+            _groups!.Handler,
             _groups.Upgrade,
             _groups.Digests,
             _admission,
@@ -267,7 +273,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             .Client.Serve(
                 new TerminalServer(
                     _services!,
-                    _door!.Write,
+                    _peerEndpoint!.Write,
                     _guide!.Welcome,
                     _admission,
                     _admission.RightsOfAsync,

@@ -19,7 +19,7 @@ public abstract class CallContext
 {
     private readonly Lock _gate = new();
     private LocalRun? _run;
-    private CallTurns? _waitsFor;
+    private CallQueue? _waitsFor;
     private LinkedListNode<CallContext>? _place;
     private CancellationTokenSource? _cancellation;
     private Pipelined _pipelined;
@@ -172,12 +172,12 @@ public abstract class CallContext
 
     /// <summary>Tells the call that it waits for its turn at a local object.</summary>
     /// <returns>False if the call was canceled and does not need to wait.</returns>
-    internal bool BeginsToWait(CallTurns turns)
+    internal bool BeginsToWait(CallQueue calls)
     {
         lock (_gate)
         {
             Invariant.Check(_waitsFor is null);
-            _waitsFor = _canceled ? null : turns;
+            _waitsFor = _canceled ? null : calls;
             return !_canceled;
         }
     }
@@ -298,7 +298,7 @@ public abstract class CallContext
         CancellationTokenSource? source;
         OutgoingCall? tail;
         uint version;
-        CallTurns? waitsFor;
+        CallQueue? waitsFor;
         lock (_gate)
         {
             _canceled = true;

@@ -18,7 +18,7 @@ public partial class DeadCodeTests
         ["Wetware.Host.Consensus.Proposals.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
         ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
         ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",
-        ["Wetware.Membership.Gossip.Broadcast.Standings.Of"] = "tests compare what is held against a peer",
+        ["Wetware.Membership.Gossip.Broadcast.PeerScores.Of"] = "tests compare what is held against a peer",
         ["Wetware.Membership.Gossip.GossipNode.Preload"] = "ten thousand simulated members start as if they knew each other",
         ["Wetware.Rpc.RpcConnection.Describe"] = "a test that finds a leak says what is left",
     };

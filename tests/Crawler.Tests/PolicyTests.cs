@@ -337,7 +337,7 @@ public class PolicyTests
 
     private static CrawlDecision Decide(CrawlRequest request, Visit visit) =>
         new CrawlStep(new CrawlPlan([new(new(1))], new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
-            new Turn(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
+            new LeasedUrl(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
             visit,
             PageReader.Read(visit, request.Fetch),
             RobotsRules.AllowAll

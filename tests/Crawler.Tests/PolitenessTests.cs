@@ -98,7 +98,7 @@ public class PolitenessTests
         slots.Start(lease.Messages[0], visit => started.TrySetResult(visit) ? committed.Task : Task.CompletedTask);
         using var permit = new BodyPermit(new(), stop) { Visit = await started.Task };
 
-        var turn = plan.TurnOf(lease.Messages[0], new(server.Url(), 0, ""));
+        var turn = plan.UrlOf(lease.Messages[0], new(server.Url(), 0, ""));
         await new Visitor(plan, queue, fetcher, Loopback).VisitAsync(turn, lease.Clock, permit, stop);
 
         Assert.Equal((1, true, 0), (server.Requests.Count, slots.IsBusy, slots.Workers));
@@ -133,7 +133,7 @@ public class PolitenessTests
             var visitor = new Visitor(plan, queue, fetcher, Loopback);
             var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
             queue.Execute(
-                (await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, permit, default)).Command
+                (await visitor.VisitAsync(plan.UrlOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, permit, default)).Command
             );
             Assert.True(queue.Status(plan).Hosts[0].Rest.TotalSeconds > 2000);
             queue.Execute(QueueCommand.DeleteQueue(plan.Partitions[0].Urls));

@@ -73,7 +73,7 @@ public class WaitingTests
         var budget = new CrawlBudget();
         using BodyPermit permit = new(budget, Limit),
             other = new(budget, Limit);
-        var turn = plan.TurnOf(default, new(server.Url(), 0, ""));
+        var turn = plan.UrlOf(default, new(server.Url(), 0, ""));
         var decision = await new Visitor(plan, queue, fetcher, Patient).VisitAsync(turn, 1000, permit, Limit);
         Assert.Equal(((uint)Links, false), (decision.Item!.Links, other.TryHoldLarge()));
     }
@@ -204,7 +204,7 @@ public class WaitingTests
     }
 
     [Fact]
-    public async Task The_rehearsal_gets_as_far_as_the_links() => Assert.Single((await Rehearsal.BeginAsync()).Links);
+    public async Task The_rehearsal_gets_as_far_as_the_links() => Assert.Single((await FetchWarmUp.BeginAsync()).Links);
 
     [Fact]
     public async Task Crawls_with_different_lanes_take_turns_at_a_host()
@@ -229,7 +229,7 @@ public class WaitingTests
                 {
                     using var permit = new BodyPermit(new(), default);
                     var visitor = new Visitor(plan, queue, fetcher, Patient) { SinceOtherLanes = () => 0 };
-                    var decision = await visitor.VisitAsync(plan.TurnOf(message, new(server.Url(), 0, "")), lease.Clock, permit, Limit);
+                    var decision = await visitor.VisitAsync(plan.UrlOf(message, new(server.Url(), 0, "")), lease.Clock, permit, Limit);
                     Assert.Equal(QueueStatus.Ok, queue.Execute(decision.Command).Status);
                     times.AddRange(decision.Item is null ? [] : [(name, now)]);
                 }
@@ -247,7 +247,7 @@ public class WaitingTests
         using var queue = new LocalQueue(() => now);
         var url = Samples.Url("http://a.example/");
         var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
-        var (turns, turn) = (new HostTurns(plan, new(plan), queue, TimeProvider.System), plan.TurnOf(default, new(url, 0, "")));
+        var (turns, turn) = (new HostLock(plan, new(plan), queue, TimeProvider.System), plan.UrlOf(default, new(url, 0, "")));
         Assert.Null(await turns.TakeAsync(turn, delay: 1000, now, visit: null, Limit));
         Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, now += 6000, visit: null, Limit));
         Assert.Null(await turns.TakeAsync(turn, delay: 1000, now += 1000, visit: null, Limit));
@@ -260,7 +260,7 @@ public class WaitingTests
         using var queue = new LocalQueue(Now);
         var url = Samples.Url("http://a.example/");
         var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
-        var (turns, turn) = (new HostTurns(plan, new(plan), queue, time), plan.TurnOf(default, new(url, 0, "")));
+        var (turns, turn) = (new HostLock(plan, new(plan), queue, time), plan.UrlOf(default, new(url, 0, "")));
         Assert.Null(await turns.TakeAsync(turn, delay: 1000, Now(), visit: null, Limit));
         _ = turns.KeepAsync(turn, delay: 1000, visit.Task, Limit);
 
@@ -278,13 +278,13 @@ public class WaitingTests
         using var bodies = new SemaphoreSlim(0);
         var url = Samples.Url("http://a.example/");
         var (plan, visit) = (queue.Plan(new([]), url), new RunningVisit(default, 0, bodies, static () => { }));
-        var (turns, turn) = (new HostTurns(plan, new(plan), queue, new FakeTimeProvider()), plan.TurnOf(default, new(url, 0, "")));
-        queue.Execute(QueueCommand.Transact(QueueOperation.Put(HostTurns.KeyOf(url, ""), "other"u8.ToArray(), 6000)));
+        var (turns, turn) = (new HostLock(plan, new(plan), queue, new FakeTimeProvider()), plan.UrlOf(default, new(url, 0, "")));
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(HostLock.KeyOf(url, ""), "other"u8.ToArray(), 6000)));
 
         var taking = turns.TakeAsync(turn, delay: 0, now: 1000, visit, Limit);
         Assert.Equal((false, true), (taking.IsCompleted, visit.IsWaiting));
-        Assert.Single(queue.Ask(QueueQuery.Get(HostTurns.KeyOf(url, HostTurns.Next))).Keys);
-        queue.Execute(QueueCommand.Transact(QueueOperation.Delete(HostTurns.KeyOf(url, ""))));
+        Assert.Single(queue.Ask(QueueQuery.Get(HostLock.KeyOf(url, HostLock.Next))).Keys);
+        queue.Execute(QueueCommand.Transact(QueueOperation.Delete(HostLock.KeyOf(url, ""))));
 
         Assert.Equal((0u, false), ((await taking)!.Command.Operations[0].NewPace!.RestMilliseconds, visit.IsWaiting));
         Assert.Null(await turns.TakeAsync(turn, delay: 0, now: 1000, visit, Limit));
@@ -317,13 +317,13 @@ public class WaitingTests
         var time = new FakeTimeProvider();
         using var queue = new LocalQueue(() => (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
         var (url, waiters) = (Samples.Url("http://a.example/"), new FairSemaphore<(ulong, bool)>(long.MaxValue, holdersPerKey: 1));
-        var (first, next) = (new HostPermit(queue, url, delay: null, time), QueueQuery.Get(HostTurns.KeyOf(url, HostTurns.Next)));
+        var (first, next) = (new HostPermit(queue, url, delay: null, time), QueueQuery.Get(HostLock.KeyOf(url, HostLock.Next)));
         Assert.True(await first.TakeAsync(waiters, Limit));
 
         var second = new HostPermit(queue, url, delay: null, time).TakeAsync(waiters, Limit);
         await queue.Waits.Reader.ReadAsync(Limit);
         Assert.Empty(queue.Ask(next).Keys);
-        time.Advance(TimeSpan.FromMilliseconds(3 * HostTurns.LookMilliseconds));
+        time.Advance(TimeSpan.FromMilliseconds(3 * HostLock.LookMilliseconds));
         await queue.Waits.Reader.ReadAsync(Limit);
         Assert.Single(queue.Ask(next).Keys);
 

@@ -208,7 +208,7 @@ public sealed class LaneTests
                     End(value, isDone: kind == 4);
                     break;
                 case 6:
-                    var pace = new LanePace(0, (uint)value % 5, (uint)value & 4, (uint)value & 8, [1]) { IsPaused = value % 3 == 0 };
+                    var pace = new LaneRateLimit(0, (uint)value % 5, (uint)value & 4, (uint)value & 8, [1]) { IsPaused = value % 3 == 0 };
                     Do(QueueCommand.Transact(QueueOperation.Pace(queue, pace)));
                     break;
                 case 7:

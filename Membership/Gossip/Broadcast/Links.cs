@@ -1,24 +1,24 @@
 namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>The lazy links of the broadcast tree. A lazy link carries digests, and the records only on request.</summary>
-internal sealed class Links(Standings standings)
+internal sealed class Links(PeerScores scores)
 {
     private readonly HashSet<ulong> _lazy = [];
 
-    internal bool IsLazy(ulong to) => _lazy.Contains(to) || standings.IsLazy(to);
+    internal bool IsLazy(ulong to) => _lazy.Contains(to) || scores.IsLazy(to);
 
     /// <summary>Makes a link lazy. Returns false if it was lazy.</summary>
     internal bool Prune(ulong to) => _lazy.Add(to);
 
     /// <summary>
     /// Called when a peer sent something that was known. The link becomes lazy. If the peer continues although it was asked to stop, that
-    /// lowers its standing.
+    /// lowers its score.
     /// </summary>
     internal void Repeated(ulong from)
     {
         if (!_lazy.Add(from))
         {
-            standings.Blame(from, Offence.Duplicate);
+            scores.Blame(from, Offence.Duplicate);
         }
     }
 

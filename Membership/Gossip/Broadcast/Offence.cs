@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Gossip.Broadcast;
 
-/// <summary>The reasons for which a peer's standing falls.</summary>
+/// <summary>The reasons for which a peer's score falls.</summary>
 internal enum Offence
 {
     /// <summary>It forwarded something with an invalid signature. Correct peers check first.</summary>

@@ -20,8 +20,8 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
     private const string EventStream = "text/event-stream";
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
-    private readonly Allowance _requests = new(ExceededLimit.Of(HttpLimits.RequestsMax), "HTTP requests in progress");
-    private readonly Allowance _streams = new(ExceededLimit.Of(HttpLimits.StreamsMax), "live pages");
+    private readonly SharedQuota _requests = new(ExceededLimit.Of(HttpLimits.RequestsMax), "HTTP requests in progress");
+    private readonly SharedQuota _streams = new(ExceededLimit.Of(HttpLimits.StreamsMax), "live pages");
 
     /// <summary>Adds a route that chooses its response.</summary>
     public void Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>

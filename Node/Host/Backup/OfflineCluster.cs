@@ -213,7 +213,7 @@ internal sealed class OfflineCluster : IDisposable
             )
         )
         {
-            var key = QueueHomes.KeyOf(name);
+            var key = QueueDirectory.KeyOf(name);
             if (First.Machine.Current.Find(name) == QueueId.None && First.Machine.Current.RevisionOf(key) == 0)
             {
                 Change(First, QueueOperation.Put(key, QueueIdCodec.Encode(id)));

@@ -364,7 +364,11 @@ internal sealed class RaftGroup
         // The followers must say whether they are better off.
         _idleTicks = 0;
         _node.Wake();
-        if (Starvation >= Limits.StarvationMin && Starvation.TotalMilliseconds >= _settings.ElectionMilliseconds && _transfer.TryLeave(VoterHealth.Healthy))
+        if (
+            Starvation >= Limits.StarvationMin
+            && Starvation.TotalMilliseconds >= _settings.ElectionMilliseconds
+            && _transfer.TryLeave(VoterHealth.Healthy)
+        )
         {
             Log.Starved(_logger, Id.Value, Starvation.TotalSeconds);
         }

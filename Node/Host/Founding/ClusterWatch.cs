@@ -45,8 +45,8 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     /// <param name="stop">Ends the work.</param>
     public async Task RunAsync(Action<Lineage> announce, CancellationToken stop)
     {
-        var supersession = new Supersession(_group, folder, logger);
-        supersession.Resume();
+        var fencing = new ClusterFencing(_group, folder, logger);
+        fencing.Resume();
         Lineage? announced = null;
         while (true)
         {
@@ -62,7 +62,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             consensus.Advice = evidence.Advice;
             if (evidence.Kinship == Kinship.Predecessor)
             {
-                supersession.Begin(evidence.Advice);
+                fencing.Begin(evidence.Advice);
             }
 
             if (evidence.Kinship == Kinship.Yields && await HasGivenWayAsync().ConfigureAwait(false))

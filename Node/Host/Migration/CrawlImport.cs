@@ -144,7 +144,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     }
 
     /// <summary>The initial pace of a host, with the counts of its results. The first host gets those of the whole crawl.</summary>
-    private LanePace PaceOf(IGrouping<ulong, PageItem> lane, bool isFirst)
+    private LaneRateLimit PaceOf(IGrouping<ulong, PageItem> lane, bool isFirst)
     {
         var counts = Count(lane);
         counts[(int)HostCounter.Known] = isFirst ? crawl.Urls?.Duplicates ?? 0 : 0;

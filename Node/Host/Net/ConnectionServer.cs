@@ -31,7 +31,7 @@ internal sealed class ConnectionServer(
 {
     private readonly Retry _retry = Descriptors.NewRetry();
     private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
-    private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
+    private readonly UnauthenticatedConnections _unauthenticated = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
     private readonly Tarpit _tarpit = new(TimeProvider.System);
     private readonly LogThrottle _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private readonly LogThrottle _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
@@ -98,7 +98,7 @@ internal sealed class ConnectionServer(
                 Log.DescriptorsScarce(logger, Descriptors.Max, Descriptors.Reserve, listener.EndPoint.ToString()!);
             }
 
-            _strangers.DismissOlderThan(TimeSpan.FromSeconds(Limits.StrangerSecondsScarce));
+            _unauthenticated.DismissOlderThan(TimeSpan.FromSeconds(Limits.StrangerSecondsScarce));
             await _retry.DelayAsync(stop).ConfigureAwait(false);
         }
     }
@@ -119,38 +119,42 @@ internal sealed class ConnectionServer(
 
     private async Task ServeAsync(Socket socket, string remote, CancellationToken stop)
     {
-        using var stranger = new Stranger((socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None, TimeProvider.System, stop);
-        _strangers.Add(stranger);
+        using var pending = new UnauthenticatedConnection(
+            (socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None,
+            TimeProvider.System,
+            stop
+        );
+        _unauthenticated.Add(pending);
         try
         {
-            if (await SecureAsync(socket, remote, stranger, stop).ConfigureAwait(false) is { } secured)
+            if (await SecureAsync(socket, remote, pending, stop).ConfigureAwait(false) is { } secured)
             {
-                await ServeAsync(secured, remote, stranger, stop).ConfigureAwait(false);
+                await ServeAsync(secured, remote, pending, stop).ConfigureAwait(false);
             }
         }
         finally
         {
-            _strangers.Remove(stranger);
+            _unauthenticated.Remove(pending);
             Invariant.Check(Interlocked.Decrement(ref _open) >= 0);
         }
     }
 
-    private async Task<PeerConnection?> SecureAsync(Socket socket, string remote, Stranger stranger, CancellationToken stop)
+    private async Task<PeerConnection?> SecureAsync(Socket socket, string remote, UnauthenticatedConnection pending, CancellationToken stop)
     {
-        stranger.Expect(Limits.HandshakeSecondsMax);
+        pending.Expect(Limits.HandshakeSecondsMax);
         try
         {
-            await _tarpit.WaitAsync(stranger.Address, stranger.Token).ConfigureAwait(false);
-            return await security.AcceptAsync(socket, stranger.Token).ConfigureAwait(false);
+            await _tarpit.WaitAsync(pending.Address, pending.Token).ConfigureAwait(false);
+            return await security.AcceptAsync(socket, pending.Token).ConfigureAwait(false);
         }
         catch (HandshakeException refused)
         {
             Refuse(remote, refused.Message);
-            Blame(stranger.Address);
+            Blame(pending.Address);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            Refuse(remote, $"no handshake within {stranger.Age.TotalSeconds:0} s");
+            Refuse(remote, $"no handshake within {pending.Age.TotalSeconds:0} s");
         }
         catch (OperationCanceledException)
         {
@@ -161,7 +165,7 @@ internal sealed class ConnectionServer(
         return null;
     }
 
-    private async Task ServeAsync(PeerConnection secured, string remote, Stranger stranger, CancellationToken stop)
+    private async Task ServeAsync(PeerConnection secured, string remote, UnauthenticatedConnection pending, CancellationToken stop)
     {
         RpcConnection connection;
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -184,13 +188,13 @@ internal sealed class ConnectionServer(
         Invariant.Check(_connections.TryAdd(connection, (secured.Peer, remote, pace)));
         Metrics.ConnectionsAccepted.Add(1);
         CloseIfUnwanted(connection, secured.Peer, remote, stop);
-        stranger.Expect(Limits.LoginSecondsMax);
+        pending.Expect(Limits.LoginSecondsMax);
         Task first = Task.WhenAny(login.Task, connection.Closed);
-        await first.WaitAsync(stranger.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _strangers.Remove(stranger);
+        await first.WaitAsync(pending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _unauthenticated.Remove(pending);
         if (!login.Task.IsCompleted && !connection.Closed.IsCompleted && !stop.IsCancellationRequested)
         {
-            Refuse(remote, $"no login within {stranger.Age.TotalSeconds:0} s");
+            Refuse(remote, $"no login within {pending.Age.TotalSeconds:0} s");
             connection.Dispose();
         }
 
@@ -199,10 +203,10 @@ internal sealed class ConnectionServer(
         heap.ReleasedByPeer(memory.Bytes);
         if (
             IsOfPeer((await connection.Closed.ConfigureAwait(false)).Kind)
-            || !(login.Task.IsCompleted || stranger.Token.IsCancellationRequested)
+            || !(login.Task.IsCompleted || pending.Token.IsCancellationRequested)
         )
         {
-            Blame(stranger.Address);
+            Blame(pending.Address);
         }
 
         bool IsLink() => login.Task is { IsCompletedSuccessfully: true, Result: true } && (secured.Peer.IsNone || IsMember(secured.Peer));

@@ -34,7 +34,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly GroupRouter _router;
     private readonly ILogger _logger;
     private readonly PayloadFetcher _fetcher;
-    private readonly Chore _chore;
+    private readonly BackgroundJob _job;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The groups that need a new snapshot, with their last damaged entry if they have one.</summary>
@@ -47,11 +47,11 @@ internal sealed class DamageRepair : IAsyncDisposable
     {
         (_loop, _log, _backups, _router, _logger) = (loop, log, backups, router, logger);
         _fetcher = new PayloadFetcher(router.Peers);
-        _chore = new Chore("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, logger);
-        (Parts.Damaged, machines.Damaged, router.Repair) = (_ => _chore.Wake(), _chore.Wake, RepairForQueryAsync);
+        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, logger);
+        (Parts.Damaged, machines.Damaged, router.Repair) = (_ => _job.Wake(), _job.Wake, RepairForQueryAsync);
         if (Parts.DamagedFiles.Count > 0 || machines.HasFoundDamage)
         {
-            _chore.Wake();
+            _job.Wake();
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         Metrics.Found.Add(1);
         Log.EntryDamaged(_logger, index.Value, group.Value);
         _outdated.AddOrUpdate(group, index, (_, known) => known < index ? index : known);
-        _chore.Wake();
+        _job.Wake();
     }
 
     /// <summary>Repairs until the node stops.</summary>
@@ -94,7 +94,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         await DisposeAsync().ConfigureAwait(false);
     }
 
-    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
 
     private static string Advise(List<DamagedPayload> left)
     {
@@ -117,7 +117,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
 
         Repaired(replica, [damaged]);
-        _chore.Wake();
+        _job.Wake();
         return true;
     }
 

@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>Encodes the paces of lanes, and decodes the reports about them.</summary>
 internal static class LaneCodec
 {
-    public static void Write(Generated.Pace.Builder wire, LanePace pace)
+    public static void Write(Generated.Pace.Builder wire, LaneRateLimit pace)
     {
         (wire.Lane, wire.LeasesMax) = (pace.Lane, pace.LeasesMax);
         (wire.Delay, wire.Rest) = (pace.DelayMilliseconds, pace.RestMilliseconds);

@@ -53,7 +53,7 @@ public readonly record struct QueueOperation
     internal bool IsHeld { get; init; }
 
     /// <summary>The new pace of a lane.</summary>
-    internal LanePace? NewPace { get; private init; }
+    internal LaneRateLimit? NewPace { get; private init; }
 
     /// <summary>Returns the operation for the keys or queues of a placement group.</summary>
     public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
@@ -182,7 +182,7 @@ public readonly record struct QueueOperation
     public static QueueOperation Delete(ReadOnlyMemory<byte> key) => new() { Kind = OperationKind.Delete, Key = key };
 
     /// <summary>Sets the pace of a lane, if it exists. It applies to the leases that end after this operation.</summary>
-    internal static QueueOperation Pace(QueueId queue, LanePace pace) =>
+    internal static QueueOperation Pace(QueueId queue, LaneRateLimit pace) =>
         new()
         {
             Kind = OperationKind.Pace,

@@ -8,7 +8,7 @@ namespace Wetware.Rpc.Hooks;
 /// </summary>
 internal sealed class LocalHook(ICapabilityServer server, object? set = null) : ClientHook
 {
-    private CallTurns? _turns;
+    private CallQueue? _calls;
 
     // One for all references together, and one for each call that runs or waits. Invariant: it never rises from zero again.
     private int _uses = 1;
@@ -20,7 +20,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
 
     public override void Deliver(CallContext call)
     {
-        if (Volatile.Read(ref _turns) is { } turns && turns.TryQueue(call))
+        if (Volatile.Read(ref _calls) is { } calls && calls.TryQueue(call))
         {
             return;
         }
@@ -42,11 +42,11 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     }
 
     /// <summary>Makes later calls wait until the caller releases them.</summary>
-    public CallTurns HoldCalls()
+    public CallQueue HoldCalls()
     {
-        var turns = Volatile.Read(ref _turns) ?? MakeTurns();
-        turns.Hold();
-        return turns;
+        var calls = Volatile.Read(ref _calls) ?? MakeQueue();
+        calls.Hold();
+        return calls;
     }
 
     /// <summary>Keeps the object alive for a call. That is no reference, so a stream's sender stops waiting without it.</summary>
@@ -85,19 +85,19 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     /// <summary>Starts the call on an empty stack. Later calls wait for it, so that the order stays.</summary>
     private void Postpone(CallContext call)
     {
-        var turns = HoldCalls();
-        if (!turns.TryQueue(call))
+        var calls = HoldCalls();
+        if (!calls.TryQueue(call))
         {
             // It was canceled, so that no handler will run.
             call.Run(this);
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(static turns => turns.LetGo(), turns, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static calls => calls.LetGo(), calls, preferLocal: false);
     }
 
-    private CallTurns MakeTurns()
+    private CallQueue MakeQueue()
     {
-        var made = new CallTurns(this);
-        return Interlocked.CompareExchange(ref _turns, made, null) ?? made;
+        var made = new CallQueue(this);
+        return Interlocked.CompareExchange(ref _calls, made, null) ?? made;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class LocalRun
     private readonly Action _onHandled;
     private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _handler;
     private LocalHook? _target;
-    private CallTurns? _held;
+    private CallQueue? _held;
     private RpcMessage? _tailResults;
     private RpcException? _tailError;
     private bool _isTailSettled;

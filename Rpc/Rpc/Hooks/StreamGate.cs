@@ -13,7 +13,7 @@ namespace Wetware.Rpc.Hooks;
 internal sealed class StreamGate(IFlowController flow)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<Turn> _waiting = new();
+    private readonly Queue<Waiter> _waiting = new();
     private TaskCompletionSource? _idle;
     private long _inFlight;
     private int _unanswered;
@@ -54,9 +54,9 @@ internal sealed class StreamGate(IFlowController flow)
             }
 
             _wasFull = true;
-            var turn = Turn.Rent();
-            _waiting.Enqueue(turn);
-            return turn.Task;
+            var waiter = Waiter.Rent();
+            _waiting.Enqueue(waiter);
+            return waiter.Task;
         }
     }
 
@@ -97,9 +97,9 @@ internal sealed class StreamGate(IFlowController flow)
             }
         }
 
-        while (NextTurn() is { } turn)
+        while (NextWaiter() is { } waiter)
         {
-            turn.Complete(_error, continuesElsewhere);
+            waiter.Complete(_error, continuesElsewhere);
         }
 
         if (_error is { } failure)
@@ -123,13 +123,13 @@ internal sealed class StreamGate(IFlowController flow)
             _idle = null;
         }
 
-        while (NextTurn() is { } turn)
+        while (NextWaiter() is { } waiter)
         {
-            turn.Complete(Error, continuesElsewhere: true);
+            waiter.Complete(Error, continuesElsewhere: true);
         }
     }
 
-    private Turn? NextTurn()
+    private Waiter? NextWaiter()
     {
         lock (_gate)
         {
@@ -143,14 +143,14 @@ internal sealed class StreamGate(IFlowController flow)
     private static long Now() => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
 
     /// <summary>A caller that waits for the window.</summary>
-    private sealed class Turn : IValueTaskSource
+    private sealed class Waiter : IValueTaskSource
     {
-        private static readonly ObjectPool<Turn> s_pool = new(Limits.PooledObjectsMax);
+        private static readonly ObjectPool<Waiter> s_pool = new(Limits.PooledObjectsMax);
         private ManualResetValueTaskSourceCore<bool> _core;
 
         public ValueTask Task => new(this, _core.Version);
 
-        public static Turn Rent() => s_pool.TryRent() ?? new Turn();
+        public static Waiter Rent() => s_pool.TryRent() ?? new Waiter();
 
         public void Complete(RpcException? error, bool continuesElsewhere)
         {

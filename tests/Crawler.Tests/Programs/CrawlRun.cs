@@ -48,7 +48,7 @@ internal class CrawlRun : IDisposable
         Assert.True(CrawlCodec.TryDecodeTask(lease.Payload, out var task));
         var page = Site.Page(task.Url.Text);
         var visit = _site.Visit(page, _visits[page]++);
-        var decision = _step.Decide(_plan.TurnOf(lease, task), visit, PageReader.Read(visit, _plan.Request.Fetch), RobotsRules.AllowAll);
+        var decision = _step.Decide(_plan.UrlOf(lease, task), visit, PageReader.Read(visit, _plan.Request.Fetch), RobotsRules.AllowAll);
         _sent[worker] = Commands(decision);
         _leases[worker] = null;
         Send(_sent[worker]!.Take(commands));

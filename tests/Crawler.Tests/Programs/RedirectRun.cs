@@ -97,7 +97,7 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
     {
         Assert.True(CrawlCodec.TryDecodeTask(lease.Payload, out var task));
         await visitor.CatchUpAsync().ConfigureAwait(false);
-        var decision = await visitor.VisitAsync(_plan.TurnOf(lease, task), _now, null!, CancellationToken.None).ConfigureAwait(false);
+        var decision = await visitor.VisitAsync(_plan.UrlOf(lease, task), _now, null!, CancellationToken.None).ConfigureAwait(false);
         if ((await ExecuteAsync(decision.Command).ConfigureAwait(false)).Status == QueueStatus.Ok && decision.Item is { } item)
         {
             visitor.Learn(item);

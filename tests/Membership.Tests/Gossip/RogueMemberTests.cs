@@ -48,7 +48,7 @@ public sealed class RogueMemberTests : IDisposable
         }
 
         Assert.Equal(3, _victim.Counters.Forged);
-        Assert.True(_victim.Node.Standings.IsIgnored(_rogue.Tail));
+        Assert.True(_victim.Node.PeerScores.IsIgnored(_rogue.Tail));
         var stale = _victim.Counters.Stale;
         Send(new Frame { From = _rogue.Tail, Records = { _cluster.Nodes[2]!.Node.Own } });
         Assert.Equal((1, stale), (_victim.Counters.Ignored, _victim.Counters.Stale));
@@ -58,7 +58,7 @@ public sealed class RogueMemberTests : IDisposable
             Assert.True(_cluster.IsWhole(4), "a peer that is not listened to was taken for dead");
         }
 
-        Assert.True(_victim.Node.Standings.IsIgnored(_rogue.Tail));
+        Assert.True(_victim.Node.PeerScores.IsIgnored(_rogue.Tail));
         var ignored = _victim.Counters.Ignored;
         Send(new Frame { From = _rogue.Tail, Records = { _cluster.Nodes[2]!.Node.Own } });
         Assert.Equal(ignored + 1, _victim.Counters.Ignored);
@@ -73,7 +73,7 @@ public sealed class RogueMemberTests : IDisposable
         }
 
         _cluster.Run(70_000);
-        Assert.False(_victim.Node.Standings.IsIgnored(_rogue.Tail));
+        Assert.False(_victim.Node.PeerScores.IsIgnored(_rogue.Tail));
         _cluster.Nodes[1]!.Publish("t", [1], _cluster.Now);
         _cluster.Run(1_000);
         Assert.True(_victim.TryTakeMessage(out var message));
@@ -90,7 +90,7 @@ public sealed class RogueMemberTests : IDisposable
         }
 
         Assert.Equal(3, _victim.Counters.Malformed);
-        Assert.True(_victim.Node.Standings.IsIgnored(_rogue.Tail));
+        Assert.True(_victim.Node.PeerScores.IsIgnored(_rogue.Tail));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class RogueMemberTests : IDisposable
         }
 
         Assert.Equal(50, _victim.Counters.Forged);
-        Assert.Equal(0, _victim.Node.Standings.Of(_rogue.Tail));
+        Assert.Equal(0, _victim.Node.PeerScores.Of(_rogue.Tail));
     }
 
     [Fact]

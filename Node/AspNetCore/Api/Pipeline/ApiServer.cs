@@ -18,10 +18,10 @@ internal sealed class ApiServer(HttpGate gate)
 
     // By the life of their rights; the anonymous one by the run of the node.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
-    private readonly Allowance _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
+    private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
 
     // In the order of OperationTime.
-    private readonly Allowance[] _places =
+    private readonly SharedQuota[] _places =
     [
         Places(ExceededLimit.Of(HttpLimits.CallsMax), "HTTP requests in progress"),
         Places(ExceededLimit.Of(HttpLimits.CallsMax), "HTTP requests that wait"),
@@ -71,7 +71,7 @@ internal sealed class ApiServer(HttpGate gate)
     }
 
     /// <summary>Each request takes a file descriptor, and the node needs most of them for its peers and files.</summary>
-    private static Allowance Places(ExceededLimit limit, string units) =>
+    private static SharedQuota Places(ExceededLimit limit, string units) =>
         new(limit with { Value = Math.Min(limit.Value, Descriptors.Max / 8) }, units);
 
     private async ValueTask<ApiAccount> LogInAsync(NodeRun run, LoginToken? token)

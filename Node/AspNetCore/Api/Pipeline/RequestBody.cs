@@ -7,7 +7,7 @@ using Wetware.Protocol;
 namespace Wetware.AspNetCore.Api.Pipeline;
 
 /// <summary>The body of a request in memory. It is charged to its account as it arrives, until this object is disposed.</summary>
-internal sealed class RequestBody(Allowance memory, PeerId account) : IDisposable
+internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposable
 {
     private byte[] _buffer = [];
     private int _length;

@@ -164,7 +164,11 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
 
     private Verdict TransferAway()
     {
-        var next = node.ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter)).OrderByDescending(quorum.HealthOf).ThenByDescending(MatchOf).FirstOrDefault();
+        var next = node
+            .ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter))
+            .OrderByDescending(quorum.HealthOf)
+            .ThenByDescending(MatchOf)
+            .FirstOrDefault();
         if (next == NodeId.None)
         {
             return Verdict.Refused($"member {node.Id} leads, and no other voter is running");

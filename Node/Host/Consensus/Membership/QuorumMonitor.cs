@@ -89,8 +89,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
 
     private bool IsShort(ImmutableArray<NodeId> voters) => voters.Length > 0 && voters.Count(CanStore) <= voters.Length / 2;
 
-    private bool HasReserve(NodeId voter) =>
-        FaultOf(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
+    private bool HasReserve(NodeId voter) => FaultOf(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
 
     /// <summary>Whether a voter answers, and its disk works.</summary>
     private bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;

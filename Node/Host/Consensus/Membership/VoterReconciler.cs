@@ -63,7 +63,9 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
     private Verdict HandOver(NodeId[] wanted)
     {
         var stays = wanted.Contains(node.Id);
-        var next = wanted.Take(stays ? 1 : wanted.Length).FirstOrDefault(one => one != node.Id && IsCurrent(one) && quorum.HealthOf(one) == VoterHealth.Healthy);
+        var next = wanted
+            .Take(stays ? 1 : wanted.Length)
+            .FirstOrDefault(one => one != node.Id && IsCurrent(one) && quorum.HealthOf(one) == VoterHealth.Healthy);
         if (next != NodeId.None)
         {
             node.TransferLeader(next);

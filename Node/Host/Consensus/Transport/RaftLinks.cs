@@ -46,7 +46,7 @@ internal sealed class RaftLinks(
     /// Creates this node's service for Raft messages from a peer, over a connection that this node has opened. Null until the services are
     /// open.
     /// </summary>
-    public Func<PeerId, Route, Capability>? NewWayBack { get; set; }
+    public Func<PeerId, Route, Capability>? NewReverseLink { get; set; }
 
     /// <summary>Lets this node send its messages to a member over the connection that the member has opened.</summary>
     public void Attach(NodeId node, Route route) => Find(node).Attach(route);
@@ -225,7 +225,7 @@ internal sealed class RaftLinks(
         /// <summary>Tells the member that it can send its messages over the connection that this node has opened.</summary>
         private void Offer(Route route)
         {
-            if (links.NewWayBack is not { } make || links._find(node) is not { } target)
+            if (links.NewReverseLink is not { } make || links._find(node) is not { } target)
             {
                 return;
             }

@@ -14,9 +14,9 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
 {
     private readonly Lock _lock = new();
     private readonly AnchorNode _root = new(string.Empty, null);
-    private readonly Allowance _count = new(ExceededLimit.Of(Limits.AnchorsMax), "anchors");
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.AnchorsBytesMax).AtMost(bytesMax / 3 * 2), "bytes in anchors");
-    private readonly Allowance _nameBytes = new(
+    private readonly SharedQuota _count = new(ExceededLimit.Of(Limits.AnchorsMax), "anchors");
+    private readonly SharedQuota _bytes = new(ExceededLimit.Of(Limits.AnchorsBytesMax).AtMost(bytesMax / 3 * 2), "bytes in anchors");
+    private readonly SharedQuota _nameBytes = new(
         ExceededLimit.Of(Limits.AnchorNamesBytesMax).AtMost(bytesMax / 3),
         "bytes in the paths of anchors"
     );

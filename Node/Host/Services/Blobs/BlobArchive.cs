@@ -32,7 +32,7 @@ internal sealed class BlobArchive
     /// <param name="exchange">Finds the blocks.</param>
     /// <param name="level">The cluster level. The release of the first level cannot restore a backup with blobs.</param>
     /// <param name="stop">Cancels the reading.</param>
-    public static async Task<BlobArchive> OpenAsync(PinBook book, BlockExchange exchange, int level, CancellationToken stop)
+    public static async Task<BlobArchive> OpenAsync(PinStore book, BlockExchange exchange, int level, CancellationToken stop)
     {
         var (archive, pins, missing) = (new BlobArchive(exchange), await book.ListAsync().ConfigureAwait(false), 0);
         if (level == Protocol.ClusterLevel.First && pins.Count > 0)

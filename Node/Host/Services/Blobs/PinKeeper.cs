@@ -14,22 +14,22 @@ namespace Wetware.Host.Services.Blobs;
 /// </summary>
 internal sealed class PinKeeper : IAsyncDisposable
 {
-    private readonly PinBook _book;
+    private readonly PinStore _book;
     private readonly BlockFolder _folder;
     private readonly BlockExchange _exchange;
     private readonly IHosts _hosts;
-    private readonly Chore _chore;
+    private readonly BackgroundJob _job;
 
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
     private readonly SemaphoreSlim _turn = new(1);
 
-    public PinKeeper(PinBook book, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
+    public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
     {
         (_book, _folder, _exchange, _hosts) = (book, folder, exchange, hosts);
-        _chore = new Chore("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, logger);
+        _job = new BackgroundJob("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, logger);
         if (folder.Exists)
         {
-            _chore.Wake();
+            _job.Wake();
         }
     }
 
@@ -93,14 +93,14 @@ internal sealed class PinKeeper : IAsyncDisposable
         await Task
             .Factory.StartNew(() => _folder.Hold(root), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
             .ConfigureAwait(false);
-        _chore.Wake();
+        _job.Wake();
         if (FirstBlock(root).AsSpan().StartsWith("\0asm"u8))
         {
             ProgramHeld(root);
         }
     }
 
-    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
 
     private byte[]? FirstBlock(Cid cid) =>
         _folder.Read(cid) is var block && cid.IsTree && block is not null ? FirstBlock(TreeBlock.Decode(block)[0].Cid) : block;

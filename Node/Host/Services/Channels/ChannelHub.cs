@@ -9,8 +9,8 @@ namespace Wetware.Host.Services.Channels;
 /// <param name="bytesMax">Its part of the memory budget.</param>
 internal sealed class ChannelHub(long bytesMax = long.MaxValue)
 {
-    private readonly Allowance _count = new(ExceededLimit.Of(Limits.ChannelsMax), "channels");
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ChannelsBytesMax).AtMost(bytesMax), "bytes in channels");
+    private readonly SharedQuota _count = new(ExceededLimit.Of(Limits.ChannelsMax), "channels");
+    private readonly SharedQuota _bytes = new(ExceededLimit.Of(Limits.ChannelsBytesMax).AtMost(bytesMax), "bytes in channels");
 
     /// <summary>How many channels there are.</summary>
     public int Count => (int)_count.Total;

@@ -24,7 +24,7 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a request that waits.</summary>
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
-    private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
+    private readonly TaskScheduler _exclusive = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
     private readonly ChangeSignal _announced = new();
     private long _scarceAt;
     private Crawler.Fetch.CrawlBudget? _budget;
@@ -49,8 +49,8 @@ internal sealed class CrawlBook(CrawlStore store)
     public Crawler.Fetch.CrawlBudget Budget => LazyInitializer.EnsureInitialized(ref _budget, static () => new());
 
     /// <summary>Compiles patterns or a schema of a client. All such work shares one thread, which does not receive messages.</summary>
-    public Task<T> InTurnAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _turns);
+    public Task<T> RunExclusiveAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _exclusive);
 
     /// <summary>Says that a new request waits for a file descriptor.</summary>
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
@@ -115,7 +115,7 @@ internal sealed class CrawlBook(CrawlStore store)
                 results.Id,
                 CrawlNames.Keys(id),
                 request,
-                await InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
+                await RunExclusiveAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
                 s_retry
             )
             : throw new WetwareException(FailureReason.Conflict, $"crawl {id} has ended");
@@ -148,7 +148,7 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <returns>False if a partition does not exist yet.</returns>
     public async Task<bool> TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
     {
-        var pace = new LanePace(0, 0, 0) { IsPaused = status.State != CrawlState.Running };
+        var pace = new LaneRateLimit(0, 0, 0) { IsPaused = status.State != CrawlState.Running };
         var all = await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: false).ConfigureAwait(false);
         foreach (var urls in all)
         {

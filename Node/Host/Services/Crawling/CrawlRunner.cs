@@ -107,7 +107,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
             var id = ulong.Parse(key.Key.Span[CrawlNames.Opens.Length..], CultureInfo.InvariantCulture);
             if (!gone.Remove(id))
             {
-                _ = Rehearsal.BeginAsync();
+                _ = FetchWarmUp.BeginAsync();
                 _works.Add(id, new CrawlWork(id, book, roms, Network, logger));
             }
 

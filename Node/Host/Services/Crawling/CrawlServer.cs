@@ -23,7 +23,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StartAsync(CallContext<CrawlService.StartParams.Reader, CrawlService.StartResults.Builder> call) =>
         Guarded(async () =>
         {
-            _ = Rehearsal.BeginAsync();
+            _ = FetchWarmUp.BeginAsync();
             using var order = rights.Life.Limiter.ForOrder();
             var (request, isLoading) = (
                 CrawlSpecCodec.Read(call.Params.Spec) with
@@ -39,7 +39,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             RequireRights(request, roms.Count);
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
             Refuse(RejectExtraction(request, roms.Count));
-            Refuse(await book.InTurnAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
+            Refuse(await book.RunExclusiveAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
             foreach (var rom in roms)
             {
                 await bytecode.LoadProgramAsync(Cid.Of(rom), rom, rights.Account, call.Cancellation).ConfigureAwait(false);

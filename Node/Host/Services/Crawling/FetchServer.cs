@@ -11,7 +11,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>The HTTP requests of one session. Grants name hosts, such as <c>http=*.example.org</c>.</summary>
-internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher, CrawlBook book, Allowance requests, SessionRights rights)
+internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher, CrawlBook book, SharedQuota requests, SessionRights rights)
     : HttpService.IServer,
         IDisposable
 {

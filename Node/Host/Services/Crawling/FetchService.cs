@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>HTTP requests of programs. They share the memory and the sockets of this node's crawls.</summary>
 internal sealed class FetchService(CrawlBook book, Network network) : IService
 {
-    private readonly Allowance _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");
+    private readonly SharedQuota _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");
 
     /// <summary>For all sessions that reach only public addresses. The others must not share their connections.</summary>
     private readonly Lazy<PoliteFetcher> _public = NewFetcher(book, network, []);

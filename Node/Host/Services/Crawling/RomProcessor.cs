@@ -23,7 +23,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     // Limits the number of concurrent programs. Pages wait here.
-    private readonly SemaphoreSlim _turns = new(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
+    private readonly SemaphoreSlim _permits = new(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
     private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget { Limits = limits with { CountMax = null } });
 
     /// <summary>Whether the body of a text is converted to UTF-8 for the first program.</summary>
@@ -31,7 +31,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
-        await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _permits.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             return await PipeAsync(task, WantsUtf8 ? PageEnvelope.InUtf8(visit) : visit, cancellationToken).ConfigureAwait(false);
@@ -43,11 +43,11 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
         }
         finally
         {
-            _turns.Release();
+            _permits.Release();
         }
     }
 
-    public void Dispose() => _turns.Dispose();
+    public void Dispose() => _permits.Dispose();
 
     private async Task<ItemExtract> PipeAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {

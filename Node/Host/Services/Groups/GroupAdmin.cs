@@ -10,7 +10,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Groups;
 
 /// <summary>Shows the groups to operators, and writes their orders into the directory. Safe for concurrent use.</summary>
-internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueHomes homes, GroupRouter groups)
+internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueDirectory homes, GroupRouter groups)
 {
     /// <summary>Attempts to change the directory while others change it. They take longer than a backup needs to open.</summary>
     private const int AttemptsMax = 300;
@@ -108,8 +108,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             names
         );
         Require(
-            source != GroupInfo.First || placed.Count + moving.Count <= QueueHomes.PlacedQueuesMax,
-            $"at most {QueueHomes.PlacedQueuesMax} queues can be outside group 1"
+            source != GroupInfo.First || placed.Count + moving.Count <= QueueDirectory.PlacedQueuesMax,
+            $"at most {QueueDirectory.PlacedQueuesMax} queues can be outside group 1"
         );
         if (!isDry)
         {

@@ -17,7 +17,7 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="groups">The groups.</param>
 /// <param name="commands">Carries out transactions across groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
-internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands commands, QueueHomes homes)
+internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands commands, QueueDirectory homes)
 {
     /// <summary>Messages in one transaction.</summary>
     private const int MessagesMax = 2_048;

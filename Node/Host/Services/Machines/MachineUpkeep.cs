@@ -35,8 +35,8 @@ internal sealed class MachineUpkeep : IDisposable
     private readonly MachineSlot _slot;
     private readonly MachinePublisher _publisher;
     private readonly ILogger _logger;
-    private readonly Chore _timing;
-    private readonly Chore _publishing;
+    private readonly BackgroundJob _timing;
+    private readonly BackgroundJob _publishing;
     private readonly ITimer _alarm;
     private readonly Lock _gate = new();
     private Progress _progress = new(Mismatch: "");
@@ -51,8 +51,8 @@ internal sealed class MachineUpkeep : IDisposable
     public MachineUpkeep(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, MachinePublisher publisher, ILogger logger)
     {
         (_loop, _replica, _slot, _publisher, _logger) = (loop, replica, slot, publisher, logger);
-        _timing = new Chore($"the timers of machine '{slot.Name}'", s_interval, TimeAsync, logger);
-        _publishing = new Chore($"the messages of machine '{slot.Name}'", s_interval, PublishAsync, logger);
+        _timing = new BackgroundJob($"the timers of machine '{slot.Name}'", s_interval, TimeAsync, logger);
+        _publishing = new BackgroundJob($"the messages of machine '{slot.Name}'", s_interval, PublishAsync, logger);
         _alarm = TimeProvider.System.CreateTimer(_ => _timing.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 

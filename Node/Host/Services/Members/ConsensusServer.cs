@@ -31,7 +31,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="snapshots">Stores the snapshots from leaders.</param>
 /// <param name="backups">Provides the snapshots that members fetch.</param>
 /// <param name="self">This member.</param>
-/// <param name="desk">Handles orders about the members.</param>
+/// <param name="handler">Handles orders about the members.</param>
 /// <param name="groups">Handles calls about placement groups.</param>
 /// <param name="upgrade">Marks the data folder for a higher level.</param>
 /// <param name="digests">Tells the digests of the replicas.</param>
@@ -48,8 +48,8 @@ internal sealed class ConsensusServer(
     SnapshotStore snapshots,
     Backups backups,
     NodeId self,
-    MemberDesk desk,
-    GroupDesk groups,
+    MemberHandler handler,
+    GroupHandler groups,
     ClusterUpgrade upgrade,
     DigestExchange digests,
     IAdmission admission,
@@ -65,7 +65,7 @@ internal sealed class ConsensusServer(
     {
         var node = new NodeId(call.Params.Node);
         RequireOwn(node);
-        if (!desk.Runs.Accepts(node, new ServerId(call.Params.Process)))
+        if (!handler.Runs.Accepts(node, new ServerId(call.Params.Process)))
         {
             throw new WetwareException(FailureReason.Unavailable, "the member's former process was heard a moment ago");
         }
@@ -84,7 +84,7 @@ internal sealed class ConsensusServer(
     {
         var messages = call.Params.Messages;
         RequireOwn(new NodeId(call.Params.Node));
-        if (!desk.Runs.Accepts(new NodeId(call.Params.Node), new ServerId(call.Params.Process)))
+        if (!handler.Runs.Accepts(new NodeId(call.Params.Node), new ServerId(call.Params.Process)))
         {
             return ValueTask.CompletedTask;
         }
@@ -191,7 +191,7 @@ internal sealed class ConsensusServer(
 
         if (MemberInfo.IsOf(self, peer))
         {
-            desk.Runs.RefuseTwin();
+            handler.Runs.RefuseTwin();
             Membership.Metrics.Twins.Add(1);
             Membership.Log.TwinRefused(logger);
             return;
@@ -221,7 +221,7 @@ internal sealed class ConsensusServer(
             var note = WhyNotAdmitted(status, member);
             if (note is null && status.IsLeader && !IsMember(status, node))
             {
-                note = await desk.WayBack.WhyNotAsync(member).ConfigureAwait(false);
+                note = await handler.DialBackCheck.WhyNotAsync(member).ConfigureAwait(false);
             }
 
             if (note is not null)
@@ -236,20 +236,23 @@ internal sealed class ConsensusServer(
 
     public async ValueTask ReachAsync(CallContext<Wire.Consensus.ReachParams.Reader, Wire.Consensus.ReachResults.Builder> call)
     {
-        var note = await desk.WayBack.WhyNotAsync(peer, ReadAddresses(call.Params.Addrs)).ConfigureAwait(false);
+        var note = await handler.DialBackCheck.WhyNotAsync(peer, ReadAddresses(call.Params.Addrs)).ConfigureAwait(false);
         call.Results.Reached = note is null;
         call.Results.SetNote(note);
     }
 
     public async ValueTask MembersAsync(CallContext<Wire.Consensus.MembersParams.Reader, Wire.Consensus.MembersResults.Builder> call) =>
-        MemberCodec.Write(call.Results.InitView(), await desk.DescribeAsync(new GroupId(call.Params.Group)).ConfigureAwait(false));
+        MemberCodec.Write(call.Results.InitView(), await handler.DescribeAsync(new GroupId(call.Params.Group)).ConfigureAwait(false));
 
     public async ValueTask OrderAsync(CallContext<Wire.Consensus.OrderParams.Reader, Wire.Consensus.OrderResults.Builder> call) =>
-        MemberCodec.Write(call.Results.InitVerdict(), await desk.CarryOutAsync(MemberCodec.Read(call.Params.Order)).ConfigureAwait(false));
+        MemberCodec.Write(
+            call.Results.InitVerdict(),
+            await handler.CarryOutAsync(MemberCodec.Read(call.Params.Order)).ConfigureAwait(false)
+        );
 
     public ValueTask StatusAsync(CallContext<Wire.Consensus.StatusParams.Reader, Wire.Consensus.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, upgrade.Release, call.Params.All);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Note, upgrade.Release, call.Params.All);
         return ValueTask.CompletedTask;
     }
 
@@ -338,7 +341,7 @@ internal sealed class ConsensusServer(
         {
             // A node that is no member either knows nothing. A voter may know more than the number of voters.
             return status.Voters.IsEmpty ? ""
-                : desk.Note is { Length: > 0 } known ? known
+                : handler.Note is { Length: > 0 } known ? known
                 : "the cluster has " + QuorumAdvice.WithoutLeader(status.Voters.Length);
         }
 

@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Members;
 
 /// <summary>The members, for operators.</summary>
 internal sealed class MemberAdminServer(
-    MemberDesk desk,
+    MemberHandler handler,
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
@@ -26,13 +26,13 @@ internal sealed class MemberAdminServer(
     public async ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call) =>
         MemberCodec.Write(
             call.Results.InitView(),
-            await desk.ListAsync(new GroupId(call.Params.Group), call.Cancellation).ConfigureAwait(false)
+            await handler.ListAsync(new GroupId(call.Params.Group), call.Cancellation).ConfigureAwait(false)
         );
 
     public async ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call) =>
         MemberCodec.Write(
             call.Results.InitVerdict(),
-            await desk.OrderAsync(MemberCodec.Read(call.Params.Order), call.Cancellation).ConfigureAwait(false)
+            await handler.OrderAsync(MemberCodec.Read(call.Params.Order), call.Cancellation).ConfigureAwait(false)
         );
 
     public async ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
@@ -40,7 +40,7 @@ internal sealed class MemberAdminServer(
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, upgrade.Release, all: true);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Note, upgrade.Release, all: true);
         return ValueTask.CompletedTask;
     }
 

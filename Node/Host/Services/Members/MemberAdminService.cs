@@ -6,7 +6,7 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Shows and changes the members of the consensus, for operators.</summary>
-internal sealed class MemberAdminService(MemberAdminServer server, PolicyDesk policies) : IService
+internal sealed class MemberAdminService(MemberAdminServer server, PolicyHandler policies) : IService
 {
     public string Name => ServiceNames.MemberAdmin;
 

@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="members">All members.</param>
 /// <param name="policies">The policy for clients.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk policies, SessionRights rights) : MemberAdmin.IServer
+internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler policies, SessionRights rights) : MemberAdmin.IServer
 {
     public ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call)
     {

@@ -14,7 +14,7 @@ internal sealed class NameKeeper : IAsyncDisposable
     private readonly NameBook _book;
     private readonly ProcessTable _processes;
     private readonly IHosts _hosts;
-    private readonly Chore _chore;
+    private readonly BackgroundJob _job;
     private readonly ConcurrentDictionary<ulong, bool> _watched = new();
     private readonly NameCount _count = new();
     private bool _needsSweep;
@@ -23,7 +23,7 @@ internal sealed class NameKeeper : IAsyncDisposable
     public NameKeeper(NameBook book, ProcessTable processes, IHosts hosts, ILogger logger)
     {
         (_book, _processes, _hosts) = (book, processes, hosts);
-        _chore = new Chore("the names of processes", TimeSpan.FromMilliseconds(Limits.LeaseMilliseconds / 5), RoundAsync, logger);
+        _job = new BackgroundJob("the names of processes", TimeSpan.FromMilliseconds(Limits.LeaseMilliseconds / 5), RoundAsync, logger);
     }
 
     public async Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class NameKeeper : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
 
     private void Watch(ProcessAddress process)
     {
@@ -78,7 +78,7 @@ internal sealed class NameKeeper : IAsyncDisposable
     private void SweepSoon()
     {
         Volatile.Write(ref _needsSweep, true);
-        _chore.Wake();
+        _job.Wake();
     }
 
     private async Task<bool> RoundAsync(CancellationToken stop)

@@ -31,7 +31,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly ChangeSignal _changed = new();
     private uint _lastPid = Root;
     private bool _isClosed;
-    private Chore? _watch;
+    private BackgroundJob? _watch;
 
     /// <summary>The run of the node; the default value outside a node.</summary>
     public ServerId Server { get; set; }
@@ -79,7 +79,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         lock (_lock)
         {
             _ending.Add(process.Completion);
-            _watch ??= new Chore(
+            _watch ??= new BackgroundJob(
                 "the quotas of programs",
                 TimeSpan.FromMilliseconds(Limits.QuotaMilliseconds),
                 _ => Task.FromResult(EnforceQuotas()),

@@ -17,11 +17,11 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _turns = new(Limits.PublicationsPendingMax);
-    private readonly Allowance _count = new(
+    private readonly SharedQuota _count = new(
         ExceededLimit.Of(Limits.SubscriptionsMax).AtMost(bytesMax / 2 / Limits.SubscriptionBytes),
         "subscriptions"
     );
-    private readonly Allowance _bytes = new(
+    private readonly SharedQuota _bytes = new(
         ExceededLimit.Of(Limits.SubscriptionsBytesMax).AtMost(bytesMax / 2),
         "bytes for slow subscribers"
     );

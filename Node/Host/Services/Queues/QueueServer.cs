@@ -27,7 +27,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="rights">The rights of the session.</param>
 internal sealed class QueueServer(
     IGroupQueues queues,
-    QueueHomes homes,
+    QueueDirectory homes,
     Outboxes outboxes,
     GroupProbes probes,
     DeadLetterWarnings warnings,

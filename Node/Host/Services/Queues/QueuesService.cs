@@ -17,7 +17,7 @@ namespace Wetware.Host.Services.Queues;
 /// <summary>The replicated queues.</summary>
 internal sealed class QueuesService(
     IGroupQueues queues,
-    QueueHomes homes,
+    QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
     MemoryBudget budget,
     StateMemory memory,

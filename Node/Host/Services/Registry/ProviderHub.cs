@@ -15,7 +15,7 @@ internal sealed class ProviderHub
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly ProviderTable<ListedLocation> _table = new(Limits.ProvidersMax);
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ProvidersBytesMax), "bytes of providers");
+    private readonly SharedQuota _bytes = new(ExceededLimit.Of(Limits.ProvidersBytesMax), "bytes of providers");
 
     public ProviderHub(TimeProvider time)
     {

@@ -15,7 +15,7 @@ internal sealed class LevelSync : IAsyncDisposable
     private readonly RaftGroups _groups;
     private readonly FolderLevel _folder;
     private readonly ClusterUpgrade _upgrade;
-    private readonly Chore _job;
+    private readonly BackgroundJob _job;
 
     /// <summary>The level of the first machine. The status of its group shows it only after the turn of the loop.</summary>
     private volatile int _observed;
@@ -23,7 +23,7 @@ internal sealed class LevelSync : IAsyncDisposable
     public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, ILogger logger)
     {
         (_groups, _folder, _upgrade) = (groups, folder, upgrade);
-        _job = new Chore("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, logger);
+        _job = new BackgroundJob("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, logger);
     }
 
     /// <summary>Called when a replica has started.</summary>

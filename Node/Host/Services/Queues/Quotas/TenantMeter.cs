@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Queues.Quotas;
 /// <param name="keys">The patterns of its keys, of which none includes another.</param>
 internal sealed class TenantMeter(
     IGroupQueues queues,
-    QueueHomes homes,
+    QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
     Func<string, bool> counts,
     IReadOnlyList<string> keys

@@ -134,7 +134,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
             Require(status, TransferStep.Open)
         );
         var moves = moving.ConvertAll(queue => new QueueMove(plan.Before(queue.Id.Value), plan.After(queue.Id.Value), queue.Name));
-        var homes = moves.Select(static move => QueueOperation.Put(QueueHomes.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
+        var homes = moves.Select(static move => QueueOperation.Put(QueueDirectory.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
         if (await EnterAsync(SplitPlan.Moved, default, [.. homes, .. moves.Select(static move => move.Put())]).ConfigureAwait(false))
         {
             Log.GroupSplit(logger, plan.Source.Value, moves.Count, plan.Target.Value);

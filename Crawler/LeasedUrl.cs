@@ -7,4 +7,4 @@ namespace Wetware.Crawler;
 /// <param name="Task">The URL.</param>
 /// <param name="Lane">The lane of its host.</param>
 /// <param name="Partition">The partition that has the lease.</param>
-internal sealed record Turn(LeasedMessage Lease, UrlTask Task, ulong Lane, int Partition = 0);
+internal sealed record LeasedUrl(LeasedMessage Lease, UrlTask Task, ulong Lane, int Partition = 0);

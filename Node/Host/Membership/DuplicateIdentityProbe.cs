@@ -15,7 +15,7 @@ namespace Wetware.Host.Membership;
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="pool">The connections to other nodes.</param>
-internal sealed class TwinSearch(PeerId self, PeerPool pool)
+internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
 {
     /// <summary>The number of members that are asked for the addresses of this node. The first answer counts.</summary>
     private const int AskedMax = 8;

@@ -7,7 +7,7 @@ namespace Wetware.Host.Net;
 /// <param name="remote">The address that it comes from; <see cref="IPAddress.None"/> for a Unix socket.</param>
 /// <param name="clock">The clock for the time limits.</param>
 /// <param name="stop">Ends the waiting too.</param>
-internal sealed class Stranger(IPAddress remote, TimeProvider clock, CancellationToken stop) : IDisposable
+internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider clock, CancellationToken stop) : IDisposable
 {
     private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private readonly long _since = clock.GetTimestamp();

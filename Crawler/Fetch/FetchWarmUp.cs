@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 /// Fetches and reads a page from memory, once in a process. The runtime then compiles the HTTP client on another core, while the first
 /// crawl is still being stored. A node that never crawls does not pay for it.
 /// </summary>
-internal static class Rehearsal
+internal static class FetchWarmUp
 {
     private static readonly Lazy<Task<PageLinks>> s_once = new(static () => Task.Run(RunAsync));
 

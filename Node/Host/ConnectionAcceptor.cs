@@ -15,12 +15,12 @@ namespace Wetware.Host;
 /// Accepts the connections of a node. During a start, they wait in the system. A repair takes too long for that, so then each login is
 /// refused with its progress.
 /// </summary>
-internal sealed class Reception
+internal sealed class ConnectionAcceptor
 {
     private readonly Lazy<Task> _running;
     private volatile Func<PeerConnection, Action<bool>, Capability> _terminal;
 
-    public Reception(
+    public ConnectionAcceptor(
         IEnumerable<RpcListener> listeners,
         IConnectionSecurity security,
         StateRepair repair,

@@ -9,7 +9,7 @@ namespace Wetware.Host.Founding;
 /// Ends the service of a node whose cluster was replaced by 'ww recover'. What clients wrote there would be lost. The node records it in
 /// its data folder, because the recovered cluster may be out of reach later.
 /// </summary>
-internal sealed class Supersession(RaftGroup group, string folder, ILogger logger)
+internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger logger)
 {
     private readonly string _file = Path.Combine(folder, "superseded");
     private bool _isBegun;

@@ -7,7 +7,7 @@ namespace Wetware.Host.Admission;
 /// <param name="watch">Reads policies.</param>
 /// <param name="book">The policy of the cluster.</param>
 /// <param name="level">Returns the level of the cluster.</param>
-internal sealed class PolicyDesk(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
+internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
 {
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;

@@ -6,7 +6,7 @@ namespace Wetware.Rpc.Hooks;
 /// The order of the calls to one local object. While a streaming call runs, later calls wait. When it has ended, they start in order, up to
 /// the next streaming call. Invariant: a call waits only while <see cref="_isHeld"/>, and no call overtakes a waiting one.
 /// </summary>
-internal sealed class CallTurns(LocalHook hook)
+internal sealed class CallQueue(LocalHook hook)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<CallContext> _waiting = new();

@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Blobs;
 /// <param name="keys">A key for each pin.</param>
 /// <param name="version">One key that each change writes, so that changes through several nodes cannot exceed a share together.</param>
 /// <param name="nodeBytes">The room of this node, which stands for that of each.</param>
-internal sealed class PinBook(ReservedKeys keys, ReservedKeys version, long nodeBytes)
+internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {
     // Changes through one node would only make each other start again.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);

@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Members;
 /// <summary>The services for other nodes of the cluster: Raft messages and gossip. They are not part of a session.</summary>
 /// <param name="consensus">Creates the Raft service for a peer, which speaks only for itself.</param>
 /// <param name="gossip">Receives membership frames.</param>
-internal sealed class PeeringDoor(Func<PeerId, ConsensusServer> consensus, GossipLoop gossip)
+internal sealed class PeerEndpoint(Func<PeerId, ConsensusServer> consensus, GossipLoop gossip)
 {
     /// <summary>Grants them to a node that has logged in, as long as its rights are valid.</summary>
     public void Write(SessionRights rights, Peering.Builder wire)

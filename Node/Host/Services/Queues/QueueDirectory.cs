@@ -17,7 +17,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="keys">The keys of the directory.</param>
 /// <param name="queues">The groups.</param>
 /// <param name="led">Returns the other groups that can take queues.</param>
-internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> led)
+internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> led)
 {
     /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
     public const int PlacedQueuesMax = 16_384;

@@ -23,7 +23,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="note">Returns why this node is not a member or has no leader; empty if it is a member with a leader.</param>
 /// <param name="tick">How long a Raft tick is.</param>
 /// <param name="logger">Learns which nodes cannot be reached.</param>
-internal sealed class MemberDesk(
+internal sealed class MemberHandler(
     RaftLoop loop,
     PeerPool pool,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
@@ -37,7 +37,7 @@ internal sealed class MemberDesk(
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether nodes that want to be members can be reached.</summary>
-    public WayBack WayBack { get; } = new(pool, TimeProvider.System, logger);
+    public DialBackCheck DialBackCheck { get; } = new(pool, TimeProvider.System, logger);
 
     /// <summary>Says why other groups still need a node that has left; null if they do not. Set before the first call.</summary>
     public Func<NodeId, string?> WhyNeeded { get; set; } = static _ => null;
@@ -52,7 +52,7 @@ internal sealed class MemberDesk(
             runs.Doubles.Select(static member => $"two processes run as member {member}, from copies of one data folder")
                 .Prepend(runs.HasRefusedTwin ? "another process with the identity of this node tried to start; it was told to stop" : "")
                 .Prepend(note())
-                .Concat(WayBack.Unreached)
+                .Concat(DialBackCheck.Unreached)
                 .Where(static one => one.Length > 0)
         );
 

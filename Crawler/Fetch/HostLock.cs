@@ -5,18 +5,18 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Lets crawls take turns at a host for which they have different lanes. A key exists from before a request until the delay
+/// A lock on a host for crawls that have different lanes for it. A key exists from before a request until the delay
 /// after it is over. A crawl that finds it leaves its name in a second key, and is next. Both keys expire. Safe for concurrent use.
 /// </summary>
-internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
+internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
-    /// <summary>How long a lane rests if it is not known when the turn is free, such as while another crawl is next.</summary>
+    /// <summary>How long a lane rests if it is not known when the lock is free, such as while another crawl is next.</summary>
     public const uint LookMilliseconds = 100;
 
-    /// <summary>How late a crawl may come for its turn.</summary>
+    /// <summary>How late a crawl may come for its reservation.</summary>
     public const uint GraceMilliseconds = 1000;
 
-    /// <summary>How long a turn outlasts its crawl or its node, beside the delay. It is renewed after each third, like a lease.</summary>
+    /// <summary>How long a lock outlasts its crawl or its node, beside the delay. It is renewed after each third, like a lease.</summary>
     public const uint LifeMilliseconds = 6000;
 
     /// <summary>The end of the second key.</summary>
@@ -27,23 +27,29 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
     /// <summary>
-    /// Takes the turn of a host. Returns null if it has, or else how the lease ends. The next crawl waits for the end of a request in
+    /// Takes the lock of a host. Returns null if it has, or else how the lease ends. The next crawl waits for the end of a request in
     /// progress, as it would for a server, because the rest of its lane follows from that.
     /// </summary>
-    /// <param name="turn">The URL.</param>
+    /// <param name="leased">The URL.</param>
     /// <param name="delay">The delay of its lane.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
     /// <param name="visit">Lends its worker while it waits; null if no worker runs it.</param>
     /// <param name="cancellationToken">Cancels the wait for the queues.</param>
-    public async Task<CrawlDecision?> TakeAsync(Turn turn, uint delay, ulong now, RunningVisit? visit, CancellationToken cancellationToken)
+    public async Task<CrawlDecision?> TakeAsync(
+        LeasedUrl leased,
+        uint delay,
+        ulong now,
+        RunningVisit? visit,
+        CancellationToken cancellationToken
+    )
     {
-        var (key, nextKey) = (KeyOf(turn.Task.Next, ""), KeyOf(turn.Task.Next, Next));
+        var (key, nextKey) = (KeyOf(leased.Task.Next, ""), KeyOf(leased.Task.Next, Next));
         var taken = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
         var next = await store.GetAsync(nextKey, cancellationToken).ConfigureAwait(false);
         var isNext = next is not { } other || other.Expires <= now || other.Value.Span.SequenceEqual(_name);
         if (isNext && !(taken?.Expires > now))
         {
-            var take = QueueCommand.Transact(QueueOperation.Expect(key, 0), Hold(turn, delay), QueueOperation.Delete(nextKey));
+            var take = QueueCommand.Transact(QueueOperation.Expect(key, 0), Hold(leased, delay), QueueOperation.Delete(nextKey));
             if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.Ok)
             {
                 return null;
@@ -63,16 +69,24 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         }
 
         // There was no request, so the lease ends without the delay.
-        var pace = plan.Pace(new LanePace(turn.Lane, 1, delay));
+        var pace = plan.Pace(new LaneRateLimit(leased.Lane, 1, delay));
         QueueOperation[] more = isNext ? [pace, QueueOperation.Put(nextKey, _name, rest + GraceMilliseconds)] : [pace];
-        return step.Yield(turn, new LanePace(turn.Lane, 1, 0, rest), more);
+        return step.Yield(leased, new LaneRateLimit(leased.Lane, 1, 0, rest), more);
     }
 
-    /// <summary>Keeps a turn that was taken until its visit is over, and returns the decision with the end of the turn.</summary>
-    public async Task<CrawlDecision> KeepAsync(Turn turn, uint delay, Task<CrawlDecision> visit, CancellationToken cancellationToken) =>
-        End(turn, await RenewAsync(visit, QueueCommand.Transact(Hold(turn, delay)), store, time, cancellationToken).ConfigureAwait(false));
+    /// <summary>Keeps a lock that was taken until its visit is over, and returns the decision with the end of the lock.</summary>
+    public async Task<CrawlDecision> KeepAsync(
+        LeasedUrl leased,
+        uint delay,
+        Task<CrawlDecision> visit,
+        CancellationToken cancellationToken
+    ) =>
+        End(
+            leased,
+            await RenewAsync(visit, QueueCommand.Transact(Hold(leased, delay)), store, time, cancellationToken).ConfigureAwait(false)
+        );
 
-    /// <summary>Repeats the command that holds a turn, until its visit is over.</summary>
+    /// <summary>Repeats the command that holds a lock, until its visit is over.</summary>
     public static async Task<T> RenewAsync<T>(
         Task<T> visit,
         QueueCommand hold,
@@ -96,7 +110,7 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         }
     }
 
-    /// <summary>Waits until a turn has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
+    /// <summary>Waits until a lock has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
     private async Task WaitAsync(RunningVisit visit, KeyValue held, CancellationToken cancellationToken)
     {
         using var deadline = new FetchDeadline(TimeSpan.FromMilliseconds(RenewMilliseconds), time, cancellationToken);
@@ -106,11 +120,11 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private QueueOperation Hold(Turn turn, uint delay) =>
-        QueueOperation.Put(KeyOf(turn.Task.Next, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
+    private QueueOperation Hold(LeasedUrl leased, uint delay) =>
+        QueueOperation.Put(KeyOf(leased.Task.Next, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
 
-    /// <summary>Adds the end of a turn to the command that ends its lease. The first pace in it is that of the host.</summary>
-    private static CrawlDecision End(Turn turn, CrawlDecision decision)
+    /// <summary>Adds the end of a lock to the command that ends its lease. The first pace in it is that of the host.</summary>
+    private static CrawlDecision End(LeasedUrl leased, CrawlDecision decision)
     {
         Invariant.Check(decision.Command.Kind == CommandKind.Transact);
         var pace = decision.Command.Operations.Select(static one => one.NewPace).FirstOrDefault(static one => one is not null);
@@ -121,8 +135,8 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         // The clock is rounded down, so a pause takes one millisecond more.
         var end =
             pause == 0
-                ? QueueOperation.Delete(KeyOf(turn.Task.Next, ""))
-                : QueueOperation.Put(KeyOf(turn.Task.Next, ""), default, pause + 1);
+                ? QueueOperation.Delete(KeyOf(leased.Task.Next, ""))
+                : QueueOperation.Put(KeyOf(leased.Task.Next, ""), default, pause + 1);
         return decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, end]) };
     }
 

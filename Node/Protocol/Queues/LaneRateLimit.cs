@@ -7,7 +7,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="DelayMilliseconds">The time between the end of a lease and the next one. With a delay, there is one at a time.</param>
 /// <param name="RestMilliseconds">The time from now on without a new lease.</param>
 /// <param name="Counts">Added to the lane's counters, whose meaning the consumers define. The last is the lane's own.</param>
-internal sealed record LanePace(ulong Lane, uint LeasesMax, uint DelayMilliseconds, uint RestMilliseconds = 0, ulong[]? Counts = null)
+internal sealed record LaneRateLimit(ulong Lane, uint LeasesMax, uint DelayMilliseconds, uint RestMilliseconds = 0, ulong[]? Counts = null)
 {
     /// <summary>Whether the consumers of the whole queue have paused, so that they need no turns; null for no change.</summary>
     public bool? IsPaused { get; init; }

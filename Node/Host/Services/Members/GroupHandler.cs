@@ -13,7 +13,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Answers the calls of other members about this node's replicas of placement groups. Safe for concurrent use.</summary>
-internal sealed class GroupDesk(RaftLoop loop, WriteAheadLog log, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
+internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
 {
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
     {

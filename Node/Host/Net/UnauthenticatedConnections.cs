@@ -8,30 +8,30 @@ namespace Wetware.Host.Net;
 /// </summary>
 /// <param name="perAddressMax">The most connections from one address.</param>
 /// <param name="max">The most connections.</param>
-internal sealed class Strangers(int perAddressMax, int max)
+internal sealed class UnauthenticatedConnections(int perAddressMax, int max)
 {
     private readonly Lock _gate = new();
 
     /// <summary>The oldest first.</summary>
-    private readonly List<Stranger> _all = [];
+    private readonly List<UnauthenticatedConnection> _all = [];
 
     /// <summary>Adds a connection. If there are too many, the oldest one is dismissed.</summary>
-    public void Add(Stranger stranger)
+    public void Add(UnauthenticatedConnection pending)
     {
-        Stranger? oldest;
+        UnauthenticatedConnection? oldest;
         lock (_gate)
         {
             oldest =
                 _all.Count >= max ? _all[0]
-                : _all.Count >= perAddressMax && _all.Count(other => other.Address.Equals(stranger.Address)) >= perAddressMax
-                    ? _all.Find(other => other.Address.Equals(stranger.Address))
+                : _all.Count >= perAddressMax && _all.Count(other => other.Address.Equals(pending.Address)) >= perAddressMax
+                    ? _all.Find(other => other.Address.Equals(pending.Address))
                 : null;
             if (oldest is not null)
             {
                 _all.Remove(oldest);
             }
 
-            _all.Add(stranger);
+            _all.Add(pending);
             Invariant.Check(_all.Count <= max);
         }
 
@@ -39,26 +39,26 @@ internal sealed class Strangers(int perAddressMax, int max)
     }
 
     /// <summary>Removes a connection that is logged in or closed; removing it again has no effect.</summary>
-    public void Remove(Stranger stranger)
+    public void Remove(UnauthenticatedConnection pending)
     {
         lock (_gate)
         {
-            _all.Remove(stranger);
+            _all.Remove(pending);
         }
     }
 
     /// <summary>Dismisses the connections that are older.</summary>
     public void DismissOlderThan(TimeSpan age)
     {
-        Stranger[] old;
+        UnauthenticatedConnection[] old;
         lock (_gate)
         {
-            old = [.. _all.Where(stranger => stranger.Age > age)];
+            old = [.. _all.Where(pending => pending.Age > age)];
         }
 
-        foreach (var stranger in old)
+        foreach (var pending in old)
         {
-            stranger.Dismiss();
+            pending.Dismiss();
         }
     }
 }

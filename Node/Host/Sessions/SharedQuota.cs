@@ -8,7 +8,7 @@ namespace Wetware.Host.Sessions;
 /// </summary>
 /// <param name="limit">The total.</param>
 /// <param name="units">What it counts, for people.</param>
-internal sealed class Allowance(ExceededLimit limit, string units)
+internal sealed class SharedQuota(ExceededLimit limit, string units)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, long> _taken = [];

@@ -12,7 +12,8 @@ namespace Wetware.Host.Loops;
 /// <param name="interval">The longest pause between rounds. The shortest is a tenth of it.</param>
 /// <param name="round">Returns whether another round is needed.</param>
 /// <param name="logger">Learns the first of a series of failures.</param>
-internal sealed class Chore(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, ILogger logger) : IAsyncDisposable
+internal sealed class BackgroundJob(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, ILogger logger)
+    : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(1);

@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Members;
 /// Checks whether this node can connect to members and to nodes that want to become members. The leader sends entries and snapshots to all
 /// of them. Safe for concurrent use.
 /// </summary>
-internal sealed class WayBack(PeerPool pool, TimeProvider clock, ILogger logger)
+internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger logger)
 {
     /// <summary>How long a request waits for the check. The check then continues, so that the next request may get the result.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(2);
