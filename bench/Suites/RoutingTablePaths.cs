@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using BenchmarkDotNet.Attributes;
 using Wetware.Core;
-using Wetware.Core.Identity;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Routing;
 
@@ -24,14 +23,14 @@ public class RoutingTablePaths
     {
         for (var i = 0; i < Peers; i++)
         {
-            using var key = PeerKey.Create();
+            var peer = PeerId.FromPublicKey([.. BitConverter.GetBytes(i), .. new byte[60]]);
             _records[i] = new PeerRecord(
-                Profile.Create(key.Peer, $"host-{i}", [$"region=r{i % 100}"], []),
+                Profile.Create(peer, $"host-{i}", [$"region=r{i % 100}"], []),
                 new ServerId((ulong)i + 1),
                 _seq,
                 3_600_000
             );
-            _dictionary[key.Peer] = _records[i];
+            _dictionary[peer] = _records[i];
             Invariant.Check(_table.Upsert(_records[i], 0) is not UpsertResult.Stale);
         }
     }

@@ -25,7 +25,15 @@ internal static class Areas
         }
 
         var smoke = new Command("smoke", "A few seconds of each area, for CI.");
-        smoke.SetAction(_ => Smoke(root, areas));
+        var only = new Option<string?>("--only") { Description = "Runs only the areas in simulated time, or only those in real time." };
+        if (Array.Exists(areas, static area => area.IsSimulated))
+        {
+            smoke.Add(only.AcceptOnlyFromAmong("simulated", "real"));
+        }
+
+        smoke.SetAction(parsed =>
+            Smoke(root, parsed.GetValue(only) is { } time ? Array.FindAll(areas, area => area.IsSimulated == (time == "simulated")) : areas)
+        );
         root.Add(smoke);
         if (args.Length > 0)
         {

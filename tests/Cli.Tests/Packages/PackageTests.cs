@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Text.Json;
 using System.Xml.Linq;
 using Wetware.Cli.Tests.Crashes;
 using Wetware.Cli.Tests.Programs;
@@ -22,13 +23,14 @@ public sealed class PackageTests : IDisposable
     public async Task A_program_outside_the_tree_publishes_consumes_and_acks_over_three_nodes()
     {
         var version = $"0.0.0-test.{Environment.ProcessId}";
-        foreach (var project in s_packed)
-        {
-            await RunAsync(
-                Conformance.Root,
-                ["pack", project, "--no-build", "-c", "Release", "-o", Feed, $"-p:PackageVersion={version}", "-v", "q", "-nologo"]
-            );
-        }
+        var filter = _folder.File("client.slnf");
+        var projects = s_packed.Select(static folder => $"{folder}/{Path.GetFileName(folder)}.csproj");
+        var solution = new { path = Path.Combine(Conformance.Root, "Native.sln"), projects };
+        await File.WriteAllTextAsync(filter, JsonSerializer.Serialize(new { solution }), TestContext.Current.CancellationToken);
+        await RunAsync(
+            Conformance.Root,
+            ["pack", filter, "--no-build", "-m:1", "-c", "Release", "-o", Feed, $"-p:PackageVersion={version}", "-v", "q", "-nologo"]
+        );
 
         // The feed is the only source, so a dependency on another package fails the restore.
         File.Copy(BouncyCastle(), Path.Combine(Feed, Path.GetFileName(BouncyCastle())));

@@ -43,13 +43,10 @@ public sealed class HeartbeatTests
     private static LockstepCluster Started(int groups, Func<int, int> leaderOf)
     {
         var cluster = new LockstepCluster(Nodes, groups, HeartbeatTicks);
-        for (var group = 0; group < groups; group++)
+        foreach (var some in Enumerable.Range(0, groups).GroupBy(group => group % HeartbeatTicks))
         {
-            cluster.Elect(leaderOf(group), group);
-            if (group < HeartbeatTicks)
-            {
-                cluster.Tick();
-            }
+            cluster.Elect([.. some.Select(group => (leaderOf(group), group))]);
+            cluster.Tick();
         }
 
         while (cluster.Requests != 0)

@@ -30,11 +30,14 @@ internal sealed class LockstepCluster
     public HashSet<int> Silent { get; } = [];
 
     /// <summary>Makes a node the leader of a group.</summary>
-    public void Elect(int node, int group)
+    public void Elect(int node, int group) => Elect([(node, group)]);
+
+    /// <summary>Holds the elections of several groups at once.</summary>
+    public void Elect((int Node, int Group)[] leaders)
     {
-        _nodes[node].Raft[group].Campaign();
+        Array.ForEach(leaders, one => _nodes[one.Node].Raft[one.Group].Campaign());
         Settle();
-        Assert.Equal(Role.Leader, _nodes[node].Raft[group].SoftState.Role);
+        Assert.All(leaders, one => Assert.Equal(Role.Leader, _nodes[one.Node].Raft[one.Group].SoftState.Role));
     }
 
     /// <summary>Replicates a command through the leader of a group.</summary>

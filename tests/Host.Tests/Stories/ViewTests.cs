@@ -1,7 +1,6 @@
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Core.Identity;
 using Wetware.Host.Membership;
 using Wetware.Host.Services.View;
 using Wetware.Membership.Routing;
@@ -193,8 +192,7 @@ public class ViewTests
         var table = new RoutingTable();
         for (var i = 0; i < 500; i++)
         {
-            using var key = PeerKey.Create();
-            var profile = Profile.Create(key.Peer, "web-server"[..(int)prng.Below(11)], [$"a={prng.Below(5)}", $"b={prng.Below(3)}"], []);
+            var profile = Profile.Create(PeerOf(i), "web-server"[..(int)prng.Below(11)], [$"a={prng.Below(5)}", $"b={prng.Below(3)}"], []);
             table.Upsert(new PeerRecord(profile, new ServerId(prng.Next()), 1, 3_600_000), 0);
         }
 
@@ -242,12 +240,14 @@ public class ViewTests
         var table = new RoutingTable();
         for (var i = 0; i < Peers; i++)
         {
-            using var key = PeerKey.Create();
-            table.Upsert(new PeerRecord(Profile.Create(key.Peer, $"host-{i}", [meta(i)], []), new ServerId((ulong)i + 1), 1, 3_600_000), 0);
+            table.Upsert(new PeerRecord(Profile.Create(PeerOf(i), $"host-{i}", [meta(i)], []), new ServerId((ulong)i + 1), 1, 3_600_000), 0);
         }
 
         return table;
     }
+
+    /// <summary>A hashed id, like that of a real key, which takes a thousand times as long to generate.</summary>
+    private static PeerId PeerOf(int number) => PeerId.FromPublicKey([.. BitConverter.GetBytes(number), .. new byte[60]]);
 
     /// <summary>A table served over a connection in memory.</summary>
     private sealed class Wire : IDisposable
