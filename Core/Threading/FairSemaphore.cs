@@ -14,7 +14,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     private readonly Dictionary<TKey, int> _holders = [];
 
     // The key that is served next comes first. Invariant: no list is empty.
-    private readonly OrderedDictionary<TKey, List<(TaskCompletionSource Admitted, long Weight)>> _waiting = [];
+    private readonly OrderedDictionary<TKey, LinkedList<(TaskCompletionSource Admitted, long Weight)>> _waiting = [];
     private long _used;
 
     public bool TryAcquire(TKey key, long weight = 1)
@@ -35,7 +35,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     /// <summary>Completes at once if there is room. Unless it is canceled, the caller must release the same weight.</summary>
     public async Task AcquireAsync(TKey key, long weight, CancellationToken cancellationToken)
     {
-        (TaskCompletionSource Admitted, long Weight) waiter;
+        LinkedListNode<(TaskCompletionSource Admitted, long Weight)> waiter;
         lock (_lock)
         {
             if (TryAcquire(key, weight))
@@ -43,16 +43,14 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
                 return;
             }
 
-            waiter = (new(TaskCreationOptions.RunContinuationsAsynchronously), weight);
             _waiting.TryAdd(key, []);
-            _waiting[key].Add(waiter);
+            waiter = _waiting[key].AddLast((new(TaskCreationOptions.RunContinuationsAsynchronously), weight));
         }
 
-        await waiter.Admitted.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (cancellationToken.IsCancellationRequested && Withdraw(key, waiter))
-        {
-            throw new OperationCanceledException(cancellationToken);
-        }
+        using var registration = cancellationToken.Register(() =>
+            _ = Withdraw(key, waiter) && waiter.Value.Admitted.TrySetCanceled(cancellationToken)
+        );
+        await waiter.Value.Admitted.Task.ConfigureAwait(false);
     }
 
     /// <summary>Runs a job with the weight 1.</summary>
@@ -80,11 +78,11 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
             for (var at = 0; at < _waiting.Count && _used < capacity; at++)
             {
                 var (next, waiters) = _waiting.GetAt(at);
-                if (waiters[0] is var waiter && TryAcquire(next, waiter.Weight))
+                if (waiters.First is { } waiter && TryAcquire(next, waiter.Value.Weight))
                 {
                     Withdraw(next, waiter);
                     MoveToBack(next);
-                    waiter.Admitted.SetResult();
+                    waiter.Value.Admitted.SetResult();
                     at--;
                 }
             }
@@ -100,11 +98,13 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     }
 
     /// <returns>False if the waiter has been admitted.</returns>
-    private bool Withdraw(TKey key, (TaskCompletionSource, long) waiter)
+    private bool Withdraw(TKey key, LinkedListNode<(TaskCompletionSource, long)> waiter)
     {
         lock (_lock)
         {
-            return _waiting.TryGetValue(key, out var own) && own.Remove(waiter) && (own.Count > 0 || _waiting.Remove(key));
+            var own = waiter.List;
+            own?.Remove(waiter);
+            return own is not null && (own.Count > 0 || _waiting.Remove(key));
         }
     }
 }

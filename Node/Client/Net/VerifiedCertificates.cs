@@ -10,18 +10,24 @@ namespace Wetware.Client.Net;
 /// </summary>
 internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider provider)
 {
-    /// <summary>Certificates that are remembered. A new one replaces the one with the same hash, so strangers cannot add memory.</summary>
+    /// <summary>Certificates that are remembered. A further one evicts the least recently used, so strangers cannot add memory.</summary>
     private const int CountMax = 128;
 
-    private readonly Entry?[] _entries = new Entry?[CountMax];
+    private readonly Lock _lock = new();
+    private readonly LruCache<int, Entry> _byHash = new(CountMax);
 
     /// <summary>Like <see cref="PeerCertificate.TryVerify"/>, at the present time.</summary>
     public bool TryVerify(byte[] der, [NotNullWhen(true)] out Entry? entry, out CertificateFault fault)
     {
         var (now, hash) = (clock.GetUtcNow(), default(HashCode));
         hash.AddBytes(der);
-        ref var slot = ref _entries[(uint)hash.ToHashCode() % CountMax];
-        (entry, fault) = (Volatile.Read(ref slot), CertificateFault.None);
+        var code = hash.ToHashCode();
+        lock (_lock)
+        {
+            _byHash.TryGet(code, out entry);
+        }
+
+        fault = CertificateFault.None;
         if (entry is not null && entry.Der.AsSpan().SequenceEqual(der) && entry.VerifiedAt <= now && now <= entry.NotAfter)
         {
             return true;
@@ -35,7 +41,11 @@ internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider pr
         }
 
         entry = new Entry(der, key.Peer, PeerCertificate.FindMembership(der), now, new CertificateFields(der).NotAfter);
-        Volatile.Write(ref slot, entry);
+        lock (_lock)
+        {
+            _byHash.Set(code, entry, weight: 1);
+        }
+
         return true;
     }
 

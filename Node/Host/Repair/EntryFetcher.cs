@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Groups;
 using Wetware.Protocol.Members;
@@ -23,12 +24,12 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     /// <returns>Whether a group's entries were repaired on the disk, so that the log must be opened again.</returns>
     public async Task<bool> RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(s_interval);
+        var retry = new Retry(s_interval) { HasJitter = false };
         while (
             await OnLoopAsync(() => log.Groups.Where(static group => group.HasUnknown).ToArray()).ConfigureAwait(false) is [_, ..] groups
         )
         {
-            await timer.WaitForNextTickAsync(stop).ConfigureAwait(false);
+            await retry.DelayAsync(stop).ConfigureAwait(false);
             var isRepaired = false;
             foreach (var group in groups)
             {

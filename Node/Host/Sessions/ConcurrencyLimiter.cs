@@ -1,19 +1,16 @@
-using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Budget;
 
 namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// Limits the answers that are being made for one account. A connection is charged for an answer only when it is complete. Without permits,
-/// many small calls could make all their large answers at once. A call waits among those of its account first, so that a flood delays
+/// many small calls could make all their large answers at once. Waiting accounts are served round-robin, so that a flood delays
 /// other accounts little. Safe for concurrent use.
 /// </summary>
 /// <param name="shared">The permits of all accounts of the node; null for an account outside one.</param>
-// A semaphore without a wait handle has no resources to release.
-#pragma warning disable CA1001
 internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = null)
-#pragma warning restore CA1001
 {
     /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
     public const int ListsMax = 2;
@@ -34,10 +31,6 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
     private const long WaitingBytesMax = 256L << 20;
 
     private readonly Shared _shared = shared ?? new(MemoryBudget.Process);
-    private readonly SemaphoreSlim _lists = new(ListsMax);
-    private readonly SemaphoreSlim _items = new(ItemsMax);
-    private readonly SemaphoreSlim _orders = new(ItemsMax);
-    private readonly SemaphoreSlim _blocks = new(BlocksMax);
     private int _waiting;
 
     /// <summary>
@@ -46,24 +39,28 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
     /// </summary>
     /// <exception cref="WetwareException">The account has too many of them in progress.</exception>
     public Permit ForOrder() =>
-        _orders.Wait(0)
-            ? new Permit(_orders, all: null)
+        _shared.Orders.TryAcquire(this)
+            ? new Permit(_shared.Orders, this)
             : throw new WetwareException(
                 FailureReason.Exhausted,
                 $"this client has {ItemsMax} calls about the cluster in progress already"
             );
 
     /// <summary>Waits until a list can be made. Its holder must not wait for another permit, or for a client.</summary>
-    public ValueTask<Permit> ForListAsync(CancellationToken stop) => TakeAsync(_lists, _shared.Lists, stop);
+    public ValueTask<Permit> ForListAsync(CancellationToken stop) => TakeAsync(_shared.Lists, stop);
 
     /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
-    public ValueTask<Permit> ForItemAsync(CancellationToken stop) => TakeAsync(_items, _shared.Items, stop);
+    public ValueTask<Permit> ForItemAsync(CancellationToken stop) => TakeAsync(_shared.Items, stop);
 
     /// <summary>Waits until a block can be searched. That can take seconds, so it takes no permit from single values.</summary>
-    public ValueTask<Permit> ForBlockAsync(CancellationToken stop) => TakeAsync(_blocks, all: null, stop);
+    public ValueTask<Permit> ForBlockAsync(CancellationToken stop) => TakeAsync(_shared.Blocks, stop);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Permit> TakeAsync(SemaphoreSlim own, SemaphoreSlim? all, CancellationToken stop)
+    private ValueTask<Permit> TakeAsync(FairSemaphore<ConcurrencyLimiter> permits, CancellationToken stop) =>
+        stop.IsCancellationRequested ? ValueTask.FromCanceled<Permit>(stop)
+        : permits.TryAcquire(this) ? new(new Permit(permits, this))
+        : WaitAsync(permits, stop);
+
+    private async ValueTask<Permit> WaitAsync(FairSemaphore<ConcurrencyLimiter> permits, CancellationToken stop)
     {
         var (mine, total) = (Interlocked.Increment(ref _waiting), _shared.AddWaiting(1));
         try
@@ -76,23 +73,13 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
                 );
             }
 
-            await own.WaitAsync(stop).ConfigureAwait(false);
+            await permits.AcquireAsync(this, weight: 1, stop).ConfigureAwait(false);
+            return new Permit(permits, this);
         }
         finally
         {
             _shared.AddWaiting(-1);
             Invariant.Check(Interlocked.Decrement(ref _waiting) >= 0);
-        }
-
-        try
-        {
-            await (all?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
-            return new Permit(own, all);
-        }
-        catch (OperationCanceledException)
-        {
-            own.Release();
-            throw;
         }
     }
 
@@ -103,21 +90,21 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
 
         public long WaitingMax { get; } = Math.Min(WaitingBytesMax, budget.WaitingQueries) / WaitBytes;
 
-        public SemaphoreSlim Lists { get; } = new(BusyAccountsMax * ListsMax);
+        public FairSemaphore<ConcurrencyLimiter> Lists { get; } = new(BusyAccountsMax * ListsMax, ListsMax);
 
-        public SemaphoreSlim Items { get; } = new(BusyAccountsMax * ItemsMax);
+        public FairSemaphore<ConcurrencyLimiter> Items { get; } = new(BusyAccountsMax * ItemsMax, ItemsMax);
+
+        public FairSemaphore<ConcurrencyLimiter> Orders { get; } = new(long.MaxValue, ItemsMax);
+
+        public FairSemaphore<ConcurrencyLimiter> Blocks { get; } = new(long.MaxValue, BlocksMax);
 
         /// <summary>Changes the number of waiting calls, and returns it.</summary>
         public int AddWaiting(int count) => Interlocked.Add(ref _waiting, count);
     }
 
     /// <summary>A permit. Dispose it once, when the answer is in the results of its call.</summary>
-    public readonly struct Permit(SemaphoreSlim own, SemaphoreSlim? all) : IDisposable
+    public readonly struct Permit(FairSemaphore<ConcurrencyLimiter> permits, ConcurrencyLimiter account) : IDisposable
     {
-        public void Dispose()
-        {
-            all?.Release();
-            Invariant.Check(own.Release() < ItemsMax);
-        }
+        public void Dispose() => permits.Release(account);
     }
 }

@@ -15,4 +15,22 @@ public sealed class ConcurrencyLimiterTests
         orders[0].Dispose();
         using var next = flooder.ForOrder();
     }
+
+    [Fact]
+    public async Task A_flood_of_lists_delays_no_other_account_and_leaves_nothing_when_it_is_canceled()
+    {
+        var shared = new ConcurrencyLimiter.Shared(Budget.MemoryBudget.Process);
+        var (flooder, other) = (new ConcurrencyLimiter(shared), new ConcurrencyLimiter(shared));
+        using var stop = new CancellationTokenSource();
+        var flood = Enumerable.Range(0, 50).Select(_ => flooder.ForListAsync(stop.Token).AsTask()).ToArray();
+        Assert.Equal(ConcurrencyLimiter.ListsMax, flood.Count(static call => call.IsCompleted));
+        Assert.True(other.ForListAsync(default).AsTask().IsCompletedSuccessfully);
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(flood));
+        Assert.Equal(0, shared.AddWaiting(0));
+        (await flood[0]).Dispose();
+        Assert.True(flooder.ForListAsync(default).AsTask().IsCompletedSuccessfully);
+        Assert.False(flooder.ForListAsync(default).AsTask().IsCompleted);
+    }
 }
