@@ -8,7 +8,7 @@ namespace Wetware.Cli.Http;
 internal sealed class PrometheusMetrics : IDisposable
 {
     private readonly Exporter _exporter = new();
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _mutex = new(1);
     private readonly BaseExportingMetricReader _reader;
     private readonly MeterProvider _provider;
 
@@ -22,14 +22,14 @@ internal sealed class PrometheusMetrics : IDisposable
     public async Task<string> ScrapeAsync(CancellationToken cancellationToken)
     {
         // Reading gauges blocks a thread for a moment, so concurrent scrapes wait without one.
-        await _turn.WaitAsync(cancellationToken);
+        await _mutex.WaitAsync(cancellationToken);
         try
         {
             return _reader.Collect() ? _exporter.Text : throw new WetwareException("metrics are turned off by OTEL_SDK_DISABLED");
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed class PrometheusMetrics : IDisposable
         _provider.Dispose();
         _reader.Dispose();
         _exporter.Dispose();
-        _turn.Dispose();
+        _mutex.Dispose();
     }
 
     private sealed class Exporter : BaseExporter<Metric>

@@ -153,7 +153,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         {
             await caughtUp.WaitAsync(abort).ConfigureAwait(false);
 
-            // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
+            // After an election or a frozen process, the lease may be over, and another node may have leased the host.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
                 var extend = QueueOperation.Extend(Urls, visit.Message.Token, options.VisibilityMilliseconds);

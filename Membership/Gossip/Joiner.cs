@@ -14,7 +14,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     private uint _pullAt;
     private ulong _retryAt;
     private int _waitMs = options.SeedMs;
-    private int _turn;
+    private int _cursor;
 
     /// <summary>Whether the whole view of a member has been received.</summary>
     internal bool IsDone { get; private set; }
@@ -108,8 +108,8 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     {
         for (var tries = 0; tries < _seeds.Count; tries++)
         {
-            _turn = (_turn + 1) % _seeds.Count;
-            var seed = _seeds[_turn];
+            _cursor = (_cursor + 1) % _seeds.Count;
+            var seed = _seeds[_cursor];
             if (!IsIn(own, seed) && !IsKnown(seed))
             {
                 return seed;

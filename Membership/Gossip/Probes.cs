@@ -12,7 +12,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
     private readonly List<Probe> _open = [];
     private ulong _nextAt;
     private uint _number;
-    private int _turn;
+    private int _cursor;
 
     /// <summary>Reports the probes that were not answered in time, and sends the next probe if it is due.</summary>
     internal void Tick(ulong now, ulong ackMs, ref Prng prng, FailureDetector detector)
@@ -108,15 +108,15 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
             return null;
         }
 
-        _turn++;
-        if (_turn % options.RandomProbeEvery == 0)
+        _cursor++;
+        if (_cursor % options.RandomProbeEvery == 0)
         {
             var member = view.Random(ref prng).Tail;
             return member == self ? null : member;
         }
 
         var subjects = rings.Subjects;
-        return subjects.Count == 0 ? null : subjects[_turn % subjects.Count];
+        return subjects.Count == 0 ? null : subjects[_cursor % subjects.Count];
     }
 
     private readonly record struct Probe(uint Number, ulong To, ulong For, ulong SentAt, ulong MissedMs);

@@ -10,7 +10,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
 {
     private readonly List<PexEntry> _received = [];
     private ulong _callAt;
-    private int _turn;
+    private int _cursor;
 
     private PeerSampler Sampler => state.Sampler;
 
@@ -120,7 +120,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         _callAt = state.Now + (ulong)state.Options.Pex.AloneMs;
         for (var i = 0; i < Math.Min(state.Options.Pex.AloneCalls, Sampler.View.Count); i++)
         {
-            Call(Sampler.View[_turn++ % Sampler.View.Count].Record);
+            Call(Sampler.View[_cursor++ % Sampler.View.Count].Record);
         }
     }
 

@@ -42,7 +42,7 @@ public sealed class ProcessClient
         ProcessRequest request,
         CancellationToken cancellationToken = default
     ) =>
-        InTurnAsync(
+        WithPermitAsync(
             bytecode.Length,
             async () =>
             {
@@ -135,7 +135,7 @@ public sealed class ProcessClient
     /// <summary>Leaves bytecode with the node.</summary>
     /// <returns>The id with which it can be started.</returns>
     public Task<Cid> PutAsync(ReadOnlyMemory<byte> bytecode, CancellationToken cancellationToken = default) =>
-        InTurnAsync(
+        WithPermitAsync(
             bytecode.Length,
             async () =>
             {
@@ -159,7 +159,7 @@ public sealed class ProcessClient
         );
 
     /// <summary>Makes a call with bytecode. Large ones wait for each other.</summary>
-    private async Task<T> InTurnAsync<T>(int bytes, Func<Task<T>> call, CancellationToken cancellationToken)
+    private async Task<T> WithPermitAsync<T>(int bytes, Func<Task<T>> call, CancellationToken cancellationToken)
     {
         if (bytes < LargeBytes)
         {

@@ -22,7 +22,7 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
 
     /// <summary>Leases the messages that are ready.</summary>
     /// <returns>The leases. Those that the caller does not take out are given back in the end.</returns>
-    public async Task<Queue<Lease>> TurnAsync()
+    public async Task<Queue<Lease>> NextBatchAsync()
     {
         try
         {

@@ -16,13 +16,17 @@ public sealed class PartitionedQueue
     public const int PartitionsMax = 128;
 
     private readonly KeyClient _keys;
-    private readonly StickyPartitioner _turns;
+    private readonly StickyPartitioner _partitioner;
 
     internal PartitionedQueue(KeyClient keys, string name, IReadOnlyList<MessageQueue> partitions)
     {
         Invariant.Check(partitions.Count is > 0 and <= PartitionsMax);
         (_keys, Name, Partitions) = (keys, name, partitions);
-        _turns = new(partitions.Count, () => partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
+        _partitioner = new(
+            partitions.Count,
+            () => partitions.Any(partition => partition.Group != partitions[0].Group),
+            TimeProvider.System
+        );
     }
 
     /// <summary>Its name.</summary>
@@ -35,7 +39,7 @@ public sealed class PartitionedQueue
     public MessageQueue Choose(PublishOptions options = default)
     {
         var key = options.Group is { } group ? Encoding.UTF8.GetBytes(group) : options.Key?.ToArray();
-        var number = key is null ? (uint)_turns.Next() : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
+        var number = key is null ? (uint)_partitioner.Next() : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
         return Partitions[(int)(number % Partitions.Count)];
     }
 
@@ -88,7 +92,7 @@ public sealed class PartitionedQueue
                 cancellationToken.ThrowIfCancellationRequested();
                 foreach (var feed in feeds.Where(feed => feed.Due.IsCompleted && !changed.IsCompleted))
                 {
-                    var waiting = await feed.TurnAsync().ConfigureAwait(false);
+                    var waiting = await feed.NextBatchAsync().ConfigureAwait(false);
                     if (Array.TrueForAll(feeds, static one => one.Outage is not null))
                     {
                         throw feed.Outage!;

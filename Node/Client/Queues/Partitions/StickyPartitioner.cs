@@ -11,7 +11,7 @@ namespace Wetware.Client;
 /// <param name="time">The clock.</param>
 internal sealed class StickyPartitioner(int count, Func<bool> isSpread, TimeProvider time)
 {
-    /// <summary>Messages of a turn: a few full commands.</summary>
+    /// <summary>Messages in a row for one partition: a few full commands.</summary>
     private const int RunMax = 1_024;
 
     /// <summary>How long a round takes at most at a steady rate, so that no consumer waits long for its turn.</summary>

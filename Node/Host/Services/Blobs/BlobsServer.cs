@@ -31,7 +31,7 @@ internal sealed class BlobsServer(
         if (
             TreeBlock.SizeOf(cid, block) > folder.BytesMax
             || !await folder
-                .InTurnAsync(rights.Account, () => folder.Write(cid, block, rights.Account), call.Cancellation)
+                .WithPermitAsync(rights.Account, () => folder.Write(cid, block, rights.Account), call.Cancellation)
                 .ConfigureAwait(false)
         )
         {

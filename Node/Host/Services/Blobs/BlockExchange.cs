@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Blobs;
 internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 {
     /// <summary>Limits the searches on other nodes.</summary>
-    public SemaphoreSlim Turns { get; init; } = new(Limits.ReadsMax);
+    public SemaphoreSlim Permits { get; init; } = new(Limits.ReadsMax);
 
     /// <summary>
     /// The nodes in the order in which they are to hold a blob (rendezvous hashing). A change of members moves few blobs.
@@ -24,7 +24,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
     public async Task<byte[]> GetAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
         Invariant.Check(!cid.IsNone);
-        return await folder.InTurnAsync(PeerId.None, () => folder.Read(cid), cancellationToken).ConfigureAwait(false)
+        return await folder.WithPermitAsync(PeerId.None, () => folder.Read(cid), cancellationToken).ConfigureAwait(false)
             ?? (root.IsNone ? null : await FetchAsync(cid, root, cancellationToken).ConfigureAwait(false))
             ?? throw new WetwareException(FailureReason.NotFound, $"no node that answers has {cid}");
     }
@@ -52,7 +52,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 
     private async Task<byte[]?> FetchAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
-        await Turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Permits.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var peers = Array.FindAll(Rank(root), peer => peer != hosts.Self);
@@ -65,7 +65,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
                 )
                 {
                     // A node without room, or with a full disk, still passes the block on.
-                    Task cached = folder.InTurnAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
+                    Task cached = folder.WithPermitAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
                     await cached.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     return block;
                 }
@@ -75,7 +75,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
         }
         finally
         {
-            Turns.Release();
+            Permits.Release();
         }
     }
 

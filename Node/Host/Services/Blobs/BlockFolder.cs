@@ -34,7 +34,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
     public Cid[] Roots => Locked(() => _held.Keys.ToArray());
 
     /// <summary>Runs an operation in the turn of an account, so that a flood does not block the threads of the pool at the lock.</summary>
-    public Task<T> InTurnAsync<T>(PeerId account, Func<T> operation, CancellationToken cancellationToken) =>
+    public Task<T> WithPermitAsync<T>(PeerId account, Func<T> operation, CancellationToken cancellationToken) =>
         _access.RunAsync(account, () => Task.Run(operation, cancellationToken), cancellationToken);
 
     /// <summary>Returns a verified block; null if it is missing. A damaged one is deleted, so that it is fetched again.</summary>

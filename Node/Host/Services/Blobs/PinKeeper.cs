@@ -21,7 +21,7 @@ internal sealed class PinKeeper : IAsyncDisposable
     private readonly BackgroundJob _job;
 
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _mutex = new(1);
 
     public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
     {
@@ -80,7 +80,7 @@ internal sealed class PinKeeper : IAsyncDisposable
             return;
         }
 
-        if (await InTurnAsync(() => Task.FromResult(_folder.Holds(root)), cancellationToken).ConfigureAwait(false))
+        if (await RunExclusiveAsync(() => Task.FromResult(_folder.Holds(root)), cancellationToken).ConfigureAwait(false))
         {
             return;
         }
@@ -169,7 +169,7 @@ internal sealed class PinKeeper : IAsyncDisposable
     }
 
     private Task<bool> DropAsync(Cid root, Func<Pin?, bool> isSpare, CancellationToken stop) =>
-        InTurnAsync(
+        RunExclusiveAsync(
             async () =>
             {
                 var drops = isSpare(await _book.FindAsync(root).ConfigureAwait(false));
@@ -179,16 +179,16 @@ internal sealed class PinKeeper : IAsyncDisposable
             stop
         );
 
-    private async Task<bool> InTurnAsync(Func<Task<bool>> step, CancellationToken stop)
+    private async Task<bool> RunExclusiveAsync(Func<Task<bool>> step, CancellationToken stop)
     {
-        await _turn.WaitAsync(stop).ConfigureAwait(false);
+        await _mutex.WaitAsync(stop).ConfigureAwait(false);
         try
         {
             return await Task.Run(step, stop).ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Groups;
 /// <summary>A removed member gets no changes of the directory, so it asks which replicas it can delete. One call at a time.</summary>
 internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
 {
-    private int _turn;
+    private int _cursor;
 
     /// <summary>Asks the next member.</summary>
     /// <returns>The groups that do not count on this node; none if it was not removed, or there is no answer.</returns>
@@ -20,7 +20,7 @@ internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
             return others.IsEmpty
                 ? []
                 : await peers
-                    .CallAsync(others[_turn = (_turn + 1) % others.Length], GroupPeers.Patience / 3, AskAsync, stop)
+                    .CallAsync(others[_cursor = (_cursor + 1) % others.Length], GroupPeers.Patience / 3, AskAsync, stop)
                     .ConfigureAwait(false);
         }
         catch (WetwareException)

@@ -31,7 +31,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
     }
 
     public ValueTask CreateAsync(CallContext<ProgramQueues.CreateParams.Reader, ProgramQueues.CreateResults.Builder> call) =>
-        InTurnAsync(
+        WithPermitAsync(
             async stop =>
             {
                 var name = NameOf(call.Params.Queue);
@@ -42,7 +42,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         );
 
     public ValueTask CountAsync(CallContext<ProgramQueues.CountParams.Reader, ProgramQueues.CountResults.Builder> call) =>
-        InTurnAsync(
+        WithPermitAsync(
             async stop =>
             {
                 var queue = await FindAsync(NameOf(call.Params.Queue), stop).ConfigureAwait(false);
@@ -53,7 +53,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         );
 
     public ValueTask LeaseAsync(CallContext<ProgramQueues.LeaseParams.Reader, ProgramQueues.LeaseResults.Builder> call) =>
-        InTurnAsync(
+        WithPermitAsync(
             async stop =>
             {
                 var queue = await FindAsync(NameOf(call.Params.Queue), stop).ConfigureAwait(false);
@@ -69,7 +69,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         );
 
     public ValueTask CommitAsync(CallContext<ProgramQueues.CommitParams.Reader, ProgramQueues.CommitResults.Builder> call) =>
-        InTurnAsync(
+        WithPermitAsync(
             async stop =>
             {
                 var operations = call.Params.Operations;
@@ -82,7 +82,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         );
 
     public ValueTask GetAsync(CallContext<ProgramQueues.GetParams.Reader, ProgramQueues.GetResults.Builder> call) =>
-        InTurnAsync(
+        WithPermitAsync(
             async stop =>
             {
                 if (await _session.Keys.GetAsync(NameOf(call.Params.Key), stop).ConfigureAwait(false) is { } entry)
@@ -108,7 +108,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
             ? name
             : throw new WetwareException(FailureReason.Invalid, "the name of a queue or key is empty");
 
-    private async ValueTask InTurnAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    private async ValueTask WithPermitAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended.Token);
         await _gate.WaitAsync(stop.Token).ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
-    private readonly SemaphoreSlim _turns = new(Limits.PublicationsPendingMax);
+    private readonly SemaphoreSlim _permits = new(Limits.PublicationsPendingMax);
     private readonly SharedQuota _count = new(
         ExceededLimit.Of(Limits.SubscriptionsMax).AtMost(bytesMax / 2 / Limits.SubscriptionBytes),
         "subscriptions"
@@ -61,7 +61,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
 
         using var span = Watch(topic, data.Length);
         // Publications wait here, so that they do not delay the frames of other nodes.
-        await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _permits.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             await publish(topic, data).ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
         }
         finally
         {
-            _turns.Release();
+            _permits.Release();
         }
     }
 
@@ -122,7 +122,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
         }
     }
 
-    public void Dispose() => _turns.Dispose();
+    public void Dispose() => _permits.Dispose();
 
     private static Activity? Watch(string topic, int bytes)
     {

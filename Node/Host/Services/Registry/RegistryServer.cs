@@ -81,7 +81,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         ProviderHub.Check(service);
         rights.Require(ServiceNames.Registry, GrantText.Find, service);
         using var found = call.Params.Chan.AddRef();
-        using var turns = new SemaphoreSlim(1);
+        using var mutex = new SemaphoreSlim(1);
         var peers = hosts.List();
         var silent = 0;
         var options = new ParallelOptions { MaxDegreeOfParallelism = Limits.FindNodesMax, CancellationToken = call.Cancellation };
@@ -96,7 +96,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
                 }
 
                 // One at a time. If the client is slow, the other answers wait.
-                await turns.WaitAsync(stop).ConfigureAwait(false);
+                await mutex.WaitAsync(stop).ConfigureAwait(false);
                 try
                 {
                     await answer.SendAsync(found, peer, stop).ConfigureAwait(false);
@@ -108,7 +108,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
                 }
                 finally
                 {
-                    turns.Release();
+                    mutex.Release();
                 }
             })
             .ConfigureAwait(false);
