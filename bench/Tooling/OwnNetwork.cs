@@ -36,7 +36,7 @@ internal static class OwnNetwork
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
         {
             signal.Cancel = true;
-            Process.Start("kill", [$"{child.Id}"]).Dispose();
+            Process.Start("sh", ["-c", $"kill {child.Id}"]).Dispose();
         });
         child.WaitForExit();
         return child.ExitCode;

@@ -258,7 +258,7 @@ internal sealed class Machine : IDisposable
     private void Signal(string name)
     {
         RequireAlive();
-        Shell.Run("kill", "-s", name, _process!.Id.ToString(CultureInfo.InvariantCulture));
+        Shell.Run("sh", "-c", $"kill -s {name} {_process!.Id}");
     }
 
     /// <summary>A refresh on another thread would make the process look as if it had exited.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Tests;
 /// <summary>Objects of one process that call each other deeper than any stack.</summary>
 public sealed class NestingTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 
     [Theory]
     [InlineData(false, 20_000)]

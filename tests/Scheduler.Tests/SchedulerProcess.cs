@@ -47,7 +47,7 @@ internal sealed class SchedulerProcess : IDisposable
     /// <returns>Its exit code.</returns>
     public async Task<int> StopAsync(CancellationToken cancellationToken)
     {
-        using var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]);
+        Signals.Send("TERM", _process.Id);
         await _process.WaitForExitAsync(cancellationToken);
         return _process.ExitCode;
     }

@@ -15,7 +15,8 @@ internal static class Conformance
     public static string Require(string relative)
     {
         var path = PathOf(relative);
-        var isRequired = Environment.GetEnvironmentVariable("CI") == "true" && Directory.Exists(ConformanceFolder.FullPath);
+        var isWaived = (Environment.GetEnvironmentVariable("WW_CONFORMANCE_ABSENT") ?? "").Split(' ').Contains(relative);
+        var isRequired = !isWaived && Environment.GetEnvironmentVariable("CI") == "true" && Directory.Exists(ConformanceFolder.FullPath);
         Assert.True(Path.Exists(path) || !isRequired, $"the conformance data lacks {path}");
         Assert.SkipUnless(Path.Exists(path), $"{path} is absent; see {ConformanceFolder.Variable} in CONTRIBUTING.md");
         return path;

@@ -24,7 +24,8 @@ public class WasiSuiteTests
     [MemberData(nameof(Programs))]
     public void A_program_of_the_suite_passes(string engine, string path)
     {
-        Assert.SkipWhen(s_suite is null, $"{Conformance.PathOf("wasi")} is absent");
+        Conformance.Require("wasi");
+        Assert.NotNull(s_suite);
         var file = Path.ChangeExtension(path, "json");
         var spec = JsonNode.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}")!;
         var root = Directory.CreateTempSubdirectory();

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -38,12 +36,12 @@ public sealed class SignalTests : IDisposable
             pem
         );
         var renewed = WriteCertificate(pem);
-        await HangUpAsync(node);
+        Signals.Send("HUP", node.ProcessId);
         await node.Log.FirstAsync(static line => line.Contains("the policy is now", StringComparison.Ordinal), "the reloaded policy");
         await Patience.Until(() => ServesAsync(node, renewed), static isServed => isServed, "the renewed certificate");
 
         await File.WriteAllTextAsync(pem, "damaged", Limit);
-        await HangUpAsync(node);
+        Signals.Send("HUP", node.ProcessId);
         await node.Log.FirstAsync(static line => line.Contains("keeps its certificate", StringComparison.Ordinal), "the refusal");
         Assert.True(await ServesAsync(node, renewed));
         Assert.Equal(0, await node.StopAsync());
@@ -58,12 +56,6 @@ public sealed class SignalTests : IDisposable
         await node.StartAsync();
         await Patience.Until(node.StatusAsync, static status => status is { IsReady: true }, "a ready node");
         Assert.Equal(0, await node.StopAsync());
-    }
-
-    private static async Task HangUpAsync(WwNode node)
-    {
-        using var kill = Process.Start("kill", ["-HUP", node.ProcessId.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync(Limit);
     }
 
     /// <returns>Its thumbprint.</returns>

@@ -20,7 +20,11 @@ public sealed class ApiClientTests
             File.Copy(file, folder.File(Path.GetFileName(file)));
         }
 
-        await RunAsync("npm", "install", "--prefix", folder.FullPath, "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund");
+        string[] install = ["ci", "--prefix", folder.FullPath, "--offline", "--ignore-scripts", "--no-audit", "--no-fund"];
+        var installed = await Ww.RunAsync(StartInfo("npm", install), "npm ci");
+        var isMissing = installed.Error.Contains("ENOTCACHED", StringComparison.Ordinal);
+        Assert.SkipWhen(isMissing && Environment.GetEnvironmentVariable("CI") != "true", "run .ci/npm-cache to get the client generator");
+        installed.Succeeded();
         using var trio = await Trio.StartAsync(new Dictionary<string, string> { ["WW_HTTP"] = "http://127.0.0.1:0" });
         await CurlAsync(trio.Nodes[0].Http + "/v1/openapi.json", "-o", folder.File("openapi.json"));
         await RunAsync("npm", "run", "build", "--prefix", folder.FullPath);
@@ -74,6 +78,10 @@ public sealed class ApiClientTests
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
-            Environment = { ["no_proxy"] = "127.0.0.1," + Environment.GetEnvironmentVariable("no_proxy") },
+            Environment =
+            {
+                ["npm_config_update_notifier"] = "false",
+                ["no_proxy"] = "127.0.0.1," + Environment.GetEnvironmentVariable("no_proxy"),
+            },
         };
 }

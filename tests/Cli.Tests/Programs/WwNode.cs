@@ -112,17 +112,13 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
     }
 
     /// <summary>SIGSTOP: the process exists, but does nothing.</summary>
-    public void Pause()
-    {
-        using var pause = Process.Start("kill", ["-STOP", _process!.Id.ToString(System.Globalization.CultureInfo.InvariantCulture)]);
-        pause.WaitForExit();
-    }
+    public void Pause() => Signals.Send("STOP", _process!.Id);
 
     /// <summary>SIGTERM, as sent by service managers.</summary>
     /// <returns>Its exit code.</returns>
     public async Task<int> StopAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", _process!.Id.ToString(System.Globalization.CultureInfo.InvariantCulture)]);
+        Signals.Send("TERM", _process!.Id);
         await Patience.For(Ended(), $"{Name} to end", Log.ToString);
         return _process.ExitCode;
 

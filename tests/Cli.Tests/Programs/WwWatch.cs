@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace Wetware.Cli.Tests.Programs;
 
@@ -36,7 +35,7 @@ internal sealed class WwWatch : IDisposable
     /// <returns>Its exit code.</returns>
     public async Task<int> InterruptAsync()
     {
-        using var kill = Process.Start("kill", ["-INT", _process.Id.ToString(CultureInfo.InvariantCulture)]);
+        Signals.Send("INT", _process.Id);
         return await EndAsync();
     }
 

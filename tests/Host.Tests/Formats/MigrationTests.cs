@@ -284,18 +284,6 @@ public sealed class MigrationTests : IDisposable
         );
 
     /// <summary>Another run of these tests may have the port for a moment.</summary>
-    private async Task<FixtureSite> ServeAsync()
-    {
-        while (true)
-        {
-            try
-            {
-                return new FixtureSite();
-            }
-            catch (HttpListenerException) when (!Limit.IsCancellationRequested)
-            {
-                await Task.Delay(100, Limit);
-            }
-        }
-    }
+    private static Task<FixtureSite> ServeAsync() =>
+        Eventually.SucceedsAsync<FixtureSite, HttpListenerException>(static () => Task.FromResult(new FixtureSite()), static _ => true);
 }

@@ -240,7 +240,10 @@ public class ViewTests
         var table = new RoutingTable();
         for (var i = 0; i < Peers; i++)
         {
-            table.Upsert(new PeerRecord(Profile.Create(PeerOf(i), $"host-{i}", [meta(i)], []), new ServerId((ulong)i + 1), 1, 3_600_000), 0);
+            table.Upsert(
+                new PeerRecord(Profile.Create(PeerOf(i), $"host-{i}", [meta(i)], []), new ServerId((ulong)i + 1), 1, 3_600_000),
+                0
+            );
         }
 
         return table;
