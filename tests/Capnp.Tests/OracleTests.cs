@@ -14,8 +14,11 @@ public class OracleTests
 
     private static readonly string SchemaPath = Path.Combine(Conformance.Root, "tests", "Capnp.Tests", "everything.capnp");
 
+    // A relocated capnp, such as conda-forge's, does not find its own standard schemas.
+    private static readonly string Imports = "-I" + Path.Combine(Conformance.Root, "Node", "Protocol", "schemas");
+
     private static readonly Lazy<SchemaRegistry> Registry = new(() =>
-        SchemaRegistry.Load(CapnpTool.Run([], "compile", "-o-", "--src-prefix=" + Path.GetDirectoryName(SchemaPath), SchemaPath))
+        SchemaRegistry.Load(CapnpTool.Run([], "compile", Imports, "-o-", "--src-prefix=" + Path.GetDirectoryName(SchemaPath), SchemaPath))
     );
 
     [Fact]
@@ -98,5 +101,5 @@ public class OracleTests
     }
 
     private static byte[] Convert(byte[] input, string formats, params string[] more) =>
-        CapnpTool.Run(input, ["convert", .. more, formats, SchemaPath, "Everything"]);
+        CapnpTool.Run(input, ["convert", Imports, .. more, formats, SchemaPath, "Everything"]);
 }
