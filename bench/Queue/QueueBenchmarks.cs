@@ -20,7 +20,7 @@ public class QueueBenchmarks : IDisposable
     public int Batch { get; set; }
 
     /// <summary>Creates a machine with its final size, and the commands of one iteration.</summary>
-    [IterationSetup]
+    [IterationSetup(Targets = [nameof(EnqueueLeaseAck), nameof(Enqueue)])]
     public void Prepare()
     {
         _load?.Dispose();
