@@ -80,7 +80,7 @@ public sealed class AdmissionTests : IDisposable
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", peer), Limit);
         await EndAsync(client);
         await EndAsync(other);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, file));
+        await ClosedCluster.UntilRefusedAsync(() => ClosedCluster.ConnectAsync(two, file));
 
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", two.Peer), Limit);
         await ClosedCluster.UntilAsync(one, 1);
@@ -108,7 +108,7 @@ public sealed class AdmissionTests : IDisposable
         var closed = admin.Closed;
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", during.Peer), Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(50), Limit);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, during.File));
+        await ClosedCluster.UntilRefusedAsync(() => ClosedCluster.ConnectAsync(two, during.File));
     }
 
     /// <summary>Without the replicated state, the node still refuses the revoked peer.</summary>

@@ -106,4 +106,12 @@ internal sealed class ClosedCluster : IDisposable
             }
         });
     }
+
+    /// <summary>
+    /// Waits until a node refuses a revoked client. The end of a client's connection does not show that this node knows of the revocation.
+    /// </summary>
+    public static Task UntilRefusedAsync(Func<Task<WetwareClient>> connect) =>
+        Eventually.TrueAsync(async () =>
+            await Record.ExceptionAsync(async () => await (await connect()).DisposeAsync()) is WetwareException
+        );
 }

@@ -147,7 +147,7 @@ public sealed class ProviderTests
         var closed = writer.Closed;
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", peer), Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(60), Limit);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ConnectAsync(two, file));
+        await ClosedCluster.UntilRefusedAsync(() => ConnectAsync(two, file));
 
         Task<WetwareNode> StartAsync(string name, CryptoProvider provider, params WetwareNode[] join) =>
             WetwareNode.StartAsync(
