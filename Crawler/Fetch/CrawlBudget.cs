@@ -5,7 +5,7 @@ using Wetware.Core.Threading;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// What all crawls of a node share: memory for downloads, room in temporary files, the permit to decode a large body, and a number of visits.
+/// What all crawls of a node share: memory for downloads, room in temporary files, the permit for a large body, and a number of visits.
 /// Beyond the memory, one download at a time may go on, so that they cannot all wait for each other. Safe for concurrent use.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its semaphore has no wait handle.")]

@@ -18,7 +18,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <summary>Exists while such requests have delays or rests that running crawls must look for.</summary>
     public const string InUseKey = "ww/crawls/turns/programs";
 
-    /// <summary>How long a request must find the reservation of the lock vacant before it takes it, so that a crawl can find it too.</summary>
+    /// <summary>How long a request must find the lock's reservation vacant before it takes it, so that a crawl can find it too.</summary>
     private const uint VacantMillisecondsMin = 3 * HostLock.LookMilliseconds;
 
     private readonly byte[] _name = Guid.NewGuid().ToByteArray();

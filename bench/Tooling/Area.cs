@@ -13,6 +13,6 @@ internal sealed record Area(Command Command, params string[] Smoke)
     /// <summary>Whether it runs in <see cref="OwnNetwork"/> where that is possible, so that it can cut machines off.</summary>
     public bool HasOwnNetwork { get; init; }
 
-    /// <summary>Whether it only computes, without a timeout in real time, so that a busy machine cannot change its result.</summary>
+    /// <summary>Whether it runs in simulated time, so that it can share a busy machine.</summary>
     public bool IsSimulated { get; init; }
 }
