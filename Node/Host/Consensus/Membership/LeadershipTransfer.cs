@@ -41,20 +41,30 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
     /// <summary>On the leader: asks the healthiest voter with most of the log to lead. Does nothing on other members.</summary>
     public void Transfer(VoterHealth healthMin = VoterHealth.Unfit)
     {
-        var (next, best) = (NodeId.None, (healthMin, LogIndex.Zero.Value));
-        foreach (var voter in node.ConfState.Voters)
-        {
-            var isCandidate = voter != node.Id && !node.ConfState.Witnesses.Contains(voter);
-            if (isCandidate && node.TryProgress(voter, out var progress) && progress is { RecentActive: true, Match.Value: > 0 })
-            {
-                var rank = (members.HealthOf(voter), progress.Match.Value);
-                (next, best) = rank.CompareTo(best) > 0 ? (voter, rank) : (next, best);
-            }
-        }
-
-        if (next != NodeId.None)
+        var next = ChooseSuccessor(node, members.Quorum, IsActive);
+        if (next != NodeId.None && members.Quorum.HealthOf(next) >= healthMin)
         {
             node.TransferLeader(next);
         }
     }
+
+    /// <summary>The healthiest running voter with most of the log, other than the leader and the witnesses; none on a follower.</summary>
+    public static NodeId ChooseSuccessor(RawNode node, QuorumMonitor quorum, Func<NodeId, bool> isRunning)
+    {
+        var (next, best) = (NodeId.None, (VoterHealth.Unfit, LogIndex.Zero.Value));
+        foreach (var voter in node.ConfState.Voters)
+        {
+            var isCandidate = voter != node.Id && !node.ConfState.Witnesses.Contains(voter) && isRunning(voter);
+            if (isCandidate && node.TryProgress(voter, out var progress))
+            {
+                var rank = (quorum.HealthOf(voter), progress.Match.Value);
+                (next, best) = rank.CompareTo(best) > 0 ? (voter, rank) : (next, best);
+            }
+        }
+
+        return next;
+    }
+
+    private bool IsActive(NodeId voter) =>
+        node.TryProgress(voter, out var progress) && progress is { RecentActive: true, Match.Value: > 0 };
 }

@@ -18,7 +18,6 @@ internal sealed class Members
     private readonly MemberLiveness _watch;
     private readonly MembershipPlanner _plan;
     private readonly OperatorChanges _orders;
-    private readonly QuorumMonitor _quorum;
     private readonly ILogger _logger;
     private readonly Dictionary<NodeId, MemberInfo> _asking = [];
 
@@ -27,30 +26,29 @@ internal sealed class Members
         (_group, _node, _directory, _logger) = (group, node, directory, logger);
         _watch = new MemberLiveness(group, node, logger);
         _plan = new MembershipPlanner(node, directory, _watch, policy);
-        _quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
-        _orders = new OperatorChanges(node, directory, _plan, _quorum);
-        Steering = new VoterReconciler(node, _plan, _quorum);
+        Quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
+        _orders = new OperatorChanges(node, directory, _plan, Quorum);
+        Steering = new VoterReconciler(node, _plan, Quorum);
     }
 
     /// <inheritdoc cref="GroupSettings.IsPlaced"/>
     public bool IsPlaced { get; init; }
 
+    public QuorumMonitor Quorum { get; }
+
     public VoterReconciler Steering { get; }
 
     /// <inheritdoc cref="QuorumMonitor.Hindrance"/>
-    public string Hindrance => _quorum.Hindrance;
+    public string Hindrance => Quorum.Hindrance;
 
     /// <inheritdoc cref="QuorumMonitor.CanDrain"/>
-    public bool CanDrain => _quorum.CanDrain;
+    public bool CanDrain => Quorum.CanDrain;
 
     /// <inheritdoc cref="QuorumMonitor.Hear"/>
-    public void Hear(NodeId member, DiskFault trouble) => _quorum.Hear(member, trouble);
+    public void Hear(NodeId member, DiskFault trouble) => Quorum.Hear(member, trouble);
 
     /// <inheritdoc cref="QuorumMonitor.HearStarved"/>
-    public void HearStarved(NodeId member, bool isStarved) => _quorum.HearStarved(member, isStarved);
-
-    /// <inheritdoc cref="QuorumMonitor.HealthOf"/>
-    public VoterHealth HealthOf(NodeId voter) => _quorum.HealthOf(voter);
+    public void HearStarved(NodeId member, bool isStarved) => Quorum.HearStarved(member, isStarved);
 
     /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
     public void Admit(MemberInfo member)
@@ -65,7 +63,7 @@ internal sealed class Members
     public void Tick()
     {
         _watch.Tick();
-        _quorum.Tick();
+        Quorum.Tick();
         if (_node.SoftState.Role != Role.Leader)
         {
             _asking.Clear();

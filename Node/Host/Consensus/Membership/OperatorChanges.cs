@@ -164,21 +164,16 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
 
     private Verdict TransferAway()
     {
-        var next = node
-            .ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter))
-            .OrderByDescending(quorum.HealthOf)
-            .ThenByDescending(MatchOf)
-            .FirstOrDefault();
+        // A refusal is final, so a voter also counts directly after a check of the quorum, when none is active.
+        var next = LeadershipTransfer.ChooseSuccessor(node, quorum, plan.IsUp);
         if (next == NodeId.None)
         {
-            return Verdict.Refused($"member {node.Id} leads, and no other voter is running");
+            return Verdict.Refused($"member {node.Id} leads, and no other voter with data is running");
         }
 
         node.TransferLeader(next);
         return Verdict.Waits($"the leader, member {node.Id}, transfers its leadership to member {next} first");
     }
-
-    private LogIndex MatchOf(NodeId member) => node.TryProgress(member, out var progress) ? progress.Match : default;
 
     private string Lacks(NodeId learner) =>
         node.TryProgress(learner, out var progress) && progress.RecentActive
