@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -75,6 +77,23 @@ public class MembersTests
         var lab = MemberLab.Grown(1);
         lab.StartWitness();
         Assert.Contains("no other voter with data", lab.Order(MemberOrderKind.Remove, lab.Leader.Id), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_leader_forgets_the_reports_of_removed_members()
+    {
+        var lab = MemberLab.Grown(3);
+        var (group, raft) = (new GroupId(1), lab.Leader.Raft);
+        var quorum = new QuorumMonitor(group, raft, new(group, raft, NullLogger.Instance), goneTicks: 1, NullLogger.Instance);
+        var others = raft.ConfState.Voters.Remove(raft.Id);
+        quorum.Hear(others[0], DiskFault.Full);
+        quorum.Hear(others[1], DiskFault.None);
+        quorum.Tick();
+
+        Assert.Null(lab.Order(MemberOrderKind.Remove, others[0]));
+        quorum.Tick();
+        Assert.Equal((DiskFault.None, VoterHealth.Unfit), (quorum.FaultOf(others[0]), quorum.HealthOf(others[0])));
+        Assert.Equal(VoterHealth.Healthy, quorum.HealthOf(others[1]));
     }
 
     [Fact]

@@ -20,6 +20,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     private readonly Dictionary<NodeId, DiskFault> _troubles = [];
     private readonly HashSet<NodeId> _starved = [];
     private readonly HashSet<NodeId> _reported = [];
+    private ConfState? _config;
     private volatile string _hindrance = "";
 
     /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
@@ -66,6 +67,11 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         }
 
         var config = node.ConfState;
+        if (!ReferenceEquals(config, _config))
+        {
+            ForgetRemoved(_config = config);
+        }
+
         var isHindered = _troubles.Count > 0 && (IsShort(config.Voters) || IsShort(config.VotersOutgoing));
         if (isHindered == (_hindrance.Length > 0))
         {
@@ -84,6 +90,16 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         else
         {
             Log.QuorumStoresAgain(logger, group.Value);
+        }
+    }
+
+    private void ForgetRemoved(ConfState config)
+    {
+        foreach (var member in _reported.Union(_starved).Where(member => !config.Contains(member)).ToArray())
+        {
+            _reported.Remove(member);
+            _troubles.Remove(member);
+            _starved.Remove(member);
         }
     }
 
