@@ -6,7 +6,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// A message in 32 bytes. Its offset and queue follow from its slot, and what only some messages have is in the columns of its <see
-/// cref="MessagePage"/>. Invariant: a dead message has no <see cref="Turn"/>. So equal states have equal hashes.
+/// cref="MessagePage"/>. Invariant: a dead message has no <see cref="SortKey"/>. So equal states have equal hashes.
 /// </summary>
 internal struct Message
 {
@@ -16,7 +16,7 @@ internal struct Message
     public PayloadLocation Payload;
 
     /// <summary>Its <see cref="Order"/> while it is ready or waiting. Else when its lease or delay ends.</summary>
-    public ulong Turn;
+    public ulong SortKey;
 
     /// <summary>A part of the hash of payload and headers, which detects damaged files.</summary>
     public uint PayloadHash;
@@ -45,7 +45,7 @@ internal struct Message
     public readonly bool HasOrder => State is MessageState.Ready or MessageState.Waiting;
 
     /// <summary>Its place among the ready and waiting messages of its queue; 0 in other states.</summary>
-    public readonly ulong Order => HasOrder ? Turn : 0;
+    public readonly ulong Order => HasOrder ? SortKey : 0;
 
     /// <summary>Whether the transaction that is being checked uses this leased or dead message. Such a message is in no list.</summary>
     public bool IsClaimed

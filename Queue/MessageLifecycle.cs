@@ -93,7 +93,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     {
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
         _messages.Unseal(slot);
-        _messages[slot].Turn = owner.Clock + visibility;
+        _messages[slot].SortKey = owner.Clock + visibility;
         _timers.Update(queue, slot);
         _messages.Seal(slot);
         _dirty.Add(queue);
@@ -278,7 +278,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         // An update can have lowered the limit below the attempts. Even then, only an attempt kills a message.
         if (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot))
         {
-            Become(queue, slot, MessageState.Dead, turn: 0);
+            Become(queue, slot, MessageState.Dead, sortKey: 0);
             Pass(queue, slot);
             Bury(queue, slot, error);
         }
@@ -386,7 +386,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     }
 
     /// <summary>Changes the state of a message, and adds it to the digest.</summary>
-    private void Become(LiveQueue queue, int slot, MessageState state, ulong turn)
+    private void Become(LiveQueue queue, int slot, MessageState state, ulong sortKey)
     {
         ref var message = ref _messages[slot];
         if (message.State != MessageState.None)
@@ -396,7 +396,7 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         queue.CountOf(state)++;
         message.State = state;
-        message.Turn = turn;
+        message.SortKey = sortKey;
         _messages.Seal(slot);
         _dirty.Add(queue);
     }

@@ -43,7 +43,7 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
         }
 
         Invariant.Check(clock > Since);
-        for (var turns = clock - Since < 2 * Milliseconds ? 1 : 2; turns > 0; turns--)
+        for (var rotations = clock - Since < 2 * Milliseconds ? 1 : 2; rotations > 0; rotations--)
         {
             reclaimer.Add(Old);
             (Old, New) = (New, new(store, Limits.RecentDedupeKeysMax));

@@ -20,7 +20,7 @@ internal struct LaneRecord
     public ulong RestsUntil;
 
     /// <summary>The number of its last lease among those of the queue; 0 if it had none.</summary>
-    public ulong Turn;
+    public ulong LeaseSequence;
     public uint LeasesMax;
     public uint Delay;
     public Counters Counts;
@@ -28,7 +28,7 @@ internal struct LaneRecord
     public readonly ulong Hash(int number)
     {
         var hash = StateHash.Mix(StateHash.Mix(Group, (ulong)number) ^ Accepted, RestsUntil);
-        hash = StateHash.Mix(StateHash.Mix(hash ^ Turn, ((ulong)LeasesMax << 32) | Delay), StateHash.Of(Label));
+        hash = StateHash.Mix(StateHash.Mix(hash ^ LeaseSequence, ((ulong)LeasesMax << 32) | Delay), StateHash.Of(Label));
         foreach (var count in Counts)
         {
             hash = StateHash.Mix(hash, count);

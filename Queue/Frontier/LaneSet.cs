@@ -29,7 +29,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
     private readonly Dictionary<ulong, Lane> _byGroup = [];
     private readonly SortedSet<Lane> _due = new(
-        Comparer<Lane>.Create(static (a, b) => (a.Leased, a.Record.Turn, a.Number).CompareTo((b.Leased, b.Record.Turn, b.Number)))
+        Comparer<Lane>.Create(
+            static (a, b) => (a.Leased, a.Record.LeaseSequence, a.Number).CompareTo((b.Leased, b.Record.LeaseSequence, b.Number))
+        )
     );
 
     private readonly SortedSet<Lane> _resting = new(
@@ -37,7 +39,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     );
 
     private ulong _clock;
-    private ulong _turn;
+    private ulong _leaseSequence;
 
     /// <summary>The lanes in the order of their numbers.</summary>
     public List<Lane> All { get; } = [];
@@ -190,7 +192,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         Invariant.Check(lane.Record.RestsUntil <= _clock && HasRoom(lane));
         lane.Line.Remove(lane.Line.First);
         lane.Leased++;
-        lane.Record.Turn = ++_turn;
+        lane.Record.LeaseSequence = ++_leaseSequence;
         Spread(lane, rest: 0, hasEnded: false);
         return (ulong)lane.Number;
     }
@@ -267,7 +269,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
 
         All.Add(lane);
-        _turn = Math.Max(_turn, record.Turn);
+        _leaseSequence = Math.Max(_leaseSequence, record.LeaseSequence);
         for (var i = 0; i < Counts.Length; i++)
         {
             Counts[i] += record.Counts[i];

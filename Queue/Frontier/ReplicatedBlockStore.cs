@@ -36,7 +36,7 @@ internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, Pay
     {
         var slot = Index.Add(number);
         ref var message = ref messages[slot];
-        (message.Payload, message.PayloadHash, message.State, message.Turn) = (place, hash, MessageState.Ready, number);
+        (message.Payload, message.PayloadHash, message.State, message.SortKey) = (place, hash, MessageState.Ready, number);
         messages.Seal(slot);
         payloads.BlockBytes += place.Length;
         Count++;

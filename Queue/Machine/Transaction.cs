@@ -238,7 +238,7 @@ internal sealed class Transaction(QueueState state)
 
         ref readonly var message = ref state.Messages.Read(slot);
         var isHeld =
-            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.Turn > state.Clock;
+            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.SortKey > state.Clock;
         return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
     }
 

@@ -96,7 +96,7 @@ internal sealed class MessagePage
     }
 
     /// <summary>When a message changes with time; 0 for never.</summary>
-    public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].Turn;
+    public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].SortKey;
 
     public Delivery DeliveryOf(int index) => new(DueOf(index), ExpiryOf(index), ReadLink(index).Group, TriesOf(index));
 

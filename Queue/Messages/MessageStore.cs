@@ -273,7 +273,7 @@ internal sealed class MessageStore(MessagePager cache)
             page.ReadLink(slot & IndexMask).Group,
             page.TriesOf(slot & IndexMask)
         );
-        var (order, at) = message.HasOrder ? (message.Turn, expires) : (0, message.Turn);
+        var (order, at) = message.HasOrder ? (message.SortKey, expires) : (0, message.SortKey);
         var attempts = ((ulong)tries.Lease << 32) | tries.Packed;
         var kind = (uint)message.State | ((uint)message.Priority << 8) | (message.Payload.HasHeaders ? 1u << 16 : 0);
         var hash = StateHash.Mix(((ulong)(uint)page.Queue << 32) | kind, page.First + (uint)(slot & IndexMask));

@@ -52,7 +52,7 @@ internal static class LaneSnapshot
             writer.Bytes(lane.Label);
             writer.UInt64(lane.Accepted);
             writer.UInt64(lane.RestsUntil);
-            writer.UInt64(lane.Turn);
+            writer.UInt64(lane.LeaseSequence);
             writer.UInt32(lane.LeasesMax);
             writer.UInt32(lane.Delay);
             foreach (var count in lane.Counts)
@@ -89,7 +89,7 @@ internal static class LaneSnapshot
                 Label = reader.Bytes(QueueLimits.LaneLabelBytesMax).ToArray(),
                 Accepted = reader.UInt64(),
                 RestsUntil = reader.UInt64(),
-                Turn = reader.UInt64(),
+                LeaseSequence = reader.UInt64(),
                 LeasesMax = reader.UInt32(),
                 Delay = reader.UInt32(),
             };

@@ -77,7 +77,7 @@ internal sealed class StateBuilder(QueueState state)
 
         ref var message = ref state.Messages[slot];
         message.State = saved.State;
-        message.Turn = message.HasOrder ? saved.Order : saved.At;
+        message.SortKey = message.HasOrder ? saved.Order : saved.At;
         queue.CountOf(saved.State)++;
         state.Messages.Seal(slot);
     }
