@@ -7,35 +7,15 @@ namespace Wetware.Compiler.Emit;
 internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, IReadOnlyList<StructMember> members)
 {
     private readonly TypeNames _types = new(symbols, symbol, View.Builder);
+    private readonly ReaderEmitter _shared = new(code, symbols, symbol, View.Builder);
 
     public void Emit()
     {
         var node = symbol.Node;
-        var self = "Builder" + TypeNames.ParameterList(symbol, View.Builder);
-        code.Blank();
-        DocWriter.Summary(code, null, $"Writes {symbol.Name}. Valid until its message is reset or disposed.");
-        code.Line($"public readonly struct {self} : {Runtime.IStructBuilder}<{self}>");
-        foreach (var constraint in TypeNames.Constraints(symbol, View.Builder))
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
-        code.Line($"private readonly {Runtime.StructBuilder} _raw;");
-        code.Blank();
-        DocWriter.Summary(code, null, "Views a struct as this type. It must have room for all fields.");
-        code.Line($"public Builder({Runtime.StructBuilder} raw) => _raw = raw;");
-        code.Blank();
-        DocWriter.Summary(code, null, "The struct without its type.");
-        code.Line($"public {Runtime.StructBuilder} Raw => _raw;");
-        code.Blank();
-        if (node.DiscriminantCount > 0)
-        {
-            DocWriter.Summary(code, null, "The active member of the union.");
-            code.Line($"public {symbol.FullName}.Which Which => ({symbol.FullName}.Which)_raw.GetUInt16({node.DiscriminantOffset});");
-            code.Blank();
-        }
-
+        var self = _shared.Open(
+            $"Writes {symbol.Name}. Valid until its message is reset or disposed.",
+            "Views a struct as this type. It must have room for all fields."
+        );
         foreach (var member in members)
         {
             EmitMember(member);
@@ -58,27 +38,15 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
     private void EmitAsReader()
     {
         var own = symbol.Parameters.Where(p => !p.OfInterface).Select(p => p.Name + "Reader").ToArray();
-        var arguments = symbol
-            .Parameters.SelectMany(p => p.OfInterface ? [p.Name + "Reader", p.Name + "Builder"] : (string[])[p.Name + "Reader"])
-            .ToArray();
-        var reader = $"{symbol.FullName}.Reader{(arguments.Length == 0 ? "" : $"<{string.Join(", ", arguments)}>")}";
-        DocWriter.Summary(code, null, "A reader of the current content.");
-        if (own.Length == 0)
-        {
-            code.Line($"public {reader} AsReader() => new(_raw.AsReader());");
-        }
-        else
-        {
-            code.Line($"public {reader} AsReader<{string.Join(", ", own)}>()");
-            for (var i = 0; i < own.Length; i++)
-            {
-                code.Continued(
-                    $"where {own[i]} : {Runtime.IPointerReader}<{own[i]}>{(i == own.Length - 1 ? " => new(_raw.AsReader());" : "")}"
-                );
-            }
-        }
-
-        code.Blank();
+        var arguments = symbol.Parameters.SelectMany(p =>
+            p.OfInterface ? [p.Name + "Reader", p.Name + "Builder"] : (string[])[p.Name + "Reader"]
+        );
+        code.Summary("A reader of the current content.");
+        code.Method(
+            $"public {symbol.FullName}.Reader{TypeNames.List(arguments)} AsReader{TypeNames.List(own)}()",
+            own.Select(name => TypeNames.Constraint(name, View.Reader)),
+            "new(_raw.AsReader())"
+        );
     }
 
     private void EmitMember(StructMember member)
@@ -90,13 +58,15 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
         }
         else if (field.Type.IsPointer)
         {
-            EmitPointer(member);
+            _shared.EmitGetter(member);
+            EmitPointerSetters(member, _types.Of(field.Type, View.Builder));
+            EmitOrphans(member);
         }
         else if (field.Type.Kind == TypeKind.Void)
         {
             if (field.InUnion)
             {
-                DocWriter.Summary(code, field.Doc, $"Selects {field.Name} in the union.");
+                code.Summary($"Selects {field.Name} in the union.", field.Doc);
                 code.Line($"public void {member.Set}() => {SetTag(member)};");
             }
         }
@@ -109,7 +79,7 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
     private void EmitScalar(StructMember member)
     {
         var field = member.Field;
-        DocWriter.Summary(code, field.Doc, $"The field {field.Name}.");
+        code.Summary($"The field {field.Name}.", field.Doc);
         code.Open($"public {_types.Scalar(field.Type)} {member.Name}");
         code.Line($"get => {Runtime.GetScalar(_types, field)};");
         if (field.InUnion)
@@ -132,15 +102,14 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
         var field = member.Field;
         var group = symbols[field.GroupId];
         var type = TypeNames.Own(group, View.Builder);
-        DocWriter.Summary(code, field.Doc, $"The group {field.Name}.");
-        code.Line($"public {type} {member.Name} => new(_raw);");
+        _shared.EmitGetter(member);
         if (!field.InUnion)
         {
             return;
         }
 
         code.Blank();
-        DocWriter.Summary(code, field.Doc, $"Selects {field.Name} in the union and clears the group.");
+        code.Summary($"Selects {field.Name} in the union and clears the group.", field.Doc);
         code.Open($"public {type} {member.Init}()");
         code.Line(SetTag(member) + ";");
         foreach (var clear in GroupSlots.Clear(symbols, group))
@@ -150,20 +119,6 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
 
         code.Line("return new(_raw);");
         code.Close();
-    }
-
-    private void EmitPointer(StructMember member)
-    {
-        var field = member.Field;
-        var type = _types.Builder(field.Type);
-        DocWriter.Summary(code, null, $"Whether {field.Name} is set.");
-        code.Line($"public bool {member.Has} => {Runtime.InThisArm(symbol.Node, field)}_raw.HasPointer({field.Offset});");
-        code.Blank();
-        DocWriter.Summary(code, field.Doc, $"The field {field.Name}.");
-        code.Line($"public {type} {member.Name} => {Runtime.GetPointer(field, type)};");
-        code.Blank();
-        EmitPointerSetters(member, type);
-        EmitOrphans(member);
     }
 
     private void EmitPointerSetters(StructMember member, string type)
@@ -216,9 +171,10 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
             "Attaches an orphan of this message, without a copy.",
             member.Adopt
         );
-        DocWriter.Summary(code, null, "Detaches the object. Attach it elsewhere or dispose it.");
-        code.Line($"public {Runtime.Orphan} {member.Disown}() => {pointer}.Disown();");
-        code.Blank();
+        code.Member(
+            "Detaches the object. Attach it elsewhere or dispose it.",
+            $"public {Runtime.Orphan} {member.Disown}() => {pointer}.Disown();"
+        );
     }
 
     private void EmitAnySetters(StructMember member, string pointer)
@@ -234,7 +190,7 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
             return;
         }
 
-        DocWriter.Summary(code, null, "Clears the pointer and returns it, so that it can be set to an object of any type.");
+        code.Summary("Clears the pointer and returns it, so that it can be set to an object of any type.");
         code.Open($"public {Runtime.AnyBuilder} {member.Init}()");
         if (member.Field.InUnion)
         {
@@ -247,41 +203,27 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
         code.Close();
     }
 
-    private void Setter(StructMember member, string parameter, string call, string summary, string? name = null)
+    private void Setter(StructMember member, string parameter, string call, string summary, string? name = null) =>
+        Mutator(member, "void", $"{name ?? member.Set}({parameter})", call, summary);
+
+    private void Init(StructMember member, string type, string parameter, string value, string summary) =>
+        Mutator(member, type, $"{member.Init}({parameter})", value, summary);
+
+    /// <summary>Writes a method that changes a field. In a union, it selects the field first.</summary>
+    private void Mutator(StructMember member, string type, string signature, string value, string summary)
     {
-        name ??= member.Set;
-        DocWriter.Summary(code, null, summary);
+        code.Summary(summary);
         if (member.Field.InUnion)
         {
-            code.Open($"public void {name}({parameter})");
+            code.Open($"public {type} {signature}");
             code.Line(SetTag(member) + ";");
-            code.Line(call + ";");
+            code.Line(type == "void" ? $"{value};" : $"return {value};");
             code.Close();
         }
         else
         {
-            code.Line($"public void {name}({parameter}) => {call};");
+            code.Method($"public {type} {signature}", [], value);
         }
-
-        code.Blank();
-    }
-
-    private void Init(StructMember member, string type, string parameter, string value, string summary)
-    {
-        DocWriter.Summary(code, null, summary);
-        if (member.Field.InUnion)
-        {
-            code.Open($"public {type} {member.Init}({parameter})");
-            code.Line(SetTag(member) + ";");
-            code.Line($"return {value};");
-            code.Close();
-        }
-        else
-        {
-            code.Line($"public {type} {member.Init}({parameter}) => {value};");
-        }
-
-        code.Blank();
     }
 
     private string SetTag(StructMember member) => $"_raw.SetUInt16({symbol.Node.DiscriminantOffset}, {member.Field.Discriminant})";

@@ -12,47 +12,35 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
     {
         var self = "Client" + TypeNames.ParameterList(symbol, View.Pair);
         code.Blank();
-        DocWriter.Summary(code, null, $"Calls {symbol.Name}. Owns its reference, unless that is borrowed. Dispose it when done.");
-        code.Line(
+        code.Summary($"Calls {symbol.Name}. Owns its reference, unless that is borrowed. Dispose it when done.");
+        code.Open(
             $"public readonly struct {self} : {Runtime.Rpc}.ICapabilityClient<{self}>, "
-                + $"{Runtime.IPointerReader}<{self}>, {Runtime.IPointerBuilder}<{self}>"
+                + $"{Runtime.IPointerReader}<{self}>, {Runtime.IPointerBuilder}<{self}>",
+            TypeNames.Constraints(symbol, View.Pair)
         );
-        foreach (var constraint in TypeNames.Constraints(symbol, View.Pair))
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
-        DocWriter.Summary(code, null, "Views a reference as this interface.");
-        code.Line($"public Client({Runtime.Capability} capability) => Capability = capability;");
-        code.Blank();
-        DocWriter.Summary(code, null, "The id of the interface.");
-        code.Line("public static ulong InterfaceId => TypeId;");
-        code.Blank();
-        DocWriter.Summary(code, null, "The reference that the calls use.");
-        code.Line($"public {Runtime.Capability} Capability {{ get; }}");
-        code.Blank();
-        DocWriter.Summary(code, null, "Views a reference as this interface.");
-        code.Line($"public static {self} From({Runtime.Capability} capability) => new(capability);");
-        code.Blank();
-        DocWriter.Summary(code, null, "Creates a client of a local object. The object is disposed with its last reference.");
-        code.Line(
+        code.Member("Views a reference as this interface.", $"public Client({Runtime.Capability} capability) => Capability = capability;");
+        code.Member("The id of the interface.", "public static ulong InterfaceId => TypeId;");
+        code.Member("The reference that the calls use.", $"public {Runtime.Capability} Capability {{ get; }}");
+        code.Member(
+            "Views a reference as this interface.",
+            $"public static {self} From({Runtime.Capability} capability) => new(capability);"
+        );
+        code.Member(
+            "Creates a client of a local object. The object is disposed with its last reference.",
             $"public static {self} Serve(IServer{TypeNames.ParameterList(symbol, View.Pair)} server) "
                 + $"=> new({Runtime.Capability}.Serve(server));"
         );
-        code.Blank();
         EmitSuperclasses();
         foreach (var method in methods)
         {
             EmitMethod(method);
         }
 
-        DocWriter.Summary(code, null, "Creates another reference to the same object, which must be disposed separately.");
-        code.Line($"public {self} AddRef() => new(Capability.AddRef());");
-        code.Blank();
-        DocWriter.Summary(code, null, "Releases the reference.");
-        code.Line("public void Dispose() => Capability.Dispose();");
-        code.Blank();
+        code.Member(
+            "Creates another reference to the same object, which must be disposed separately.",
+            $"public {self} AddRef() => new(Capability.AddRef());"
+        );
+        code.Member("Releases the reference.", "public void Dispose() => Capability.Dispose();");
         code.Line(
             $"static {self} {Runtime.IPointerReader}<{self}>.Read({Runtime.AnyReader} pointer) "
                 + $"=> new({Runtime.Capability}.Read(pointer));"
@@ -72,9 +60,10 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         foreach (var (above, brand) in Inheritance.Of(symbols, symbol))
         {
             var type = types.Reference(above.Node.Id, brand, View.Pair);
-            DocWriter.Summary(code, null, $"The same reference as {above.Name}, a base interface.");
-            code.Line($"public {type} {taken.Take("As" + above.Name)}() => new(Capability);");
-            code.Blank();
+            code.Member(
+                $"The same reference as {above.Name}, a base interface.",
+                $"public {type} {taken.Take("As" + above.Name)}() => new(Capability);"
+            );
         }
     }
 
@@ -102,10 +91,10 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
             answer = $"{Runtime.Rpc}.Answer<{results}, {pipeline}>";
         }
 
-        DocWriter.Summary(code, method.Method.Doc, $"Starts a request of {method.Method.Name}. Fill it in and send it.");
-        Head(
+        code.Summary($"Starts a request of {method.Method.Name}. Fill it in and send it.", method.Method.Doc);
+        code.Method(
             $"public {request} {method.Request}{generic.List}()",
-            generic,
+            generic.Constraints,
             $"new(Capability.NewRequest({owner}, {method.Method.Ordinal}))"
         );
         EmitShortForm(method, generic, types, answer);
@@ -141,20 +130,14 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         list.Add(Cancellation);
         var send = streaming ? "SendAsync(cancellationToken)" : "Send(cancellationToken)";
         var head = $"public {answer} {(streaming ? method.Handler : method.Name)}{generic.List}({string.Join(", ", list)})";
-        DocWriter.Summary(code, method.Method.Doc, $"Calls {method.Method.Name}.");
+        code.Summary($"Calls {method.Method.Name}.", method.Method.Doc);
         if (fill.Count == 0)
         {
-            Head(head, generic, $"{method.Request}{generic.List}().{send}");
+            code.Method(head, generic.Constraints, $"{method.Request}{generic.List}().{send}");
             return;
         }
 
-        code.Line(head);
-        foreach (var constraint in generic.Constraints)
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
+        code.Open(head, generic.Constraints);
         code.Line($"var request = {method.Request}{generic.List}();");
         foreach (var line in fill)
         {
@@ -163,24 +146,6 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
 
         code.Line($"return request.{send};");
         code.Close();
-    }
-
-    private void Head(string head, MethodGenerics generic, string value)
-    {
-        if (generic.Constraints.Count == 0)
-        {
-            code.Line($"{head} => {value};");
-        }
-        else
-        {
-            code.Line(head);
-            for (var i = 0; i < generic.Constraints.Count; i++)
-            {
-                code.Continued(generic.Constraints[i] + (i == generic.Constraints.Count - 1 ? $" => {value};" : ""));
-            }
-        }
-
-        code.Blank();
     }
 
     private static bool IsSimple(SchemaType type) => type.Kind is not (TypeKind.List or TypeKind.Struct or TypeKind.AnyPointer);

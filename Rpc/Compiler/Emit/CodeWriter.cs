@@ -1,3 +1,4 @@
+using System.Security;
 using System.Text;
 
 namespace Wetware.Compiler.Emit;
@@ -32,16 +33,10 @@ internal sealed class CodeWriter
     /// <summary>Inserts an empty line before the next one, unless that one is the first or the end of its block.</summary>
     public void Blank() => _blankWanted = true;
 
-    /// <summary>Writes a line and opens a block.</summary>
-    public void Open(string head)
+    /// <summary>Writes a line with the constraints of its type parameters, and opens a block.</summary>
+    public void Open(string head, params IEnumerable<string> constraints)
     {
-        Line(head);
-        OpenBlock();
-    }
-
-    /// <summary>Opens a block after its first line.</summary>
-    public void OpenBlock()
-    {
+        Head(head, constraints);
         Line("{");
         _indent++;
         _justOpened = true;
@@ -57,13 +52,70 @@ internal sealed class CodeWriter
         _blankWanted = true;
     }
 
-    /// <summary>Writes a continuation of the previous line.</summary>
-    public void Continued(string line)
+    /// <summary>Writes a member of one line, with its summary.</summary>
+    public void Member(string summary, string line, string? comment = null)
     {
-        _indent++;
+        Summary(summary, comment);
         Line(line);
-        _indent--;
+        Blank();
+    }
+
+    /// <summary>Writes a method whose body is one expression.</summary>
+    public void Method(string head, IEnumerable<string> constraints, string value)
+    {
+        string[] lines = [head, .. constraints];
+        lines[^1] += $" => {value};";
+        Head(lines[0], lines[1..]);
+        Blank();
+    }
+
+    /// <summary>Writes a summary: the schema's comment, or the given text if there is none.</summary>
+    public void Summary(string summary, string? comment = null)
+    {
+        var text = string.IsNullOrWhiteSpace(comment) ? summary : comment.Trim();
+        var lines = Escape(text).Split('\n');
+        if (lines.Length == 1)
+        {
+            Line($"/// <summary>{lines[0]}</summary>");
+            return;
+        }
+
+        Line("/// <summary>");
+        foreach (var line in lines)
+        {
+            var trimmed = line.TrimEnd();
+            Line(trimmed.Length == 0 ? "///" : "/// " + trimmed);
+        }
+
+        Line("/// </summary>");
     }
 
     public override string ToString() => _text.ToString();
+
+    private void Head(string head, IEnumerable<string> constraints)
+    {
+        Line(head);
+        foreach (var constraint in constraints)
+        {
+            Line("    " + constraint);
+        }
+    }
+
+    // A schema's text may contain characters that XML cannot represent.
+    private static string Escape(string text)
+    {
+        var clean = text.Replace("\r", "", StringComparison.Ordinal).ToCharArray();
+        for (var i = 0; i < clean.Length; i++)
+        {
+            if ((char.IsControl(clean[i]) && clean[i] is not ('\n' or '\t')) || clean[i] is '\uFFFE' or '\uFFFF' or '\u2028' or '\u2029')
+            {
+                clean[i] = '?';
+            }
+        }
+
+        return SecurityElement
+            .Escape(new string(clean))
+            .Replace("&apos;", "'", StringComparison.Ordinal)
+            .Replace("&quot;", "\"", StringComparison.Ordinal);
+    }
 }

@@ -14,7 +14,7 @@ internal static class ConstantEmitter
         var types = new TypeNames(symbols, symbol, View.Reader);
         type = SchemaBrand.None.Substitute(type);
         code.Blank();
-        DocWriter.Summary(code, symbol.Node.Doc, $"The constant {symbol.Node.Name}.");
+        code.Summary($"The constant {symbol.Node.Name}.", symbol.Node.Doc);
         switch (type.Kind)
         {
             case TypeKind.Void:

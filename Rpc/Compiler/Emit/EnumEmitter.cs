@@ -8,7 +8,7 @@ internal static class EnumEmitter
     public static void Emit(CodeWriter code, Symbol symbol, string access)
     {
         code.Blank();
-        DocWriter.Summary(code, symbol.Node.Doc, $"The enum {symbol.Node.Name}.");
+        code.Summary($"The enum {symbol.Node.Name}.", symbol.Node.Doc);
         code.Open($"{access} enum {symbol.Name} : ushort");
         var names = new NameSet([]);
         var chosen = new string[symbol.Node.Enumerants.Count];
@@ -19,9 +19,7 @@ internal static class EnumEmitter
 
         foreach (var enumerant in symbol.Node.Enumerants.OrderBy(e => e.CodeOrder))
         {
-            DocWriter.Summary(code, enumerant.Doc, $"The value {enumerant.Name}.");
-            code.Line($"{chosen[enumerant.Ordinal]} = {enumerant.Ordinal},");
-            code.Blank();
+            code.Member($"The value {enumerant.Name}.", $"{chosen[enumerant.Ordinal]} = {enumerant.Ordinal},", enumerant.Doc);
         }
 
         code.Close();

@@ -35,7 +35,7 @@ internal sealed class FileEmitter(SymbolTable symbols, SchemaNode file, string a
         if (constants.Count > 0)
         {
             _code.Blank();
-            DocWriter.Summary(_code, null, $"The constants of {FileName()}.");
+            _code.Summary($"The constants of {FileName()}.");
             _code.Open($"{access} static class {symbols.ConstantsOf(file)}");
             foreach (var constant in constants)
             {

@@ -12,9 +12,9 @@ internal sealed class InterfaceEmitter(CodeWriter code, SymbolTable symbols, Sym
     {
         var methods = InterfaceMethod.Of(symbols, symbol);
         code.Blank();
-        DocWriter.Summary(code, symbol.Node.Doc, $"The interface {symbol.Node.Name}.");
+        code.Summary($"The interface {symbol.Node.Name}.", symbol.Node.Doc);
         code.Open($"{access} static class {symbol.Name}");
-        DocWriter.Summary(code, null, "The id of the interface.");
+        code.Summary("The id of the interface.");
         code.Line($"public const ulong TypeId = 0x{symbol.Node.Id:x16}UL;");
         new ClientEmitter(code, symbols, symbol, methods).Emit();
         new ServerEmitter(code, symbols, symbol, methods).Emit();

@@ -48,7 +48,7 @@ internal sealed record InterfaceMethod
             foreach (var method in owner.Node.Methods.OrderBy(m => m.CodeOrder))
             {
                 var name = SymbolTable.NameOf(method.Name, method.Annotations);
-                var generic = MethodGenerics.Of(symbol, method).Names.Any(pair => pair.Reader == name || pair.Builder == name);
+                var generic = MethodGenerics.Of(symbol, method).Names.Any(stem => stem + "Reader" == name || stem + "Builder" == name);
                 name = taken.Take(generic ? name + "_" : name, "Request", "Async");
 
                 methods.Add(

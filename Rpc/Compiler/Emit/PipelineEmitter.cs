@@ -15,18 +15,12 @@ internal sealed class PipelineEmitter(CodeWriter code, SymbolTable symbols, Symb
     {
         var self = "Pipeline" + TypeNames.ParameterList(symbol, View.Reader);
         code.Blank();
-        DocWriter.Summary(code, null, $"The capabilities in a {symbol.Name} that has not arrived yet.");
-        code.Line($"public readonly struct {self} : {Runtime.Rpc}.IPipeline<{self}>");
-        foreach (var constraint in TypeNames.Constraints(symbol, View.Reader))
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
+        code.Summary($"The capabilities in a {symbol.Name} that has not arrived yet.");
+        code.Open($"public readonly struct {self} : {Runtime.Rpc}.IPipeline<{self}>", TypeNames.Constraints(symbol, View.Reader));
         code.Line($"private readonly {Runtime.Rpc}.Answer _answer;");
         code.Line($"private readonly {Runtime.Rpc}.PipelinePath _path;");
         code.Blank();
-        DocWriter.Summary(code, null, "The struct at a path of an answer's results.");
+        code.Summary("The struct at a path of an answer's results.");
         code.Open($"public Pipeline({Runtime.Rpc}.Answer answer, {Runtime.Rpc}.PipelinePath path)");
         code.Line("_answer = answer;");
         code.Line("_path = path;");
@@ -105,10 +99,6 @@ internal sealed class PipelineEmitter(CodeWriter code, SymbolTable symbols, Symb
         }
     }
 
-    private void Property(StructMember member, string type, string value, string summary)
-    {
-        DocWriter.Summary(code, member.Field.Doc, summary);
-        code.Line($"public {type} {member.Name} => {value};");
-        code.Blank();
-    }
+    private void Property(StructMember member, string type, string value, string summary) =>
+        code.Member(summary, $"public {type} {member.Name} => {value};", member.Field.Doc);
 }

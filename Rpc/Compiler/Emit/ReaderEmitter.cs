@@ -3,44 +3,17 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Writes the reader of a struct.</summary>
-internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, IReadOnlyList<StructMember> members)
+/// <summary>Writes the reader of a struct, and the members with which its builder reads.</summary>
+internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, View view = View.Reader)
 {
-    private readonly TypeNames _types = new(symbols, symbol, View.Reader);
+    private readonly TypeNames _types = new(symbols, symbol, view);
 
-    public void Emit()
+    public void Emit(IReadOnlyList<StructMember> members)
     {
-        var self = "Reader" + TypeNames.ParameterList(symbol, View.Reader);
-        code.Blank();
-        DocWriter.Summary(code, null, $"Reads {symbol.Name}. Valid while its message is open.");
-        code.Line($"public readonly struct {self} : {Runtime.IStructReader}<{self}>");
-        foreach (var constraint in TypeNames.Constraints(symbol, View.Reader))
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
-        code.Line($"private readonly {Runtime.StructReader} _raw;");
-        code.Blank();
-        DocWriter.Summary(code, null, "Views a struct as this type.");
-        code.Line($"public Reader({Runtime.StructReader} raw) => _raw = raw;");
-        code.Blank();
-        DocWriter.Summary(code, null, "The struct without its type.");
-        code.Line($"public {Runtime.StructReader} Raw => _raw;");
-        code.Blank();
-        if (symbol.Node.DiscriminantCount > 0)
-        {
-            DocWriter.Summary(code, null, "The active member of the union.");
-            code.Line(
-                $"public {symbol.FullName}.Which Which => ({symbol.FullName}.Which)_raw.GetUInt16({symbol.Node.DiscriminantOffset});"
-            );
-            code.Blank();
-        }
-
+        var self = Open($"Reads {symbol.Name}. Valid while its message is open.", "Views a struct as this type.");
         foreach (var member in members)
         {
-            EmitMember(member);
-            code.Blank();
+            EmitGetter(member);
         }
 
         code.Line($"static {self} {Runtime.IStructReader}<{self}>.Wrap({Runtime.StructReader} raw) => new(raw);");
@@ -49,34 +22,50 @@ internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol
         code.Close();
     }
 
-    private void EmitMember(StructMember member)
+    /// <summary>Opens the C# struct, writes the members that belong to no field, and returns its name.</summary>
+    public string Open(string summary, string constructorSummary)
+    {
+        var (self, raw) = (view + TypeNames.ParameterList(symbol, view), Runtime.Type("Struct", view));
+        code.Blank();
+        code.Summary(summary);
+        code.Open($"public readonly struct {self} : {Runtime.Type("IStruct", view)}<{self}>", TypeNames.Constraints(symbol, view));
+        code.Line($"private readonly {raw} _raw;");
+        code.Blank();
+        code.Member(constructorSummary, $"public {view}({raw} raw) => _raw = raw;");
+        code.Member("The struct without its type.", $"public {raw} Raw => _raw;");
+        if (symbol.Node.DiscriminantCount > 0)
+        {
+            var which = $"{symbol.FullName}.Which";
+            code.Member(
+                "The active member of the union.",
+                $"public {which} Which => ({which})_raw.GetUInt16({symbol.Node.DiscriminantOffset});"
+            );
+        }
+
+        return self;
+    }
+
+    public void EmitGetter(StructMember member)
     {
         var field = member.Field;
         if (field.IsGroup)
         {
-            var group = TypeNames.Own(symbols[field.GroupId], View.Reader);
-            DocWriter.Summary(code, field.Doc, $"The group {field.Name}.");
-            code.Line($"public {group} {member.Name} => new(_raw);");
+            var group = TypeNames.Own(symbols[field.GroupId], view);
+            code.Member($"The group {field.Name}.", $"public {group} {member.Name} => new(_raw);", field.Doc);
+            return;
         }
-        else if (field.Type.IsPointer)
-        {
-            EmitPointer(member);
-        }
-        else if (field.Type.Kind != TypeKind.Void)
-        {
-            DocWriter.Summary(code, field.Doc, $"The field {field.Name}.");
-            code.Line($"public {_types.Scalar(field.Type)} {member.Name} => {Runtime.GetScalar(_types, field)};");
-        }
-    }
 
-    private void EmitPointer(StructMember member)
-    {
-        var field = member.Field;
-        var type = _types.Reader(field.Type);
-        DocWriter.Summary(code, null, $"Whether {field.Name} is set.");
-        code.Line($"public bool {member.Has} => {Runtime.InThisArm(symbol.Node, field)}_raw.HasPointer({field.Offset});");
-        code.Blank();
-        DocWriter.Summary(code, field.Doc, $"The field {field.Name}.");
-        code.Line($"public {type} {member.Name} => {Runtime.ReadPointer(field, type)};");
+        if (field.Type.IsPointer)
+        {
+            var isSet = $"{Runtime.InThisArm(symbol.Node, field)}_raw.HasPointer({field.Offset})";
+            code.Member($"Whether {field.Name} is set.", $"public bool {member.Has} => {isSet};");
+        }
+
+        if (field.Type.Kind != TypeKind.Void)
+        {
+            var type = _types.Of(field.Type, view);
+            var value = field.Type.IsPointer ? Runtime.GetPointer(field, type, view) : Runtime.GetScalar(_types, field);
+            code.Member($"The field {field.Name}.", $"public {type} {member.Name} => {value};", field.Doc);
+        }
     }
 }

@@ -16,13 +16,9 @@ internal static class Runtime
     public const string StructSize = Capnp + ".StructSize";
     public const string Void = Capnp + ".Void";
     public const string TextReader = Capnp + ".TextReader";
-    public const string TextBuilder = Capnp + ".TextBuilder";
     public const string DataReader = Capnp + ".DataReader";
-    public const string DataBuilder = Capnp + ".DataBuilder";
     public const string AnyReader = Capnp + ".PointerReader";
     public const string AnyBuilder = Capnp + ".PointerBuilder";
-    public const string AnyStructReader = Capnp + ".StructReader";
-    public const string AnyStructBuilder = Capnp + ".StructBuilder";
     public const string AnyListReader = Capnp + ".ListReader";
     public const string AnyListBuilder = Capnp + ".ListBuilder";
     public const string Rpc = "global::Wetware.Rpc";
@@ -30,18 +26,9 @@ internal static class Runtime
     public const string Capability = "global::Wetware.Rpc.Capability";
     public const string Orphan = Capnp + ".Orphan";
     public const string PointerDefault = Capnp + ".PointerDefault";
-    public const string VoidListReader = Capnp + ".VoidListReader";
-    public const string VoidListBuilder = Capnp + ".VoidListBuilder";
-    public const string BoolListReader = Capnp + ".BoolListReader";
-    public const string BoolListBuilder = Capnp + ".BoolListBuilder";
-    public const string ScalarListReader = Capnp + ".ScalarListReader";
-    public const string ScalarListBuilder = Capnp + ".ScalarListBuilder";
-    public const string EnumListReader = Capnp + ".EnumListReader";
-    public const string EnumListBuilder = Capnp + ".EnumListBuilder";
-    public const string StructListReader = Capnp + ".StructListReader";
-    public const string StructListBuilder = Capnp + ".StructListBuilder";
-    public const string PointerListReader = Capnp + ".PointerListReader";
-    public const string PointerListBuilder = Capnp + ".PointerListBuilder";
+
+    /// <summary>The reader or the builder of a family of types, such as <c>TextReader</c> or <c>TextBuilder</c>.</summary>
+    public static string Type(string family, View view) => $"{Capnp}.{family}{view}";
 
     /// <summary>The expression that reads a scalar field.</summary>
     public static string GetScalar(TypeNames types, SchemaField field)
@@ -59,31 +46,19 @@ internal static class Runtime
         return $"_raw.Set{Accessor(field.Type.Kind)}({field.Offset}, {value}{fallback})";
     }
 
-    /// <summary>The expression that follows a pointer field for reading.</summary>
-    public static string ReadPointer(SchemaField field, string type)
+    /// <summary>The expression that follows a pointer field. A builder gets it for changes in place.</summary>
+    public static string GetPointer(SchemaField field, string type, View view)
     {
         var pointer = $"_raw.GetPointer({field.Offset}{(field.HasPointerDefault ? ", " + DefaultName(field) : "")})";
         return type switch
         {
-            AnyReader => pointer,
-            AnyStructReader => pointer + ".GetStruct()",
-            AnyListReader => pointer + ".GetList()",
+            AnyReader or AnyBuilder => pointer,
+            StructReader => pointer + ".GetStruct()",
+            AnyListReader or AnyListBuilder => pointer + ".GetList()",
             TextReader => pointer + ".GetText()",
             DataReader => pointer + ".GetData()",
+            Capability when view == View.Builder => $"{Capability}.Read({pointer}.AsReader())",
             Capability => $"{Capability}.Read({pointer})",
-            _ => $"{pointer}.Get<{type}>()",
-        };
-    }
-
-    /// <summary>The expression that follows a pointer field for changes in place.</summary>
-    public static string GetPointer(SchemaField field, string type)
-    {
-        var pointer = $"_raw.GetPointer({field.Offset}{(field.HasPointerDefault ? ", " + DefaultName(field) : "")})";
-        return type switch
-        {
-            AnyBuilder => pointer,
-            AnyListBuilder => pointer + ".GetList()",
-            Capability => $"{Capability}.Read({pointer}.AsReader())",
             _ => $"{pointer}.Get<{type}>()",
         };
     }

@@ -15,33 +15,24 @@ internal sealed class ServerEmitter(CodeWriter code, SymbolTable symbols, Symbol
         var above = Inheritance.Of(symbols, symbol);
         var bases = above.Select(a => ServerOf(types, a.Interface, a.Brand)).Append(Runtime.Rpc + ".ICapabilityServer");
         code.Blank();
-        DocWriter.Summary(
-            code,
-            null,
-            $"Implement this to serve {symbol.Name}. Calls of methods that are not implemented fail as unimplemented."
-        );
-        code.Line($"public interface {self} : {string.Join(", ", bases)}");
-        foreach (var constraint in TypeNames.Constraints(symbol, View.Pair))
-        {
-            code.Continued(constraint);
-        }
-
-        code.OpenBlock();
+        code.Summary($"Implement this to serve {symbol.Name}. Calls of methods that are not implemented fail as unimplemented.");
+        code.Open($"public interface {self} : {string.Join(", ", bases)}", TypeNames.Constraints(symbol, View.Pair));
         foreach (var method in methods)
         {
             if (method.IsOwn)
             {
-                DocWriter.Summary(code, method.Method.Doc, $"Answers {method.Method.Name}.");
-                code.Line($"{ValueTask} {method.Handler}({ContextOf(types, method)} call) => call.UnimplementedAsync();");
-                code.Blank();
+                code.Member(
+                    $"Answers {method.Method.Name}.",
+                    $"{ValueTask} {method.Handler}({ContextOf(types, method)} call) => call.UnimplementedAsync();",
+                    method.Method.Doc
+                );
             }
         }
 
-        code.Line(
+        code.Open(
             $"{ValueTask} {Runtime.Rpc}.ICapabilityServer.DispatchAsync("
                 + $"ulong interfaceId, ushort methodId, {Runtime.Rpc}.CallContext call) => interfaceId switch"
         );
-        code.OpenBlock();
         code.Line("TypeId => DispatchAsync(this, methodId, call),");
         foreach (var (super, brand) in above)
         {
@@ -51,9 +42,8 @@ internal sealed class ServerEmitter(CodeWriter code, SymbolTable symbols, Symbol
         code.Line("_ => call.UnimplementedAsync(),");
         code.Close("};");
         code.Blank();
-        DocWriter.Summary(code, null, "Passes a call of one of this interface's own methods to the server.");
-        code.Line($"static {ValueTask} DispatchAsync({self} server, ushort methodId, {Runtime.Rpc}.CallContext call) => methodId switch");
-        code.OpenBlock();
+        code.Summary("Passes a call of one of this interface's own methods to the server.");
+        code.Open($"static {ValueTask} DispatchAsync({self} server, ushort methodId, {Runtime.Rpc}.CallContext call) => methodId switch");
         foreach (var method in methods)
         {
             if (method.IsOwn)

@@ -11,9 +11,9 @@ internal sealed class StructEmitter(CodeWriter code, SymbolTable symbols, Symbol
     public void Emit(string access)
     {
         code.Blank();
-        DocWriter.Summary(code, DocOf(), _node.IsGroup ? $"The group {symbol.Name}." : $"The struct {_node.Name}.");
+        code.Summary(_node.IsGroup ? $"The group {symbol.Name}." : $"The struct {_node.Name}.", DocOf());
         code.Open($"{access} static class {symbol.Name}");
-        DocWriter.Summary(code, null, "The id of the type.");
+        code.Summary("The id of the type.");
         code.Line($"public const ulong TypeId = 0x{_node.Id:x16}UL;");
         var members = StructMembers.Of(symbol);
         EmitDefaults();
@@ -22,7 +22,7 @@ internal sealed class StructEmitter(CodeWriter code, SymbolTable symbols, Symbol
             EmitWhich(members);
         }
 
-        new ReaderEmitter(code, symbols, symbol, members).Emit();
+        new ReaderEmitter(code, symbols, symbol).Emit(members);
         new BuilderEmitter(code, symbols, symbol, members).Emit();
         if (PipelineEmitter.IsWanted(symbols, symbol))
         {
@@ -46,23 +46,8 @@ internal sealed class StructEmitter(CodeWriter code, SymbolTable symbols, Symbol
     }
 
     // The comment on a group belongs to its field.
-    private string? DocOf()
-    {
-        if (!_node.IsGroup || symbol.Parent is null)
-        {
-            return _node.Doc;
-        }
-
-        foreach (var field in symbol.Parent.Node.Fields)
-        {
-            if (field.GroupId == _node.Id)
-            {
-                return field.Doc ?? _node.Doc;
-            }
-        }
-
-        return _node.Doc;
-    }
+    private string? DocOf() =>
+        (_node.IsGroup ? symbol.Parent?.Node.Fields.FirstOrDefault(field => field.GroupId == _node.Id)?.Doc : null) ?? _node.Doc;
 
     // The defaults of pointers are outside the reader and the builder, so that they are created once even if those are generic.
     private void EmitDefaults()
@@ -83,15 +68,13 @@ internal sealed class StructEmitter(CodeWriter code, SymbolTable symbols, Symbol
     private void EmitWhich(IReadOnlyList<StructMember> members)
     {
         code.Blank();
-        DocWriter.Summary(code, null, $"The members of the union in {symbol.Name}. Other values come from a later version of the schema.");
+        code.Summary($"The members of the union in {symbol.Name}. Other values come from a later version of the schema.");
         code.Open("public enum Which : ushort");
         foreach (var member in members)
         {
             if (member.Field.InUnion)
             {
-                DocWriter.Summary(code, member.Field.Doc, $"The member {member.Field.Name}.");
-                code.Line($"{member.Tag} = {member.Field.Discriminant},");
-                code.Blank();
+                code.Member($"The member {member.Field.Name}.", $"{member.Tag} = {member.Field.Discriminant},", member.Field.Doc);
             }
         }
 

@@ -10,68 +10,37 @@ namespace Wetware.Compiler.Emit;
 /// <param name="view">The kind of that C# type.</param>
 internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
 {
-    /// <summary>The type parameters of the current method, by index.</summary>
-    public IReadOnlyList<(string Reader, string Builder)> MethodParameters { get; init; } = [];
+    /// <summary>The type parameters of the current method, by index, without the suffixes Reader and Builder.</summary>
+    public IReadOnlyList<string> MethodParameters { get; init; } = [];
 
     /// <summary>The C# type parameter list of a declaration, such as <c>&lt;TKey, TValue&gt;</c>; empty if there are none.</summary>
-    public static string ParameterList(Symbol symbol, View view)
-    {
-        var names = ParameterNames(symbol, view);
-        return names.Count == 0 ? "" : $"<{string.Join(", ", names)}>";
-    }
+    public static string ParameterList(Symbol symbol, View view) => List(Parameters(symbol, view).Select(one => one.Name));
 
     /// <summary>The constraints on those parameters, one clause each.</summary>
-    public static IEnumerable<string> Constraints(Symbol symbol, View view)
-    {
-        foreach (var parameter in symbol.Parameters)
-        {
-            var (reader, builder) = Names(parameter, view);
-            if (HasReader(parameter, view))
-            {
-                yield return $"where {reader} : {Runtime.IPointerReader}<{reader}>";
-            }
+    public static IEnumerable<string> Constraints(Symbol symbol, View view) =>
+        Parameters(symbol, view).Select(one => Constraint(one.Name, one.Side));
 
-            if (HasBuilder(parameter, view))
-            {
-                yield return $"where {builder} : {Runtime.IPointerBuilder}<{builder}>";
-            }
-        }
-    }
+    public static string Constraint(string name, View side) => $"where {name} : {Runtime.Type("IPointer", side)}<{name}>";
+
+    /// <summary>Type names in angle brackets; empty if there are none.</summary>
+    public static string List(IEnumerable<string> names) => string.Join(", ", names) is [_, ..] all ? $"<{all}>" : "";
 
     /// <summary>The name of this declaration's own type of a kind, such as <c>global::N.Map.Reader&lt;TKey, TValue&gt;</c>.</summary>
-    public static string Own(Symbol symbol, View view) =>
-        symbol.FullName
-        + view switch
-        {
-            View.Reader => ".Reader",
-            View.Builder => ".Builder",
-            _ => ".Client",
-        }
-        + ParameterList(symbol, view);
+    public static string Own(Symbol symbol, View view) => NameOf(symbol, view) + ParameterList(symbol, view);
 
     /// <summary>The C# type that reads a schema type.</summary>
-    public string Reader(SchemaType type) =>
-        type.Kind switch
-        {
-            TypeKind.Text => Runtime.TextReader,
-            TypeKind.Data => Runtime.DataReader,
-            TypeKind.List => ListOf(type.Element!, View.Reader),
-            TypeKind.Struct => Reference(type.TypeId, type.Brand, View.Reader),
-            TypeKind.Interface => Reference(type.TypeId, type.Brand, View.Pair),
-            TypeKind.AnyPointer => Any(type, View.Reader),
-            _ => Scalar(type),
-        };
+    public string Reader(SchemaType type) => Of(type, View.Reader);
 
-    /// <summary>The C# type that builds a schema type.</summary>
-    public string Builder(SchemaType type) =>
+    /// <summary>The C# type that reads or builds a schema type.</summary>
+    public string Of(SchemaType type, View wanted) =>
         type.Kind switch
         {
-            TypeKind.Text => Runtime.TextBuilder,
-            TypeKind.Data => Runtime.DataBuilder,
-            TypeKind.List => ListOf(type.Element!, View.Builder),
-            TypeKind.Struct => Reference(type.TypeId, type.Brand, View.Builder),
+            TypeKind.Text => Runtime.Type("Text", wanted),
+            TypeKind.Data => Runtime.Type("Data", wanted),
+            TypeKind.List => ListOf(type.Element!, wanted),
+            TypeKind.Struct => Reference(type.TypeId, type.Brand, wanted),
             TypeKind.Interface => Reference(type.TypeId, type.Brand, View.Pair),
-            TypeKind.AnyPointer => Any(type, View.Builder),
+            TypeKind.AnyPointer => Any(type, wanted),
             _ => Scalar(type),
         };
 
@@ -96,18 +65,8 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
         };
 
     /// <summary>The C# type of a reference, of the given kind and with its arguments.</summary>
-    public string Reference(ulong id, SchemaBrand brand, View wanted)
-    {
-        var target = symbols[id];
-        var arguments = Arguments(target, brand, wanted);
-        var kind = wanted switch
-        {
-            View.Reader => "Reader",
-            View.Builder => "Builder",
-            _ => "Client",
-        };
-        return $"{target.FullName}.{kind}{arguments}";
-    }
+    public string Reference(ulong id, SchemaBrand brand, View wanted) =>
+        NameOf(symbols[id], wanted) + Arguments(symbols[id], brand, wanted);
 
     /// <summary>The pipeline of a struct type.</summary>
     public string PipelineOf(SchemaType type) =>
@@ -126,55 +85,21 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             throw TooLarge(target);
         }
 
-        var arguments = new List<string>();
-        foreach (var parameter in target.Parameters)
-        {
-            var bound = Bound(parameter, brand);
-            if (HasReader(parameter, wanted))
-            {
-                arguments.Add(bound is null ? Runtime.AnyReader : Argument(bound, View.Reader));
-            }
-
-            if (HasBuilder(parameter, wanted))
-            {
-                arguments.Add(bound is null ? Runtime.AnyBuilder : Argument(bound, View.Builder));
-            }
-        }
-
-        return $"<{string.Join(", ", arguments)}>" is { Length: <= CompilerLimits.TypeCharactersMax } text ? text : throw TooLarge(target);
+        var arguments = Parameters(target, wanted).Select(one => Argument(Bound(one.Source, brand), one.Side));
+        return List(arguments) is { Length: <= CompilerLimits.TypeCharactersMax } text ? text : throw TooLarge(target);
     }
 
     private RequestException TooLarge(Symbol target) =>
         new($"{self.Node.DisplayName} gives '{target.Node.Name}' type arguments that are too large for C#; put a part of them in a struct");
 
-    private static bool HasReader(GenericParameter parameter, View view) => view != View.Builder || parameter.OfInterface;
+    private static string NameOf(Symbol symbol, View view) => view == View.Pair ? $"{symbol.FullName}.Client" : $"{symbol.FullName}.{view}";
 
-    private static bool HasBuilder(GenericParameter parameter, View view) => view != View.Reader || parameter.OfInterface;
-
-    private static (string Reader, string Builder) Names(GenericParameter parameter, View view) =>
-        view == View.Pair || parameter.OfInterface
-            ? (parameter.Name + "Reader", parameter.Name + "Builder")
-            : (parameter.Name, parameter.Name);
-
-    private static List<string> ParameterNames(Symbol symbol, View view)
-    {
-        var names = new List<string>();
-        foreach (var parameter in symbol.Parameters)
-        {
-            var (reader, builder) = Names(parameter, view);
-            if (HasReader(parameter, view))
-            {
-                names.Add(reader);
-            }
-
-            if (HasBuilder(parameter, view))
-            {
-                names.Add(builder);
-            }
-        }
-
-        return names;
-    }
+    /// <summary>The C# type parameters of a declaration: for each one of the schema a reader, a builder or both.</summary>
+    private static IEnumerable<(GenericParameter Source, View Side, string Name)> Parameters(Symbol symbol, View view) =>
+        from parameter in symbol.Parameters
+        let isPair = view == View.Pair || parameter.OfInterface
+        from side in isPair ? [View.Reader, View.Builder] : new[] { view }
+        select (parameter, side, isPair ? parameter.Name + side : parameter.Name);
 
     private static SchemaType? Bound(GenericParameter parameter, SchemaBrand brand)
     {
@@ -197,67 +122,30 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
     private string ListOf(SchemaType element, View wanted) =>
         element.Kind switch
         {
-            TypeKind.Void => wanted == View.Reader ? Runtime.VoidListReader : Runtime.VoidListBuilder,
-            TypeKind.Bool => wanted == View.Reader ? Runtime.BoolListReader : Runtime.BoolListBuilder,
-            TypeKind.Enum => $"{(wanted == View.Reader ? Runtime.EnumListReader : Runtime.EnumListBuilder)}<{Scalar(element)}>",
-            TypeKind.Struct when wanted == View.Reader => $"{Runtime.StructListReader}<{Reader(element)}>",
-            TypeKind.Struct => $"{Runtime.StructListBuilder}<{Builder(element)}>",
-            _ when element.IsPointer && wanted == View.Reader => $"{Runtime.PointerListReader}<{Argument(element, wanted)}>",
-            _ when element.IsPointer => $"{Runtime.PointerListBuilder}<{Argument(element, wanted)}>",
-            _ => $"{(wanted == View.Reader ? Runtime.ScalarListReader : Runtime.ScalarListBuilder)}<{Scalar(element)}>",
+            TypeKind.Void or TypeKind.Bool => Runtime.Type($"{element.Kind}List", wanted),
+            TypeKind.Enum or TypeKind.Struct => $"{Runtime.Type($"{element.Kind}List", wanted)}<{Of(element, wanted)}>",
+            _ => $"{Runtime.Type(element.IsPointer ? "PointerList" : "ScalarList", wanted)}<{Argument(element, wanted)}>",
         };
 
     // A Capability is a class, so no pointer can be viewed as one. In lists and as an argument it stays a pointer, for Capability.Read.
-    private string Argument(SchemaType type, View wanted) =>
-        type is { Kind: TypeKind.AnyPointer, Any: AnyKind.Capability }
-            ? wanted == View.Reader
-                ? Runtime.AnyReader
-                : Runtime.AnyBuilder
-            : wanted == View.Reader
-                ? Reader(type)
-                : Builder(type);
+    private string Argument(SchemaType? type, View wanted) =>
+        type is null or { Kind: TypeKind.AnyPointer, Any: AnyKind.Capability } ? Runtime.Type("Pointer", wanted) : Of(type, wanted);
 
     private string Any(SchemaType type, View wanted) =>
         type.Any switch
         {
-            AnyKind.Struct => wanted == View.Reader ? Runtime.AnyStructReader : Runtime.AnyStructBuilder,
-            AnyKind.List => wanted == View.Reader ? Runtime.AnyListReader : Runtime.AnyListBuilder,
+            AnyKind.Struct => Runtime.Type("Struct", wanted),
+            AnyKind.List => Runtime.Type("List", wanted),
             AnyKind.Capability => Runtime.Capability,
-            AnyKind.Parameter => Parameter(type, wanted),
-            AnyKind.MethodParameter => MethodParameter(type, wanted),
-            _ => wanted == View.Reader ? Runtime.AnyReader : Runtime.AnyBuilder,
+            AnyKind.Parameter when Parameter(type, wanted) is { } name => name,
+            AnyKind.MethodParameter when type.ParameterIndex < MethodParameters.Count => MethodParameters[type.ParameterIndex] + wanted,
+            _ => Runtime.Type("Pointer", wanted),
         };
 
     // A reader does not know the builder types of its struct's type parameters, and a builder does not know the reader types. There, the
     // type is AnyPointer.
-    private string Parameter(SchemaType type, View wanted)
-    {
-        foreach (var parameter in self.Parameters)
-        {
-            if (parameter.ScopeId == type.ParameterScope && parameter.Index == type.ParameterIndex)
-            {
-                var (reader, builder) = Names(parameter, view);
-                return wanted == View.Reader
-                    ? HasReader(parameter, view)
-                        ? reader
-                        : Runtime.AnyReader
-                    : HasBuilder(parameter, view)
-                        ? builder
-                        : Runtime.AnyBuilder;
-            }
-        }
-
-        return wanted == View.Reader ? Runtime.AnyReader : Runtime.AnyBuilder;
-    }
-
-    private string MethodParameter(SchemaType type, View wanted)
-    {
-        if (type.ParameterIndex >= MethodParameters.Count)
-        {
-            return wanted == View.Reader ? Runtime.AnyReader : Runtime.AnyBuilder;
-        }
-
-        var (reader, builder) = MethodParameters[type.ParameterIndex];
-        return wanted == View.Reader ? reader : builder;
-    }
+    private string? Parameter(SchemaType type, View wanted) =>
+        Parameters(self, view)
+            .FirstOrDefault(one => (one.Source.ScopeId, one.Source.Index, one.Side) == (type.ParameterScope, type.ParameterIndex, wanted))
+            .Name;
 }

@@ -18,4 +18,8 @@ internal sealed class NameSet(IEnumerable<string> reserved)
         _taken.UnionWith([name, .. suffixes.Select(suffix => name + suffix)]);
         return name;
     }
+
+    /// <summary>Takes the C# name of a schema's type parameter, with those of its reader and builder.</summary>
+    public string TakeTypeParameter(string name) =>
+        Take(Identifiers.Pascal(name) is not "T" and var plain ? "T" + plain : "T", "Reader", "Builder");
 }

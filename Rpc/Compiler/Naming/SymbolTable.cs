@@ -136,9 +136,8 @@ internal sealed class SymbolTable
         var names = new NameSet(parent?.TypeParameterNames ?? []);
         for (var i = 0; i < node.Parameters.Count; i++)
         {
-            var plain = Identifiers.Pascal(node.Parameters[i]);
             var ofInterface = node.Kind == NodeKind.Interface || node.ScopeId == 0;
-            all.Add(new GenericParameter(node.Id, i, names.Take(plain == "T" ? "T" : "T" + plain, "Reader", "Builder"), ofInterface));
+            all.Add(new GenericParameter(node.Id, i, names.TakeTypeParameter(node.Parameters[i]), ofInterface));
         }
 
         return all;
