@@ -1,4 +1,3 @@
-using Wetware.Compiler.Model;
 using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
@@ -33,21 +32,10 @@ internal static class GroupSlots
             {
                 statements.Add($"_raw.ClearPointer({field.Offset});");
             }
-            else if (Width(field.Type.Kind) is { } width)
+            else if (field.Type.Bits is > 0 and var bits)
             {
-                statements.Add($"_raw.Set{width}({field.Offset}, {(width == "Bool" ? "false" : "0")});");
+                statements.Add(bits == 1 ? $"_raw.SetBool({field.Offset}, false);" : $"_raw.SetUInt{bits}({field.Offset}, 0);");
             }
         }
     }
-
-    private static string? Width(TypeKind kind) =>
-        kind switch
-        {
-            TypeKind.Bool => "Bool",
-            TypeKind.Int8 or TypeKind.UInt8 => "UInt8",
-            TypeKind.Int16 or TypeKind.UInt16 or TypeKind.Enum => "UInt16",
-            TypeKind.Int32 or TypeKind.UInt32 or TypeKind.Float32 => "UInt32",
-            TypeKind.Int64 or TypeKind.UInt64 or TypeKind.Float64 => "UInt64",
-            _ => null,
-        };
 }

@@ -94,12 +94,6 @@ internal sealed record InterfaceMethod
         "AddRef",
         "Dispose",
         "DispatchAsync",
-        "Equals",
-        "GetHashCode",
-        "GetType",
-        "ToString",
-        "MemberwiseClone",
-        "Finalize",
-        "ReferenceEquals",
+        .. SymbolTable.ObjectMembers,
     ];
 }

@@ -60,16 +60,7 @@ internal static class Literals
     }
 
     /// <summary>Bytes as the elements of a collection expression.</summary>
-    public static string Bytes(ReadOnlySpan<byte> bytes)
-    {
-        var text = new StringBuilder(bytes.Length * 5);
-        foreach (var b in bytes)
-        {
-            text.Append(text.Length == 0 ? "" : ", ").Append(b.ToString(CultureInfo.InvariantCulture));
-        }
-
-        return text.ToString();
-    }
+    public static string Bytes(ReadOnlySpan<byte> bytes) => string.Join(", ", bytes.ToArray());
 
     private static string Float(float value) =>
         float.IsNaN(value) ? "float.NaN"

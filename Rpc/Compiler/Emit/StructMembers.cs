@@ -6,22 +6,7 @@ namespace Wetware.Compiler.Emit;
 internal static class StructMembers
 {
     // The members of every reader and builder, and those of every C# type.
-    private static readonly string[] Reserved =
-    [
-        "Reader",
-        "Builder",
-        "Pipeline",
-        "Raw",
-        "Which",
-        "AsReader",
-        "Equals",
-        "GetHashCode",
-        "GetType",
-        "ToString",
-        "MemberwiseClone",
-        "Finalize",
-        "ReferenceEquals",
-    ];
+    private static readonly string[] Reserved = ["Reader", "Builder", "Pipeline", "Raw", "Which", "AsReader", .. SymbolTable.ObjectMembers];
 
     /// <summary>
     /// The members in the order of the schema's text. The names of properties are assigned first, then the derived names.

@@ -139,23 +139,8 @@ internal static class Identifiers
     public static string Escape(string name) => Keywords.Contains(name) ? "@" + name : name;
 
     /// <summary>Whether a text is a valid identifier.</summary>
-    public static bool IsIdentifier(string text)
-    {
-        if (text.Length == 0 || char.IsAsciiDigit(text[0]) || Keywords.Contains(text))
-        {
-            return false;
-        }
-
-        foreach (var c in text)
-        {
-            if (!char.IsAsciiLetterOrDigit(c) && c != '_')
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    public static bool IsIdentifier(string text) =>
+        text is [not (>= '0' and <= '9'), ..] && !Keywords.Contains(text) && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
 
     /// <summary>The default namespace of a file: its name without folder and extension.</summary>
     public static string NamespaceOf(string path) => Pascal(Path.GetFileNameWithoutExtension(path));

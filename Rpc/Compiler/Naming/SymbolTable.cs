@@ -10,7 +10,7 @@ namespace Wetware.Compiler.Naming;
 internal sealed class SymbolTable
 {
     // The members of every C# class, and those of the classes for structs and interfaces.
-    private static readonly string[] ObjectMembers =
+    public static readonly string[] ObjectMembers =
     [
         "Equals",
         "ReferenceEquals",

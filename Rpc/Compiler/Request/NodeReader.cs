@@ -32,8 +32,8 @@ internal static class NodeReader
             DiscriminantCount = isStruct ? node.Struct.DiscriminantCount : 0,
             DiscriminantOffset = isStruct ? node.Struct.DiscriminantOffset : 0,
             Fields = isStruct ? Each(node.Struct.Fields, ReadField) : [],
-            Enumerants = node.Which == Node.Which.Enum ? ReadEnumerants(node.Enum.Enumerants) : [],
-            Methods = isInterface ? ReadMethods(node.Interface.Methods) : [],
+            Enumerants = node.Which == Node.Which.Enum ? Each(node.Enum.Enumerants, ReadEnumerant) : [],
+            Methods = isInterface ? Each(node.Interface.Methods, ReadMethod) : [],
             Superclasses = isInterface
                 ? Each(node.Interface.Superclasses, s => new SchemaSuperclass(s.Id, TypeReader.ReadBrand(s.Brand)))
                 : [],
@@ -58,58 +58,44 @@ internal static class NodeReader
         };
     }
 
-    private static SchemaEnumerant[] ReadEnumerants(StructListReader<Enumerant.Reader> list)
-    {
-        var result = new SchemaEnumerant[list.Count];
-        for (var i = 0; i < result.Length; i++)
+    private static SchemaEnumerant ReadEnumerant(Enumerant.Reader enumerant, int ordinal) =>
+        new()
         {
-            result[i] = new SchemaEnumerant
-            {
-                Name = list[i].Name,
-                Ordinal = i,
-                CodeOrder = list[i].CodeOrder,
-                Annotations = Annotations(list[i].Annotations),
-            };
-        }
+            Name = enumerant.Name,
+            Ordinal = ordinal,
+            CodeOrder = enumerant.CodeOrder,
+            Annotations = Annotations(enumerant.Annotations),
+        };
 
-        return result;
-    }
-
-    private static SchemaMethod[] ReadMethods(StructListReader<Method.Reader> list)
-    {
-        var result = new SchemaMethod[list.Count];
-        for (var i = 0; i < result.Length; i++)
+    private static SchemaMethod ReadMethod(Method.Reader method, int ordinal) =>
+        new()
         {
-            var method = list[i];
-            result[i] = new SchemaMethod
-            {
-                Name = method.Name,
-                Ordinal = i,
-                CodeOrder = method.CodeOrder,
-                ImplicitParameters = Parameters(method.ImplicitParameters),
-                ParamsId = method.ParamStructType,
-                ParamsBrand = TypeReader.ReadBrand(method.ParamBrand),
-                ResultsId = method.ResultStructType,
-                ResultsBrand = TypeReader.ReadBrand(method.ResultBrand),
-                Annotations = Annotations(method.Annotations),
-            };
-        }
-
-        return result;
-    }
+            Name = method.Name,
+            Ordinal = ordinal,
+            CodeOrder = method.CodeOrder,
+            ImplicitParameters = Parameters(method.ImplicitParameters),
+            ParamsId = method.ParamStructType,
+            ParamsBrand = TypeReader.ReadBrand(method.ParamBrand),
+            ResultsId = method.ResultStructType,
+            ResultsBrand = TypeReader.ReadBrand(method.ResultBrand),
+            Annotations = Annotations(method.Annotations),
+        };
 
     private static string[] Parameters(StructListReader<Node.Parameter.Reader> list) => Each(list, p => p.Name.ToString());
 
     private static SchemaAnnotation[] Annotations(StructListReader<Annotation.Reader> list) =>
         Each(list, a => new SchemaAnnotation(a.Id, TypeReader.ReadValue(a.Value), TypeReader.ReadBrand(a.Brand)));
 
-    private static T[] Each<TReader, T>(StructListReader<TReader> list, Func<TReader, T> read)
+    public static T[] Each<TReader, T>(StructListReader<TReader> list, Func<TReader, T> read)
+        where TReader : struct, IStructReader<TReader> => Each(list, (item, _) => read(item));
+
+    private static T[] Each<TReader, T>(StructListReader<TReader> list, Func<TReader, int, T> read)
         where TReader : struct, IStructReader<TReader>
     {
         var result = new T[list.Count];
         for (var i = 0; i < result.Length; i++)
         {
-            result[i] = read(list[i]);
+            result[i] = read(list[i], i);
         }
 
         return result;

@@ -43,13 +43,7 @@ internal static class RequestReader
             }
         }
 
-        var files = new List<SchemaFile>();
-        foreach (var file in request.RequestedFiles)
-        {
-            files.Add(new SchemaFile(file.Id, file.Filename));
-        }
-
-        return new SchemaRequest(nodes, files);
+        return new SchemaRequest(nodes, NodeReader.Each(request.RequestedFiles, file => new SchemaFile(file.Id, file.Filename)));
     }
 
     /// <summary>Adds the comments to a node and its members. Both lists are in the order of the members in the node.</summary>

@@ -24,23 +24,8 @@ internal static class TypeReader
         };
     }
 
-    public static SchemaBrand ReadBrand(Brand.Reader brand)
-    {
-        var scopes = brand.Scopes;
-        if (scopes.Count == 0)
-        {
-            return SchemaBrand.None;
-        }
-
-        var result = new BrandScope[scopes.Count];
-        for (var i = 0; i < result.Length; i++)
-        {
-            var inherit = scopes[i].Which == Brand.Scope.Which.Inherit;
-            result[i] = new BrandScope(scopes[i].ScopeId, inherit, inherit ? [] : ReadBindings(scopes[i].Bind));
-        }
-
-        return new SchemaBrand(result);
-    }
+    public static SchemaBrand ReadBrand(Brand.Reader brand) =>
+        brand.Scopes.Count == 0 ? SchemaBrand.None : new(NodeReader.Each(brand.Scopes, ReadScope));
 
     public static SchemaValue ReadValue(Value.Reader value)
     {
@@ -95,16 +80,10 @@ internal static class TypeReader
             },
         };
 
-    private static SchemaType?[] ReadBindings(StructListReader<Brand.Binding.Reader> list)
-    {
-        var result = new SchemaType?[list.Count];
-        for (var i = 0; i < result.Length; i++)
-        {
-            result[i] = list[i].Which == Brand.Binding.Which.Type ? Read(list[i].Type) : null;
-        }
-
-        return result;
-    }
+    private static BrandScope ReadScope(Brand.Scope.Reader scope) =>
+        scope.Which == Brand.Scope.Which.Inherit
+            ? new(scope.ScopeId, true, [])
+            : new(scope.ScopeId, false, NodeReader.Each(scope.Bind, one => one.Which == Brand.Binding.Which.Type ? Read(one.Type) : null));
 
     private static long RequestWords(MessageArena message)
     {
