@@ -177,10 +177,9 @@ internal static class GroupCommand
         CancellationToken stop
     )
     {
-        var clock = System.Diagnostics.Stopwatch.StartNew();
         using var line = new ProgressLine();
         return await groups
-            .SplitAsync(source, options with { Progress = percent => line.Show($"copied {percent} %", clock.Elapsed) }, timeout, stop)
+            .SplitAsync(source, options with { Progress = percent => line.Show($"copied {percent} %") }, timeout, stop)
             .ConfigureAwait(false);
     }
 

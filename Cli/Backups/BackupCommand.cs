@@ -168,7 +168,6 @@ internal static class BackupCommand
         }
 
         using var progress = new ProgressLine();
-        var started = TimeProvider.System.GetTimestamp();
         var coming = new Queue<Task<byte[]>>();
         var asked = from;
         for (var at = from; at < backup.Bytes; )
@@ -189,7 +188,7 @@ internal static class BackupCommand
 
             await target.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
             at += piece.Length;
-            progress.Show("copied", at, backup.Bytes, TimeProvider.System.GetElapsedTime(started));
+            progress.Show("copied", at, backup.Bytes);
         }
     }
 }

@@ -31,10 +31,7 @@ internal static class RestoreCommand
         RestoreReport restored;
         using (var progress = new ProgressLine())
         {
-            var started = TimeProvider.System.GetTimestamp();
-            restored = Restorer.Run(file, options, (done, total) =>
-                progress.Show("written", done, total, TimeProvider.System.GetElapsedTime(started))
-            );
+            restored = Restorer.Run(file, options, (done, total) => progress.Show("written", done, total));
         }
 
         var fields = new

@@ -34,12 +34,7 @@ internal static class VerifyCommand
         Verifier result;
         using (var progress = new ProgressLine())
         {
-            var started = TimeProvider.System.GetTimestamp();
-            result = Verifier.Verify(
-                path,
-                (what, done, total) => progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started)),
-                identity
-            );
+            result = Verifier.Verify(path, progress.Show, identity);
         }
 
         var sound = result.Problems.Count == 0;

@@ -158,13 +158,8 @@ internal static class BlobCommand
         });
     }
 
-    private static BlobClient Reporting(WetwareClient client, ProgressLine progress, string what)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        return client.Session.Blobs.WithProgress(
-            (done, total) => progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started))
-        );
-    }
+    private static BlobClient Reporting(WetwareClient client, ProgressLine progress, string what) =>
+        client.Session.Blobs.WithProgress((done, total) => progress.Show(what, done, total));
 
     /// <returns>The number of copies that exist.</returns>
     private static async Task<int> PinAsync(WetwareClient client, Cid cid, int replicas, CancellationToken stop)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace Wetware.Cli.ConsoleIO;
@@ -8,20 +9,23 @@ internal sealed class ProgressLine : IDisposable
     private static readonly TimeSpan s_quietInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_short = TimeSpan.FromSeconds(1);
     private readonly bool _isTerminal = !Console.IsErrorRedirected;
+    private readonly long _started = Stopwatch.GetTimestamp();
     private TimeSpan _printed = -s_quietInterval;
     private int _lines;
 
+    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
+
     /// <summary>Shows the progress of work on bytes, once it has taken some time. A total of 0 is unknown.</summary>
-    public void Show(string what, long done, long total, TimeSpan elapsed)
+    public void Show(string what, long done, long total)
     {
-        if (elapsed > s_short)
+        if (Elapsed > s_short)
         {
             var whole = total > 0 ? $"of {total >> 20} MiB  {100.0 * done / total:0} %" : "MiB";
-            Show(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"), elapsed);
+            Show(string.Create(CultureInfo.InvariantCulture, $"{Elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"));
         }
     }
 
-    public void Show(string line, TimeSpan elapsed)
+    public void Show(string line)
     {
         if (_isTerminal)
         {
@@ -32,10 +36,10 @@ internal sealed class ProgressLine : IDisposable
             Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
             _lines = 1 + line.AsSpan().Count('\n');
         }
-        else if (elapsed - _printed >= s_quietInterval)
+        else if (Elapsed - _printed >= s_quietInterval)
         {
             Console.Error.WriteLine(line);
-            _printed = elapsed;
+            _printed = Elapsed;
         }
     }
 

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -18,14 +20,15 @@ internal static class CrawlFollower
         Connector connector,
         ulong id,
         uint hosts,
-        Action<CrawlStatus, TimeSpan> show,
+        ProgressLine progress,
+        Action<CrawlStatus>? observe,
         CancellationToken cancellationToken
     )
     {
-        var started = TimeProvider.System.GetTimestamp();
         var retry = new Retry(s_interval) { Timeout = connector.Timeout, HasJitter = false };
         var guard = new IncarnationGuard($"'ww crawl ls' shows whether crawl {id} is still there");
         WetwareClient? client = null;
+        (ulong Results, TimeSpan Time)? first = null;
         try
         {
             while (true)
@@ -40,7 +43,8 @@ internal static class CrawlFollower
                         .ConfigureAwait(false);
                     guard.Check(client);
                     retry.Reset();
-                    show(status, TimeProvider.System.GetElapsedTime(started));
+                    Show(progress, status, first ??= (status.Results, progress.Elapsed));
+                    observe?.Invoke(status);
                     if (status.HasEnded)
                     {
                         return status;
@@ -72,5 +76,19 @@ internal static class CrawlFollower
                 await client.DisposeAsync().ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Shows the counts of a crawl, and its speed since the first status.</summary>
+    private static void Show(ProgressLine progress, CrawlStatus status, (ulong Results, TimeSpan Time) first)
+    {
+        var elapsed = progress.Elapsed;
+        var rate = ((double)status.Results - first.Results) / Math.Max((elapsed - first.Time).TotalSeconds, 0.1);
+        var line = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{elapsed.TotalSeconds, 6:0.0} s  {status.Results} results  {status.Waiting} waiting  {status.Leased} in progress  "
+                + $"{rate:0} pages/s  {status.Retries} retries"
+        );
+        line += status.State == CrawlState.Paused ? $"\npaused  {status.Reason}" : "";
+        progress.Show(string.Join('\n', CrawlText.Hosts(status).Prepend(line)));
     }
 }

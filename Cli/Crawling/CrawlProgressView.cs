@@ -21,8 +21,7 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
         try
         {
             using var line = new ProgressLine();
-            var progress = new CrawlProgressLine(line);
-            return await CrawlFollower.FollowAsync(connector, id, hosts, progress.Show, cancellationToken).ConfigureAwait(false);
+            return await CrawlFollower.FollowAsync(connector, id, hosts, line, observe: null, cancellationToken).ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied))
         {

@@ -90,7 +90,6 @@ internal static class DemoRun
         var started = TimeProvider.System.GetTimestamp();
         var id = await StartCrawlAsync(cluster, root, pages, delay, cancellationToken).ConfigureAwait(false);
         using var progress = new ProgressLine();
-        var crawlProgress = new CrawlProgressLine(progress);
         var saboteur = new Saboteur(cluster, (ulong)expected.Count, text =>
         {
             progress.Clear();
@@ -101,11 +100,8 @@ internal static class DemoRun
                 cluster.NewConnector(s_timeout),
                 id,
                 hosts: 0,
-                (current, elapsed) =>
-                {
-                    crawlProgress.Show(current, elapsed);
-                    saboteur.Look(current, cancellationToken);
-                },
+                progress,
+                current => saboteur.Look(current, cancellationToken),
                 cancellationToken
             )
             .ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -55,7 +54,7 @@ internal static class DeadCommand
         var result = new ResultLine(command);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, _, stop) =>
         {
-            var (named, sum, clock) = (parsed.GetValue(offsets)!, default(RetryResult), Stopwatch.StartNew());
+            var (named, sum) = (parsed.GetValue(offsets)!, default(RetryResult));
             using var progress = new ProgressLine();
             foreach (var one in named.Length > 0 ? [QueuesCommand.Only(found)] : found.Partitions)
             {
@@ -84,7 +83,7 @@ internal static class DeadCommand
                 $"delivered again: {sum.Retried} messages"
             );
 
-            void Show(long count) => ShowProgress(progress, "delivered again", sum.Retried + count, clock);
+            void Show(long count) => ShowProgress(progress, "delivered again", sum.Retried + count);
         });
     }
 
@@ -104,7 +103,7 @@ internal static class DeadCommand
 
     private static async Task<long> DropAllAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)
     {
-        var (count, clock) = (0L, Stopwatch.StartNew());
+        var count = 0L;
         using var progress = new ProgressLine();
         foreach (var one in queue.Partitions)
         {
@@ -114,7 +113,7 @@ internal static class DeadCommand
                 await part.Aggregate(queues.Transaction(), (batch, offset) => batch.Drop(one, offset))
                     .CommitAsync(stop)
                     .ConfigureAwait(false);
-                ShowProgress(progress, "removed", count += part.Length, clock);
+                ShowProgress(progress, "removed", count += part.Length);
             }
         }
 
@@ -136,11 +135,11 @@ internal static class DeadCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
 
-    private static void ShowProgress(ProgressLine progress, string done, long count, Stopwatch clock)
+    private static void ShowProgress(ProgressLine progress, string done, long count)
     {
         if (count >= BatchCountMax)
         {
-            progress.Show($"{done}: {count} messages so far", clock.Elapsed);
+            progress.Show($"{done}: {count} messages so far");
         }
     }
 

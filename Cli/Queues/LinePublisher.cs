@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
@@ -23,7 +22,7 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
     public async Task<(long All, long Duplicates, long Refused)> RunAsync(IAsyncEnumerable<List<byte[]>> input)
     {
         using var progress = new ProgressLine();
-        var (read, clock) = (0L, Stopwatch.StartNew());
+        var read = 0L;
         await foreach (var lines in input.SelectMany(static all => all.Chunk(BatchCountMax)).ConfigureAwait(false))
         {
             // A transaction for several partitions would use outboxes, which cannot report what the partitions refuse.
@@ -38,9 +37,9 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
                 throw new WetwareException(failure.Reason, $"{failure.Message}. {others} were published");
             }
 
-            if (Console.IsInputRedirected && clock.Elapsed > s_quiet && read > BatchCountMax)
+            if (Console.IsInputRedirected && progress.Elapsed > s_quiet && read > BatchCountMax)
             {
-                progress.Show($"{read} lines published", clock.Elapsed);
+                progress.Show($"{read} lines published");
             }
         }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Queues;
 
@@ -10,7 +9,6 @@ internal sealed class RemovalProgress(long total) : IDisposable
 {
     private readonly ProgressLine _line = new();
     private readonly Lock _lock = new();
-    private readonly long _start = Stopwatch.GetTimestamp();
     private long _removed;
 
     public void Add(long removed)
@@ -20,7 +18,7 @@ internal sealed class RemovalProgress(long total) : IDisposable
             _removed += removed;
             if (total > QueueLimits.PurgeCountMax)
             {
-                _line.Show($"{_removed} of {Math.Max(total, _removed)} messages removed", Stopwatch.GetElapsedTime(_start));
+                _line.Show($"{_removed} of {Math.Max(total, _removed)} messages removed");
             }
         }
     }
