@@ -1,4 +1,4 @@
 namespace Wetware.Cli;
 
 /// <summary>A command failed for a reason that the user can fix. The message is one line with the reason and what to do.</summary>
-internal class CommandException(string message) : Exception(message);
+internal sealed class CommandException(string message) : Exception(message);

@@ -10,17 +10,16 @@ namespace Wetware.Cli.Demo;
 internal sealed class DemoCluster(int count, string folder, bool isInsecure) : IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private readonly List<NodeProcess> _nodes = [];
 
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
     /// <summary>Connects to the first running node that answers.</summary>
-    public Task<WetwareClient> ConnectAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        NewConnector(timeout).ConnectAsync(cancellationToken);
+    public Task<WetwareClient> ConnectAsync(CancellationToken cancellationToken) => NewConnector().ConnectAsync(cancellationToken);
 
     /// <summary>Creates a connector for the running nodes.</summary>
-    public Connector NewConnector(TimeSpan timeout) =>
-        NewConnector([.. _nodes.Where(node => node.IsRunning).Select(node => node.Address)], timeout);
+    public Connector NewConnector() => NewConnector([.. _nodes.Where(node => node.IsRunning).Select(node => node.Address)]);
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -30,51 +29,26 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
     }
 
     /// <summary>Waits until every node votes.</summary>
-    public async Task FormAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await UntilAsync(
-                statuses => statuses.Count == count && statuses.All(status => status.Voters.Length == count),
-                "three voters",
-                timeout,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
+    public Task FormAsync(CancellationToken cancellationToken) =>
+        UntilAsync(all => all.Length == count && all.All(status => status.Voters.Length == count), "three voters", cancellationToken);
 
     /// <summary>Waits until the running nodes agree on a running leader, and returns it.</summary>
-    public async Task<NodeProcess> LeaderAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<NodeProcess> LeaderAsync(CancellationToken cancellationToken)
     {
-        NodeProcess? leader = null;
-        await UntilAsync(
-                statuses =>
-                {
-                    leader = statuses.FirstOrDefault(pair => pair.Value.IsLeader).Key;
-                    return leader is not null && statuses.Values.All(status => status.Leader == statuses[leader].Node);
-                },
-                "a leader",
-                timeout,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return leader!;
+        var statuses = await UntilAsync(HaveLeader, "a leader", cancellationToken).ConfigureAwait(false);
+        return statuses.First(pair => pair.Value.IsLeader).Key;
+
+        static bool HaveLeader(GroupStatus[] all) => all.Any(leader => leader.IsLeader && all.All(status => status.Leader == leader.Node));
     }
 
     /// <summary>Waits until all nodes have applied the same entries and have the same digest.</summary>
     /// <returns>The digest.</returns>
-    public async Task<ulong> AgreeAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ulong> AgreeAsync(CancellationToken cancellationToken)
     {
-        ulong digest = 0;
-        await UntilAsync(
-                statuses =>
-                {
-                    digest = statuses.Count > 0 ? statuses.Values.First().Digest : 0;
-                    return statuses.Count == count
-                        && statuses.Values.All(status => status.Digest == digest && status.Applied == statuses.Values.First().Applied);
-                },
-                "equal replicas",
-                timeout,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return digest;
+        var statuses = await UntilAsync(AreEqual, "equal replicas", cancellationToken).ConfigureAwait(false);
+        return statuses.Values.First().Digest;
+
+        bool AreEqual(GroupStatus[] all) => all.Length == count && all.DistinctBy(status => (status.Applied, status.Digest)).Count() == 1;
     }
 
     public void Dispose() => _nodes.ForEach(node => node.Dispose());
@@ -85,16 +59,20 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
         return _nodes[^1];
     }
 
-    private Connector NewConnector(IReadOnlyList<string> addresses, TimeSpan timeout) =>
-        new(addresses, discover: [], WetwareClientOptions.Default with { Insecure = isInsecure, Timeout = timeout });
+    private Connector NewConnector(IReadOnlyList<string> addresses) =>
+        new(addresses, discover: [], WetwareClientOptions.Default with { Insecure = isInsecure, Timeout = s_timeout });
 
-    private async Task UntilAsync(Func<StatusTable, bool> holds, string what, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<Dictionary<NodeProcess, GroupStatus>> UntilAsync(
+        Func<GroupStatus[], bool> holds,
+        string what,
+        CancellationToken cancellationToken
+    )
     {
-        var retry = new Retry(s_interval) { Timeout = timeout };
+        var retry = new Retry(s_interval) { Timeout = s_timeout };
         do
         {
-            var statuses = new StatusTable();
-            var asked = _nodes.Where(node => node.IsRunning).ToDictionary(node => node, node => AskAsync(node, timeout, cancellationToken));
+            var statuses = new Dictionary<NodeProcess, GroupStatus>();
+            var asked = _nodes.Where(node => node.IsRunning).ToDictionary(node => node, node => AskAsync(node, cancellationToken));
             foreach (var (node, answer) in asked)
             {
                 if (await answer.ConfigureAwait(false) is { } status)
@@ -103,30 +81,25 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
                 }
             }
 
-            if (holds(statuses))
+            if (holds([.. statuses.Values]))
             {
-                return;
+                return statuses;
             }
         } while (await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false));
 
-        throw new DemoException($"gave up after {timeout.TotalSeconds:0} s of waiting for {what}");
+        throw new CommandException($"gave up after {s_timeout.TotalSeconds:0} s of waiting for {what}");
     }
 
-    private async Task<GroupStatus?> AskAsync(NodeProcess node, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<GroupStatus?> AskAsync(NodeProcess node, CancellationToken cancellationToken)
     {
         try
         {
-            await using var client = await NewConnector([node.Address], timeout).ConnectAsync(cancellationToken).ConfigureAwait(false);
+            await using var client = await NewConnector([node.Address]).ConnectAsync(cancellationToken).ConfigureAwait(false);
             return (await client.Session.StatusAsync(cancellationToken).ConfigureAwait(false))[0];
         }
         catch (WetwareException)
         {
             return null;
         }
-    }
-
-    private sealed class StatusTable : Dictionary<NodeProcess, GroupStatus>
-    {
-        public bool All(Func<GroupStatus, bool> holds) => Values.All(holds);
     }
 }

@@ -63,15 +63,8 @@ internal static class DemoCommand
                 // The nodes outlive a closed terminal, so the demo must stop them.
                 using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
                 using var hangup = Hangup.Handle(stop.Cancel);
-                return await DemoRun.RunAsync(
-                    parsed.GetValue(site),
-                    parsed.GetValue(data),
-                    parsed.GetValue(pages),
-                    parsed.GetValue(delay),
-                    parsed.GetValue(insecure),
-                    parsed.GetValue(json),
-                    stop.Token
-                );
+                var demo = new DemoRun(parsed.GetValue(pages), parsed.GetValue(delay), parsed.GetValue(insecure), parsed.GetValue(json));
+                return await demo.RunAsync(parsed.GetValue(site), parsed.GetValue(data), stop.Token);
             }
         );
         return command;

@@ -20,8 +20,6 @@ internal sealed record DemoReport
 
     public required ulong Retries { get; init; }
 
-    public required ulong Term { get; init; }
-
     public required int LeaderChanges { get; init; }
 
     public required int Lost { get; init; }
@@ -42,18 +40,13 @@ internal sealed record DemoReport
         IReadOnlySet<string> expected,
         ulong pages,
         TimeSpan elapsed,
-        TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var digest = await cluster.AgreeAsync(timeout, cancellationToken).ConfigureAwait(false);
-        await using var client = await cluster.ConnectAsync(timeout, cancellationToken).ConfigureAwait(false);
-        var term = (await client.Session.StatusAsync(cancellationToken).ConfigureAwait(false))[0].Term;
-        var items = new List<PageItem>();
-        await foreach (var (_, item) in client.Session.Crawls.ResultsAsync(id, 0, cancellationToken).ConfigureAwait(false))
-        {
-            items.Add(item);
-        }
+        var digest = await cluster.AgreeAsync(cancellationToken).ConfigureAwait(false);
+        await using var client = await cluster.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var results = client.Session.Crawls.ResultsAsync(id, 0, cancellationToken);
+        var items = await results.Select(result => result.Item).ToListAsync(cancellationToken).ConfigureAwait(false);
 
         var found = items.Select(item => item.Url).ToHashSet(StringComparer.Ordinal);
 
@@ -67,7 +60,6 @@ internal sealed record DemoReport
             Bytes = items.Aggregate(0UL, (sum, item) => sum + item.Length),
             Elapsed = elapsed,
             Retries = status.Retries,
-            Term = term.Value,
             LeaderChanges = LeaderLog.Changes(cluster),
             Lost = expected.Count - matched,
             Duplicates = items.Count - found.Count,

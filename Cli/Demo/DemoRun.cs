@@ -6,40 +6,26 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Demo;
 
 /// <summary>The whole demo: site, nodes, crawl, crash, restart, check.</summary>
-internal static class DemoRun
+internal sealed class DemoRun(ulong pages, uint delay, bool isInsecure, bool json)
 {
     private const int Nodes = 3;
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    public static async Task<int> RunAsync(
-        string? site,
-        string? data,
-        ulong pages,
-        uint delay,
-        bool isInsecure,
-        bool json,
-        CancellationToken cancellationToken
-    )
+    public async Task<int> RunAsync(string? site, string? data, CancellationToken cancellationToken)
     {
-        Say(json, "demo      three nodes crawl a site, their leader is killed half-way, and no page may be lost");
-        var isUrl =
-            site is not null
-            && (
-                site.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
-                || site.StartsWith("https://", StringComparison.OrdinalIgnoreCase)
-            );
+        Say("demo      three nodes crawl a site, their leader is killed half-way, and no page may be lost");
+        var isUrl = site is not null && UrlListLayout.HasScheme(site);
         await using var server = isUrl ? null : await SiteServer.StartAsync(site ?? DefaultSite(), cancellationToken).ConfigureAwait(false);
         var root = server?.Root ?? ParseUrl(site!);
-        Say(json, $"site      {root}");
+        Say($"site      {root}");
         var expected = await SiteWalk.WalkAsync(root, pages, cancellationToken).ConfigureAwait(false);
         server?.StartOver();
-        Say(json, $"reachable {expected.Count} URLs, by walking the site without a cluster");
+        Say($"reachable {expected.Count} URLs, by walking the site without a cluster");
 
         var folder = data ?? Directory.CreateTempSubdirectory("ww-demo-").FullName;
         var cluster = new DemoCluster(Nodes, folder, isInsecure);
         try
         {
-            var report = await CrawlAsync(cluster, root, pages, delay, expected, json, cancellationToken).ConfigureAwait(false);
+            var report = await CrawlAsync(cluster, root, expected, cancellationToken).ConfigureAwait(false);
             report.Print(json);
             if (!report.IsComplete)
             {
@@ -65,39 +51,33 @@ internal static class DemoRun
         return ExitCode.Success;
     }
 
-    private static async Task<DemoReport> CrawlAsync(
+    private async Task<DemoReport> CrawlAsync(
         DemoCluster cluster,
         Uri root,
-        ulong pages,
-        uint delay,
         IReadOnlySet<string> expected,
-        bool json,
         CancellationToken cancellationToken
     )
     {
         await cluster.StartAsync(cancellationToken).ConfigureAwait(false);
         foreach (var node in cluster.Nodes)
         {
-            Say(json, $"{node.Name, -9} {node.Address}");
+            Say($"{node.Name, -9} {node.Address}");
         }
 
-        await cluster.FormAsync(s_timeout, cancellationToken).ConfigureAwait(false);
-        Say(
-            json,
-            $"cluster   {Nodes} voters, leader {(await cluster.LeaderAsync(s_timeout, cancellationToken).ConfigureAwait(false)).Name}"
-        );
+        await cluster.FormAsync(cancellationToken).ConfigureAwait(false);
+        Say($"cluster   {Nodes} voters, leader {(await cluster.LeaderAsync(cancellationToken).ConfigureAwait(false)).Name}");
 
         var started = TimeProvider.System.GetTimestamp();
-        var id = await StartCrawlAsync(cluster, root, pages, delay, cancellationToken).ConfigureAwait(false);
+        var id = await StartCrawlAsync(cluster, root, cancellationToken).ConfigureAwait(false);
         using var progress = new ProgressLine();
         var saboteur = new Saboteur(cluster, (ulong)expected.Count, text =>
         {
             progress.Clear();
-            Say(json, text);
+            Say(text);
         });
         var status = await CrawlFollower
             .FollowAsync(
-                cluster.NewConnector(s_timeout),
+                cluster.NewConnector(),
                 id,
                 hosts: 0,
                 progress,
@@ -108,20 +88,12 @@ internal static class DemoRun
         var elapsed = TimeProvider.System.GetElapsedTime(started);
         await saboteur.FinishAsync(cancellationToken).ConfigureAwait(false);
         progress.Clear();
-        return await DemoReport
-            .MakeAsync(cluster, id, status, expected, pages, elapsed, s_timeout, cancellationToken)
-            .ConfigureAwait(false);
+        return await DemoReport.MakeAsync(cluster, id, status, expected, pages, elapsed, cancellationToken).ConfigureAwait(false);
     }
 
-    private static async Task<ulong> StartCrawlAsync(
-        DemoCluster cluster,
-        Uri root,
-        ulong pages,
-        uint delay,
-        CancellationToken cancellationToken
-    )
+    private async Task<ulong> StartCrawlAsync(DemoCluster cluster, Uri root, CancellationToken cancellationToken)
     {
-        await using var client = await cluster.ConnectAsync(s_timeout, cancellationToken).ConfigureAwait(false);
+        await using var client = await cluster.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var request = new CrawlRequest([root.AbsoluteUri])
         {
             Fetch = SiteWalk.Settings,
@@ -144,10 +116,10 @@ internal static class DemoRun
         var folder = Path.Combine(AppContext.BaseDirectory, "site");
         return Directory.Exists(folder)
             ? folder
-            : throw new DemoException($"the demo site is missing in {folder}; specify another one with --site");
+            : throw new CommandException($"the demo site is missing in {folder}; specify another one with --site");
     }
 
-    private static void Say(bool json, string text)
+    private void Say(string text)
     {
         if (!json)
         {

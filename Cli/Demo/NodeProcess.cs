@@ -44,7 +44,7 @@ internal sealed class NodeProcess : IDisposable
     public bool IsRunning => _process is { HasExited: false };
 
     /// <summary>Starts the process and waits until it has announced itself.</summary>
-    /// <exception cref="DemoException">The process ended instead.</exception>
+    /// <exception cref="CommandException">The process ended instead.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var start = Self.StartInfo([
@@ -73,12 +73,12 @@ internal sealed class NodeProcess : IDisposable
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         start.StandardErrorEncoding = Encoding.UTF8;
-        var process = Process.Start(start) ?? throw new DemoException($"{_name}: could not start {start.FileName}");
+        var process = Process.Start(start) ?? throw new CommandException($"{_name}: could not start {start.FileName}");
         _process?.Dispose();
         _process = process;
         _logging = CopyLogAsync(process);
         var line = await process.StandardOutput.ReadLineAsync(cancellationToken).ConfigureAwait(false)
-            ?? throw new DemoException($"{_name} ended before it was ready; see {LogFile}");
+            ?? throw new CommandException($"{_name} ended before it was ready; see {LogFile}");
         using var announced = JsonDocument.Parse(line);
         Peer = announced.RootElement.GetProperty("peer").GetString()!;
         Address = announced.RootElement.GetProperty("addresses")[0].GetString()!;

@@ -5,11 +5,7 @@ namespace Wetware.Cli.Demo;
 /// <summary>Kills the leader after half of the crawl, and restarts it a little later.</summary>
 internal sealed class Saboteur(DemoCluster cluster, ulong expected, Action<string> say)
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private Task? _work;
-
-    /// <summary>Whether the leader was killed. The crawl of a tiny site may end earlier.</summary>
-    public bool HasStruck => _work is not null;
 
     public void Look(CrawlStatus status, CancellationToken cancellationToken)
     {
@@ -24,10 +20,10 @@ internal sealed class Saboteur(DemoCluster cluster, ulong expected, Action<strin
 
     private async Task StrikeAsync(CancellationToken cancellationToken)
     {
-        var victim = await cluster.LeaderAsync(s_timeout, cancellationToken).ConfigureAwait(false);
+        var victim = await cluster.LeaderAsync(cancellationToken).ConfigureAwait(false);
         await victim.KillAsync(cancellationToken).ConfigureAwait(false);
         say($"killed    {victim.Name}, the leader, without warning");
-        var leader = await cluster.LeaderAsync(s_timeout, cancellationToken).ConfigureAwait(false);
+        var leader = await cluster.LeaderAsync(cancellationToken).ConfigureAwait(false);
         say($"elected   {leader.Name}");
         await victim.StartAsync(cancellationToken).ConfigureAwait(false);
         say($"restarted {victim.Name} from its log");

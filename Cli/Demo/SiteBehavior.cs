@@ -16,7 +16,7 @@ internal sealed class SiteBehavior
     private SiteBehavior(Description description) => _description = description;
 
     /// <summary>Reads a folder's <c>site.json</c>; null if it has none.</summary>
-    /// <exception cref="DemoException">The file is malformed.</exception>
+    /// <exception cref="CommandException">The file is malformed.</exception>
     public static SiteBehavior? Load(string folder)
     {
         var file = Path.Combine(folder, "site.json");
@@ -33,7 +33,7 @@ internal sealed class SiteBehavior
         }
         catch (JsonException failure)
         {
-            throw new DemoException($"{file}: {JsonErrors.Explain(failure)}");
+            throw new CommandException($"{file}: {JsonErrors.Explain(failure)}");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class SiteWalk
     {
         var seed = CanonicalUrl.TryParse(root.AbsoluteUri, out var url)
             ? url
-            : throw new DemoException($"{root} is not an http or https URL");
+            : throw new CommandException($"{root} is not an http or https URL");
         using var fetcher = new HttpFetcher(new FetcherOptions { Settings = Settings });
         var known = new HashSet<string>(StringComparer.Ordinal) { seed.Text };
         var waiting = new Queue<CanonicalUrl>([seed]);
@@ -30,7 +30,7 @@ internal static class SiteWalk
             var visit = await VisitAsync(fetcher, next, rules, cancellationToken);
             if (known.Count == 1 && visit is not { IsPage: true })
             {
-                throw new DemoException($"{root} gives no page to crawl; check that the site runs and allows robots");
+                throw new CommandException($"{root} gives no page to crawl; check that the site runs and allows robots");
             }
 
             foreach (var found in visit is null ? [] : PageReader.Read(visit, Settings).Links)
