@@ -90,9 +90,7 @@ internal static class AnchorCommand
         var result = ResultLine.ByFlag(command);
         return Connected(command, async (parsed, anchors, stop) =>
         {
-            var data = parsed.GetValue(value) is { } text
-                ? Encoding.UTF8.GetBytes(text)
-                : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
+            var data = await StandardInput.ReadUnlessGivenAsync(parsed.GetValue(value), stop).ConfigureAwait(false);
             if (!await anchors.StoreAsync(parsed.GetValue(path)!, data, parsed.GetValue(overwrite), stop).ConfigureAwait(false))
             {
                 throw new CommandException($"{parsed.GetValue(path)} already has a value; use --overwrite to replace it");

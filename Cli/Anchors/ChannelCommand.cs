@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Wetware.Cli.Connections;
@@ -96,7 +95,7 @@ internal static class ChannelCommand
         {
             using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
             var sent = 0L;
-            await foreach (var data in ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
+            await foreach (var data in InputLines.ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
             {
                 await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
                 sent++;
@@ -104,27 +103,6 @@ internal static class ChannelCommand
 
             line.Print(parsed, new { path = parsed.GetValue(path), sent });
         });
-    }
-
-    /// <summary>The values from the command line or from standard input, as a whole or line by line.</summary>
-    private static async IAsyncEnumerable<byte[]> ValuesAsync(
-        string? value,
-        bool lines,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        if (!lines)
-        {
-            yield return value is not null
-                ? Encoding.UTF8.GetBytes(value)
-                : await StandardInput.ReadAllAsync(cancellationToken).ConfigureAwait(false);
-            yield break;
-        }
-
-        await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
-        {
-            yield return line;
-        }
     }
 
     private static Task<bool> SendAsync(RemoteChannel channel, byte[] data, double? seconds, CancellationToken cancellationToken) =>
@@ -187,17 +165,7 @@ internal static class ChannelCommand
         return ConnectOptions.Connected(command, async (parsed, client, timeout, cancellationToken) =>
         {
             using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
-            await RequestTimeout
-                .WithinAsync(
-                    timeout,
-                    async stop =>
-                    {
-                        await channel.CloseAsync(stop).ConfigureAwait(false);
-                        return true;
-                    },
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            await RequestTimeout.WithinAsync(timeout, channel.CloseAsync, cancellationToken).ConfigureAwait(false);
             line.Print(parsed, new { path = parsed.GetValue(path), closed = true });
         });
     }

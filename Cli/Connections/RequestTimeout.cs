@@ -27,6 +27,18 @@ internal static class RequestTimeout
         }
     }
 
+    /// <summary>For requests without a result.</summary>
+    public static Task WithinAsync(TimeSpan timeout, Func<CancellationToken, Task> ask, CancellationToken cancellationToken) =>
+        WithinAsync(
+            timeout,
+            async limit =>
+            {
+                await ask(limit).ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken
+        );
+
     /// <summary>For answers in several parts. The timeout applies to each part.</summary>
     /// <exception cref="WetwareException">The node did not answer in time, or refused the call.</exception>
     public static async IAsyncEnumerable<T> WithinAsync<T>(

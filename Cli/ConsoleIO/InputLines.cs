@@ -34,6 +34,21 @@ internal static class InputLines
         }
     }
 
+    /// <summary>What a command sends: with <c>--lines</c> each line, otherwise its argument or all of standard input.</summary>
+    public static async IAsyncEnumerable<byte[]> ValuesAsync(string? value, bool lines, [EnumeratorCancellation] CancellationToken stop)
+    {
+        if (!lines)
+        {
+            yield return await StandardInput.ReadUnlessGivenAsync(value, stop).ConfigureAwait(false);
+            yield break;
+        }
+
+        await foreach (var line in ReadAsync(stop).SelectMany(static arrived => arrived).ConfigureAwait(false))
+        {
+            yield return line;
+        }
+    }
+
     private static List<byte[]> Split(ReadOnlySpan<byte> bytes, MemoryStream begun)
     {
         var lines = new List<byte[]>();

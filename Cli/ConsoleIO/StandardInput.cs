@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.ConsoleIO;
@@ -22,11 +23,12 @@ internal static partial class StandardInput
             : new InterruptibleInput(file);
     }
 
-    /// <summary>Reads one message or value, up to the end of the input.</summary>
-    /// <exception cref="CommandException">It is larger than any message. An input need not have an end.</exception>
-    public static Task<byte[]> ReadAllAsync(CancellationToken cancellationToken) => ReadAllAsync(Open(), cancellationToken);
+    /// <summary>The bytes of an argument, or all of standard input if the argument is absent.</summary>
+    public static Task<byte[]> ReadUnlessGivenAsync(string? argument, CancellationToken stop) =>
+        argument is null ? ReadAllAsync(Open(), stop) : Task.FromResult(Encoding.UTF8.GetBytes(argument));
 
-    /// <summary>The same for a file that takes the place of the input.</summary>
+    /// <summary>Reads one message or value, up to the end of an input.</summary>
+    /// <exception cref="CommandException">It is larger than any message. An input need not have an end.</exception>
     public static async Task<byte[]> ReadAllAsync(Stream input, CancellationToken stop)
     {
         using var all = new MemoryStream();

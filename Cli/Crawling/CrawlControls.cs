@@ -100,15 +100,11 @@ internal static class CrawlControls
         var number = Number();
         var command = new Command(name, description) { number };
         var result = ResultLine.ByFlag(command);
-        return ConnectOptions.Connected(command, (parsed, client, timeout, cancellationToken) => RequestTimeout.WithinAsync(
-                timeout,
-                async stop =>
-                {
-                    await verb(client.Session.Crawls)(parsed.GetValue(number), stop).ConfigureAwait(false);
-                    result.Print(parsed, new { crawl = parsed.GetValue(number), change = done }, $"crawl {parsed.GetValue(number)} {done}");
-                    return true;
-                },
-                cancellationToken
-            ));
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var crawl = parsed.GetValue(number);
+            await RequestTimeout.WithinAsync(timeout, limit => verb(client.Session.Crawls)(crawl, limit), stop).ConfigureAwait(false);
+            result.Print(parsed, new { crawl, change = done }, $"crawl {crawl} {done}");
+        });
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Wetware.Cli.Parsing;
 using Wetware.Core;
 using Wetware.Protocol.Routing;
 
@@ -21,22 +22,9 @@ internal static class RecordText
             ["node"] = members.Of(record.Peer),
             ["peer"] = record.Peer.ToString(),
             ["host"] = record.Host,
-            ["meta"] = JsonSerializer.SerializeToNode(Labels(record.Meta)),
+            ["meta"] = JsonSerializer.SerializeToNode(SymbolValues.Pairs(record.Meta)),
             ["seq"] = record.Seq,
             ["ttl"] = record.Ttl.TotalMilliseconds,
             ["addrs"] = JsonSerializer.SerializeToNode(record.Addresses.Select(address => address.ToString())),
         };
-
-    /// <summary>The labels by key. If a peer has several labels with one key, the last one is used.</summary>
-    private static Dictionary<string, string> Labels(IReadOnlyList<string> meta)
-    {
-        var labels = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var label in meta)
-        {
-            var pair = label.Split('=', 2);
-            labels[pair[0]] = pair.Length > 1 ? pair[1] : "";
-        }
-
-        return labels;
-    }
 }

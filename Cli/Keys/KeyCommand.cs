@@ -69,9 +69,7 @@ internal static class KeyCommand
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
-            var bytes = parsed.GetValue(value) is { } text
-                ? Encoding.UTF8.GetBytes(text)
-                : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
+            var bytes = await StandardInput.ReadUnlessGivenAsync(parsed.GetValue(value), stop).ConfigureAwait(false);
             var options = new PutOptions
             {
                 TimeToLive = parsed.GetValue(time),

@@ -30,6 +30,18 @@ internal static class SymbolValues
             ? throw new UsageException($"<{argument.Name}> takes numbers with spaces between them and without commas, not '{text}'.")
             : Read(argument, argument.ValueType, $"<{argument.Name}>", null, text);
 
+    /// <summary>Splits texts of the form <c>name=value</c>. The last value of a name counts, and a name alone has an empty one.</summary>
+    public static Dictionary<string, string> Pairs(IEnumerable<string> texts)
+    {
+        var pairs = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var parts in texts.Select(static text => text.Split('=', 2)))
+        {
+            pairs[parts[0]] = parts.Length > 1 ? parts[1] : "";
+        }
+
+        return pairs;
+    }
+
     private static string Read(Symbol symbol, Type type, string name, string? placeholder, string text)
     {
         type = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;

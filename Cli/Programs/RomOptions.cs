@@ -152,7 +152,7 @@ internal sealed class RomOptions
                 Grants(parsed) is not { } names || session is null ? []
                 : names.Contains("all") ? session.Granted
                 : [.. names.Select(static name => name.Split('.', '=')[0]).Distinct()],
-            Environment = Variables(parsed.GetValue(_environment) ?? []),
+            Environment = SymbolValues.Pairs(parsed.GetValue(_environment) ?? []),
         };
 
     private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
@@ -217,18 +217,5 @@ internal sealed class RomOptions
                 result.AddError($"--env must be NAME=value, not '{token.Value}'.");
             }
         }
-    }
-
-    /// <summary>The last value of a name counts.</summary>
-    private static Dictionary<string, string> Variables(string[] entries)
-    {
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var entry in entries)
-        {
-            var at = entry.IndexOf('=', StringComparison.Ordinal);
-            variables[entry[..at]] = entry[(at + 1)..];
-        }
-
-        return variables;
     }
 }

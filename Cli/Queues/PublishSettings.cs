@@ -84,18 +84,6 @@ internal sealed class PublishSettings
             TimeToLive = parsed.GetValue(_timeToLive),
             Priority = parsed.GetValue(_priority),
             Group = parsed.GetValue(_group),
-            Headers = Split(parsed.GetValue(_headers)!),
+            Headers = SymbolValues.Pairs(parsed.GetValue(_headers)!),
         };
-
-    private static Dictionary<string, string> Split(string[] texts)
-    {
-        var headers = new Dictionary<string, string>();
-        foreach (var text in texts)
-        {
-            var name = text[..text.IndexOf('=', StringComparison.Ordinal)];
-            headers[name] = text[(name.Length + 1)..];
-        }
-
-        return headers;
-    }
 }

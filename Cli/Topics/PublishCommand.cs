@@ -1,8 +1,6 @@
 using System.CommandLine;
-using System.Text;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
-using Wetware.Client;
 
 namespace Wetware.Cli.Topics;
 
@@ -37,15 +35,17 @@ internal static class PublishCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var name = parsed.GetValue(topic)!;
-                var published = await RunAsync(
-                        connect.Read(parsed),
-                        name,
-                        parsed.GetValue(message),
-                        parsed.GetValue(lines),
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                var (connector, name, published) = (connect.Read(parsed), parsed.GetValue(topic)!, 0L);
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var values = InputLines.ValuesAsync(parsed.GetValue(message), parsed.GetValue(lines), cancellationToken);
+                await foreach (var value in values.ConfigureAwait(false))
+                {
+                    await RequestTimeout
+                        .WithinAsync(connector.Timeout, stop => client.Session.Topics.PublishAsync(name, value, stop), cancellationToken)
+                        .ConfigureAwait(false);
+                    published++;
+                }
+
                 line.Print(parsed, new { topic = name, published });
             }
         );
@@ -53,56 +53,4 @@ internal static class PublishCommand
     }
 
     internal static Argument<string> Topic() => new("topic") { Description = "The topic: 1 to 255 bytes without control characters." };
-
-    /// <returns>The number of messages.</returns>
-    private static async Task<long> RunAsync(
-        Connector connector,
-        string topic,
-        string? message,
-        bool lines,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        if (lines)
-        {
-            var count = 0L;
-            await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
-            {
-                await PublishAsync(connector, client, topic, line, cancellationToken).ConfigureAwait(false);
-                count++;
-            }
-
-            return count;
-        }
-
-        await PublishAsync(
-                connector,
-                client,
-                topic,
-                message is null
-                    ? await StandardInput.ReadAllAsync(cancellationToken).ConfigureAwait(false)
-                    : Encoding.UTF8.GetBytes(message),
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return 1;
-    }
-
-    private static Task<bool> PublishAsync(
-        Connector connector,
-        WetwareClient client,
-        string topic,
-        byte[] message,
-        CancellationToken cancellationToken
-    ) =>
-        RequestTimeout.WithinAsync(
-            connector.Timeout,
-            async stop =>
-            {
-                await client.Session.Topics.PublishAsync(topic, message, stop).ConfigureAwait(false);
-                return true;
-            },
-            cancellationToken
-        );
 }
