@@ -9,15 +9,10 @@ internal static class Self
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
     {
         var host = Environment.ProcessPath ?? throw new InvalidOperationException("the path of this process is unknown");
-        var start = new ProcessStartInfo(host) { UseShellExecute = false };
+        var start = new ProcessStartInfo(host, arguments) { UseShellExecute = false };
         if (Path.GetFileNameWithoutExtension(host).Equals("dotnet", StringComparison.OrdinalIgnoreCase))
         {
-            start.ArgumentList.Add(typeof(Self).Assembly.Location);
-        }
-
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
+            start.ArgumentList.Insert(0, typeof(Self).Assembly.Location);
         }
 
         // With the user's WW_JOIN, a node of the demo would join a real cluster.

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Wetware.Cli.Connections;
+using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 
@@ -20,14 +21,13 @@ internal static class WhoAmICommand
         {
             json,
         };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(json), cancellationToken));
-        return command;
+        return ConnectOptions.ConnectedWithExitCode(command, (parsed, client, _, _) =>
+            Task.FromResult(Print(client, parsed.GetValue(json)))
+        );
     }
 
-    private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
+    private static int Print(WetwareClient client, bool json)
     {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var account = client.Session.Account;
         // With this address, commands accept no other node.
         var address = Endpoints.ToPeer(client.Address, client.Session.Peer);

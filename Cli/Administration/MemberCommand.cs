@@ -25,11 +25,11 @@ internal static class MemberCommand
             OfOne(
                 "remove",
                 "Remove a member, whether it is running or not. It returns only after 'ww member add', or with an empty data folder.",
-                RemoveAsync
+                static members => members.RemoveAsync
             ),
             Replace(),
-            OfOne("promote", "Make a learner a voter once it has caught up.", PromoteAsync),
-            OfOne("transfer", "Make a voter the leader.", TransferAsync),
+            OfOne("promote", "Make a learner a voter once it has caught up.", static members => members.PromoteAsync),
+            OfOne("transfer", "Make a voter the leader.", static members => members.TransferAsync),
         };
 
     private static Command List()
@@ -127,7 +127,7 @@ internal static class MemberCommand
         });
     }
 
-    private static Command OfOne(string name, string description, Func<MemberClient, NodeId, TimeSpan, CancellationToken, Task> order)
+    private static Command OfOne(string name, string description, Func<MemberClient, Func<NodeId, TimeSpan, CancellationToken, Task>> order)
     {
         var member = new Argument<string>("member") { Description = Named };
         var command = new Command(name, description) { member };
@@ -136,19 +136,10 @@ internal static class MemberCommand
         {
             var members = await client.ListAsync(stop).ConfigureAwait(false);
             var found = MemberDisplay.Find(members, parsed.GetValue(member)!);
-            await order(client, found.Node, timeout, stop).ConfigureAwait(false);
+            await order(client)(found.Node, timeout, stop).ConfigureAwait(false);
             result.Print(parsed, MemberText.Ids(found));
         });
     }
-
-    private static Task RemoveAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
-        client.RemoveAsync(member, timeout, stop);
-
-    private static Task PromoteAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
-        client.PromoteAsync(member, timeout, stop);
-
-    private static Task TransferAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
-        client.TransferAsync(member, timeout, stop);
 
     private static Command WithClient(Command command, Func<ParseResult, MemberClient, TimeSpan, CancellationToken, Task> run) =>
         ConnectOptions.Connected(command, (parsed, client, timeout, stop) => run(parsed, client.Session.Members, timeout, stop));

@@ -67,10 +67,7 @@ internal sealed class CrawlSources
         }
 
         var path = parsed.GetValue(_list);
-        await using var input =
-            path is null ? Stream.Null
-            : path == "-" ? StandardInput.Open()
-            : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        await using var input = path is null ? Stream.Null : StandardInput.Open(path);
         var list = new UrlList(path is "-" or null ? "the input" : path, static line => Console.Error.WriteLine($"ww: {line}"))
         {
             Column = parsed.GetValue(_column),

@@ -91,7 +91,7 @@ internal sealed class ResultsCommand
                             results = status.Results,
                         }
                     )
-                    : $"{status.Id, 4}  {status.State, -9}  {status.Results} of {status.Found}  {string.Join(' ', status.Seeds)}"
+                    : CrawlText.Line(status)
             );
         }
     }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Protocol;
@@ -17,17 +18,14 @@ internal static class StatusCommand
     {
         var json = SharedOptions.Json();
         var command = new Command("status", "Show a node's view of consensus: leader, term, indexes, digest, members.") { json };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(json), cancellationToken));
-        return command;
+        return ConnectOptions.ConnectedWithExitCode(command, (parsed, client, timeout, stop) =>
+            RunAsync(client, timeout, parsed.GetValue(json), stop)
+        );
     }
 
-    private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(WetwareClient client, TimeSpan timeout, bool json, CancellationToken cancellationToken)
     {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var groups = await RequestTimeout
-            .WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken)
-            .ConfigureAwait(false);
+        var groups = await RequestTimeout.WithinAsync(timeout, client.Session.StatusAsync, cancellationToken).ConfigureAwait(false);
         foreach (var group in groups)
         {
             if (json)

@@ -78,11 +78,7 @@ internal static class ExecCommand
             return await run.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
         }
 
-        var records = new List<ClusterRecord>();
-        await foreach (var record in client.Session.QueryAsync(query, cancellationToken).ConfigureAwait(false))
-        {
-            records.Add(record);
-        }
+        var records = await client.Session.QueryAsync(query, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
 
         if (records.Count == 0)
         {

@@ -37,11 +37,6 @@ internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string
         return ValueTask.CompletedTask;
     }
 
-    public override void Flush()
-    {
-        // A line is written when it is complete.
-    }
-
     protected override void Dispose(bool disposing)
     {
         if (disposing && _line.Length > 0)

@@ -54,7 +54,7 @@ internal static class QueuePeekCommand
             var start = parsed.GetValue(since) is { } time ? QueuePosition.Since(time) : QueuePosition.At(parsed.GetValue(from));
             if (!parsed.GetValue(follow) && parsed.GetValue(readerName) is null && parsed.GetValue(from) == 0)
             {
-                await PrintAsync(ScanAsync(all, start, deadOnly: false, timeout, stop), parsed.GetValue(count), text).ConfigureAwait(false);
+                await PrintAsync(ScanAsync(all, start, timeout, stop), parsed.GetValue(count), text).ConfigureAwait(false);
                 return;
             }
 
@@ -78,7 +78,6 @@ internal static class QueuePeekCommand
     internal static async IAsyncEnumerable<ScannedMessage> ScanAsync(
         PartitionedQueue queue,
         QueuePosition start,
-        bool deadOnly,
         TimeSpan timeout,
         [EnumeratorCancellation] CancellationToken stop
     )
@@ -88,7 +87,7 @@ internal static class QueuePeekCommand
             var first = await partition.OffsetOfAsync(start, stop).ConfigureAwait(false);
             await foreach (
                 var message in RequestTimeout
-                    .WithinAsync(timeout, limit => partition.ScanAsync(first, deadOnly, limit), stop)
+                    .WithinAsync(timeout, limit => partition.ScanAsync(first, deadOnly: false, limit), stop)
                     .ConfigureAwait(false)
             )
             {

@@ -1,6 +1,7 @@
 using System.Diagnostics.Tracing;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Wetware.Host.Net;
 
 namespace Wetware.Cli.Start;
 
@@ -9,8 +10,7 @@ namespace Wetware.Cli.Start;
 /// </summary>
 internal sealed class ExportErrorListener(ILogger logger) : EventListener
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMinutes(1);
-    private long _loggedAt;
+    private readonly LogThrottle _throttle = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
 
     protected override void OnEventSourceCreated(EventSource eventSource)
     {
@@ -22,13 +22,7 @@ internal sealed class ExportErrorListener(ILogger logger) : EventListener
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        var last = Interlocked.Read(ref _loggedAt);
-        if (last != 0 && TimeProvider.System.GetElapsedTime(last) < s_pause)
-        {
-            return;
-        }
-
-        if (Interlocked.CompareExchange(ref _loggedAt, TimeProvider.System.GetTimestamp(), last) == last)
+        if (_throttle.TryTake(out _))
         {
             var text = string.Format(CultureInfo.InvariantCulture, eventData.Message ?? "{0}", [.. eventData.Payload ?? []]);
             // The rest is a stack trace.

@@ -14,7 +14,7 @@ internal static class SubscribeCommand
 
     public static Command Create()
     {
-        var topic = PublishCommand.Topic();
+        var name = PublishCommand.Topic();
         var hex = new Option<bool>("--hex") { Description = "Print messages in hexadecimal." };
         var count = new Option<ulong>("--count", "-n")
         {
@@ -24,75 +24,55 @@ internal static class SubscribeCommand
         var json = SharedOptions.Json();
         var command = new Command("subscribe", "Print the messages that are published to a topic from now on, one per line.")
         {
-            topic,
+            name,
             hex,
             count,
             json,
         };
         command.Aliases.Add("sub");
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                RunAsync(
-                    connect.Read(parsed),
-                    parsed.GetValue(topic)!,
-                    parsed.GetValue(hex),
-                    parsed.GetValue(count),
-                    parsed.GetValue(json),
-                    cancellationToken
-                )
-        );
-        return command;
-    }
-
-    private static async Task<int> RunAsync(
-        Connector connector,
-        string topic,
-        bool hex,
-        ulong count,
-        bool json,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var seen = 0ul;
-        return await Failover.RunAsync(client, PrintAsync, cancellationToken).ConfigureAwait(false);
-
-        async Task<int> PrintAsync()
+        return ConnectOptions.ConnectedWithExitCode(command, async (parsed, client, timeout, cancellationToken) =>
         {
-            using var subscription = await RequestTimeout
-                .WithinAsync(connector.Timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
-                .ConfigureAwait(false);
-            await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
-            await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
+            var (topic, seen) = (parsed.GetValue(name)!, 0ul);
+            return await Failover.RunAsync(client, PrintAsync, cancellationToken).ConfigureAwait(false);
+
+            async Task<int> PrintAsync()
             {
-                if (message.Lost > 0)
+                using var subscription = await RequestTimeout
+                    .WithinAsync(timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
+                    .ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
+                await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
                 {
-                    await Console
-                        .Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped")
-                        .ConfigureAwait(false);
+                    if (message.Lost > 0)
+                    {
+                        await Console
+                            .Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped")
+                            .ConfigureAwait(false);
+                    }
+
+                    var text = parsed.GetValue(hex)
+                        ? Convert.ToHexStringLower(message.Data.Span)
+                        : Encoding.UTF8.GetString(message.Data.Span);
+                    ProgramOutput.WriteLine(
+                        parsed.GetValue(json)
+                            ? JsonSerializer.Serialize(
+                                new
+                                {
+                                    topic,
+                                    message = text,
+                                    lost = message.Lost,
+                                }
+                            )
+                            : text
+                    );
+                    if (++seen == parsed.GetValue(count))
+                    {
+                        return ExitCode.Success;
+                    }
                 }
 
-                var text = hex ? Convert.ToHexStringLower(message.Data.Span) : Encoding.UTF8.GetString(message.Data.Span);
-                ProgramOutput.WriteLine(
-                    json
-                        ? JsonSerializer.Serialize(
-                            new
-                            {
-                                topic,
-                                message = text,
-                                lost = message.Lost,
-                            }
-                        )
-                        : text
-                );
-                if (++seen == count)
-                {
-                    return ExitCode.Success;
-                }
+                throw new WetwareException("the node has ended the subscription");
             }
-
-            throw new WetwareException("the node has ended the subscription");
-        }
+        });
     }
 }
