@@ -69,7 +69,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         Invariant.Check(stored.LatestSnapshot is not null);
         for (var stuck = LogIndex.Zero; ; )
         {
-            var (group, members) = (Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads), MembersOf(stored.LatestSnapshot));
+            var (group, members) = (
+                Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads),
+                MemberDirectory.TrackChanges(stored.LatestSnapshot.Metadata)
+            );
             try
             {
                 if (stuck != LogIndex.Zero)
@@ -149,21 +152,5 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                 (Last, Term) = (entry.Index, entry.Term);
             }
         }
-    }
-
-    /// <summary>Creates a node that only tracks the configuration.</summary>
-    private static RawNode MembersOf(Snapshot snapshot)
-    {
-        var storage = new MemoryStorage();
-        storage.Install(new Snapshot(snapshot.Metadata, default));
-        return new RawNode(
-            new RaftConfig
-            {
-                Id = new NodeId(1),
-                Storage = storage,
-                Seed = 1,
-                Applied = snapshot.Metadata.Index,
-            }
-        );
     }
 }

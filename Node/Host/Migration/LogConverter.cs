@@ -43,25 +43,9 @@ internal sealed class LogConverter
         return old.Group.LatestSnapshot is { } snapshot && new LogConverter(old, log, logger, stop).Write(snapshot.Metadata, members);
     }
 
-    /// <summary>Creates a node that only tracks the configuration.</summary>
-    private static RawNode Track(SnapshotMetadata start)
-    {
-        var storage = new MemoryStorage();
-        storage.Install(new Snapshot(start, default));
-        return new(
-            new RaftConfig
-            {
-                Id = new NodeId(1),
-                Storage = storage,
-                Seed = 1,
-                Applied = start.Index,
-            }
-        );
-    }
-
     private bool Write(SnapshotMetadata start, List<MemberInfo> members)
     {
-        var (stored, config, term) = (_old.Group, Track(start), start.Term);
+        var (stored, config, term) = (_old.Group, MemberDirectory.TrackChanges(start), start.Term);
         var self = _old.Self;
         var isAlone =
             members is [var only] && only.Node == self && stored.FindConfChange(start.Index.Next, stored.LastIndex.Next) > stored.LastIndex;

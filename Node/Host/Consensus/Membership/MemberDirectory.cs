@@ -70,6 +70,22 @@ internal sealed class MemberDirectory
 
     public void Set(MemberInfo member) => _members[member.Node] = member;
 
+    /// <summary>Creates a core that only applies the configuration changes after a snapshot, for a log that is read offline.</summary>
+    public static RawNode TrackChanges(SnapshotMetadata start)
+    {
+        var storage = new MemoryStorage();
+        storage.Install(new Snapshot(start, default));
+        return new RawNode(
+            new RaftConfig
+            {
+                Id = new NodeId(1),
+                Storage = storage,
+                Seed = 1,
+                Applied = start.Index,
+            }
+        );
+    }
+
     /// <summary>Applies a committed configuration change to a core, and to this directory.</summary>
     public void Apply(in Entry entry, RawNode node)
     {
