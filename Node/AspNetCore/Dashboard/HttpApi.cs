@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
+using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Core;
 using Wetware.Host;
@@ -165,16 +166,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
 
     /// <summary>The status for a failure; null for a bug, which the web server logs.</summary>
     private static int? StatusOf(Exception failure) =>
-        failure switch
-        {
-            BadHttpRequestException bad => bad.StatusCode,
-            WetwareException { Reason: FailureReason.Invalid } => StatusCodes.Status400BadRequest,
-            WetwareException { Reason: FailureReason.Denied } => StatusCodes.Status403Forbidden,
-            WetwareException { Reason: FailureReason.NotFound } => StatusCodes.Status404NotFound,
-            WetwareException { Reason: FailureReason.Conflict } => StatusCodes.Status409Conflict,
-            WetwareException { Reason: FailureReason.TooLarge } => StatusCodes.Status413PayloadTooLarge,
-            WetwareException { Reason: FailureReason.Exhausted } => StatusCodes.Status429TooManyRequests,
-            WetwareException or OperationCanceledException => StatusCodes.Status503ServiceUnavailable,
-            _ => null,
-        };
+        failure is OperationCanceledException or WetwareException { Reason: FailureReason.Unsupported }
+            ? StatusCodes.Status503ServiceUnavailable
+            : Problem.Of(failure)?.Status;
 }
