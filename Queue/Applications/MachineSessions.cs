@@ -10,7 +10,7 @@ internal static class MachineSessions
     {
         output.Write(sessions.NextId);
         output.Write(sessions.Count);
-        for (var session = sessions.Oldest; session is not null; session = session.Newer)
+        foreach (var session in sessions.All)
         {
             output.Write(session.Id);
             output.Write(session.LastUsed);

@@ -22,9 +22,10 @@ internal sealed class CommandSession(ulong id, uint account)
 
     /// <summary>The replicated time of the latest command.</summary>
     public ulong LastUsed;
-    public CommandSession? Older;
-    public CommandSession? Newer;
     private ulong _hash;
+
+    /// <summary>Its place in the order of use. It is reused, so that a command allocates nothing.</summary>
+    public LinkedListNode<CommandSession> Node => field ??= new(this);
 
     /// <summary>Updates the session's part of the digest and returns the change of the digest.</summary>
     public ulong Seal()

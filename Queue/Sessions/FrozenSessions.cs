@@ -8,19 +8,7 @@ internal sealed class FrozenSessions(SessionTable sessions, Arena replies)
     public readonly ulong NextId = sessions.NextId;
 
     /// <summary>All sessions, the longest idle first.</summary>
-    public readonly FrozenSession[] All = Copy(sessions);
+    public readonly FrozenSession[] All = [.. sessions.All.Select(static session => new FrozenSession(session))];
 
     public ReadOnlySpan<byte> Reply(in FrozenSession session, int place) => replies.Read(session.Replies[place]);
-
-    private static FrozenSession[] Copy(SessionTable sessions)
-    {
-        var copies = new FrozenSession[sessions.Count];
-        var i = 0;
-        for (var session = sessions.Oldest; session is not null; session = session.Newer)
-        {
-            copies[i++] = new FrozenSession(session);
-        }
-
-        return copies;
-    }
 }

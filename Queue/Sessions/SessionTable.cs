@@ -9,7 +9,7 @@ namespace Wetware.Queue.Sessions;
 /// executed once, and its reply is stored for retries. A session ends when it has been idle for too long. If there are too many sessions,
 /// the one that was idle longest ends. If there are too many bytes of replies, that happens in the account with the most.
 /// Commands of an ended session are rejected.
-/// Invariant: the list from <c>_oldest</c> to <c>_newest</c> is ordered by last use.
+/// Invariant: <c>_byUse</c> is ordered by last use.
 /// </summary>
 internal sealed class SessionTable
 {
@@ -18,8 +18,7 @@ internal sealed class SessionTable
     private readonly Dictionary<ulong, CommandSession> _byId = [];
     private readonly Arena _replies = new();
     private readonly PageOwner _owner = new();
-    private CommandSession? _oldest;
-    private CommandSession? _newest;
+    private readonly LinkedList<CommandSession> _byUse = [];
     private ulong _hashSum;
 
     /// <summary>The number of the next session. Numbers start at 1.</summary>
@@ -38,7 +37,8 @@ internal sealed class SessionTable
     /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Their hashes are local.</summary>
     public int IncompleteReplies { get; private set; }
 
-    public CommandSession? Oldest => _oldest;
+    /// <summary>All sessions, the longest idle first.</summary>
+    public IEnumerable<CommandSession> All => _byUse;
 
     /// <summary>Opens a session.</summary>
     /// <param name="clock">The replicated time.</param>
@@ -52,7 +52,7 @@ internal sealed class SessionTable
         EndOldestOf(account);
         if (_byId.Count == QueueLimits.SessionsMax)
         {
-            End(_oldest!);
+            End(_byUse.First!.Value);
         }
 
         var id = secret == 0 ? NextId++ : (secret & ~CounterMask) | (NextId++ & CounterMask);
@@ -61,11 +61,7 @@ internal sealed class SessionTable
             id = NextId++;
         }
 
-        var session = new CommandSession(id, account) { LastUsed = clock };
-        _byId.Add(session.Id, session);
-        Append(session);
-        _hashSum += session.Seal();
-        return session;
+        return Restore(id, clock, account);
     }
 
     public bool Close(ulong id)
@@ -82,9 +78,9 @@ internal sealed class SessionTable
     /// <summary>Ends the sessions that have been idle for too long.</summary>
     public void Expire(ulong clock)
     {
-        while (_oldest is not null && _oldest.LastUsed + QueueLimits.SessionIdleMilliseconds <= clock)
+        while (_byUse.First?.Value is { } oldest && oldest.LastUsed + QueueLimits.SessionIdleMilliseconds <= clock)
         {
-            End(_oldest);
+            End(oldest);
         }
     }
 
@@ -159,11 +155,11 @@ internal sealed class SessionTable
     {
         CommandSession? first = null;
         var count = 0;
-        for (var session = account == 0 ? null : _oldest; session is not null; session = session.Newer)
+        for (var node = account == 0 ? null : _byUse.First; node is not null; node = node.Next)
         {
-            if (session.Account == account)
+            if (node.Value.Account == account)
             {
-                first ??= session;
+                first ??= node.Value;
                 count++;
             }
         }
@@ -179,16 +175,16 @@ internal sealed class SessionTable
     private void EndOfLargestAccount()
     {
         var (totals, largest, most) = (new Dictionary<uint, long>(), 0u, 0L);
-        for (var session = _oldest; session is not null; session = session.Newer)
+        foreach (var session in _byUse)
         {
             var total = totals[session.Account] = totals.GetValueOrDefault(session.Account) + session.Replies.Sum(static one => one.Length);
             (largest, most) = total > most ? (session.Account, total) : (largest, most);
         }
 
         Invariant.Check(most > 0);
-        for (var next = _oldest; next is { } session && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax; )
+        for (var next = _byUse.First; next?.Value is { } session && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax; )
         {
-            next = session.Newer;
+            next = next.Next;
             if (session.Account == largest)
             {
                 End(session);
@@ -223,43 +219,14 @@ internal sealed class SessionTable
 
     private void Append(CommandSession session)
     {
-        _hashSum += Link(_newest, session);
-        session.Older = _newest;
-        session.Newer = null;
-        if (_newest is null)
-        {
-            _oldest = session;
-        }
-        else
-        {
-            _newest.Newer = session;
-        }
-
-        _newest = session;
+        _hashSum += Link(_byUse.Last?.Value, session);
+        _byUse.AddLast(session.Node);
     }
 
     private void Unlink(CommandSession session)
     {
-        _hashSum += Link(session.Older, session.Newer) - Link(session.Older, session) - Link(session, session.Newer);
-        if (session.Older is null)
-        {
-            _oldest = session.Newer;
-        }
-        else
-        {
-            session.Older.Newer = session.Newer;
-        }
-
-        if (session.Newer is null)
-        {
-            _newest = session.Older;
-        }
-        else
-        {
-            session.Newer.Older = session.Older;
-        }
-
-        session.Older = null;
-        session.Newer = null;
+        var (older, newer) = (session.Node.Previous?.Value, session.Node.Next?.Value);
+        _hashSum += Link(older, newer) - Link(older, session) - Link(session, newer);
+        _byUse.Remove(session.Node);
     }
 }
