@@ -9,7 +9,12 @@ internal readonly ref struct CommandReader
 {
     private readonly Wire.Command.Reader _raw;
 
-    private CommandReader(Wire.Command.Reader raw, ReadOnlySpan<byte> name, OperationsReader operations, QueueOptions options = default)
+    private CommandReader(
+        Wire.Command.Reader raw,
+        ReadOnlySpan<byte> name,
+        StructListReader<Wire.Operation.Reader> operations,
+        QueueOptions options = default
+    )
     {
         _raw = raw;
         Name = name;
@@ -31,7 +36,7 @@ internal readonly ref struct CommandReader
 
     public QueueOptions Options { get; }
 
-    public OperationsReader Operations { get; }
+    public StructListReader<Wire.Operation.Reader> Operations { get; }
 
     public QueueId LeaseQueue => new(_raw.Lease.Queue);
 
@@ -67,7 +72,7 @@ internal readonly ref struct CommandReader
         return raw.Which switch
         {
             Wire.Command.Which.CreateQueue => new CommandReader(raw, raw.CreateQueue.Name.Utf8, default, ReadOptions(raw.CreateQueue)),
-            Wire.Command.Which.Transact => new CommandReader(raw, default, new OperationsReader(raw.Transact)),
+            Wire.Command.Which.Transact => new CommandReader(raw, default, raw.Transact),
             _ => new CommandReader(raw, default, default),
         };
     }

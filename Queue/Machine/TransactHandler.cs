@@ -4,6 +4,7 @@ using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Keys;
 using Wetware.Queue.Sessions;
+using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Machine;
 
@@ -22,7 +23,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     /// <summary>Performs all operations, or none. Then the reply names the one that failed.</summary>
     /// <param name="operations">The operations.</param>
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
-    public void Transact(OperationsReader operations, uint account)
+    public void Transact(StructListReader<Wire.Operation.Reader> operations, uint account)
     {
         _keys.Begin(account);
         _hasKeys = false;
@@ -38,18 +39,19 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         reply.BeginOutcomes(operations.Count, state.Clock);
         for (var i = 0; i < operations.Count; i++)
         {
-            var outcome = Perform(operations[i], out var offset);
+            var operation = new OperationReader(operations[i]);
+            var outcome = Perform(operation, out var offset);
             reply.Outcome(i, outcome, offset);
             if (_hasKeys)
             {
-                state.Queues.Find(operations[i].Queue)?.IsUsedWithKeys = true;
+                state.Queues.Find(operation.Queue)?.IsUsedWithKeys = true;
             }
         }
 
         reply.Finish();
     }
 
-    private QueueStatus CheckAll(OperationsReader operations, out int failed)
+    private QueueStatus CheckAll(StructListReader<Wire.Operation.Reader> operations, out int failed)
     {
         failed = 0;
         if (operations.Count > QueueLimits.OperationsMax)
@@ -63,7 +65,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         {
             for (; failed < operations.Count; failed++)
             {
-                var status = Check(operations[failed]);
+                var status = Check(new(operations[failed]));
                 if (status != QueueStatus.Ok)
                 {
                     return status;
@@ -150,18 +152,6 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         {
             case OperationKind.Enqueue:
                 return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Clock), out offset);
-            case OperationKind.Ack:
-                _transaction.Ack(operation.Queue, operation.Token);
-                break;
-            case OperationKind.Nack:
-                _transaction.Nack(operation.Queue, operation.Token, operation.Milliseconds, operation.GivesBack, ErrorOf(operation));
-                break;
-            case OperationKind.Extend:
-                _transaction.Extend(operation.Queue, operation.Token, operation.Milliseconds);
-                break;
-            case OperationKind.Revive:
-                _transaction.Revive(operation.Queue, operation.Token.Offset);
-                break;
             case OperationKind.Put:
                 return _keys.Put(operation.Key, operation.Value, operation.TimeToLive, out offset);
             case OperationKind.Delete:
@@ -172,11 +162,35 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             case OperationKind.Expect or OperationKind.ExpectOffset:
                 break;
             default:
-                Invariant.Check(operation.Kind == OperationKind.Drop);
-                _transaction.Drop(operation.Queue, operation.Token.Offset);
+                ChangeMessage(operation);
                 break;
         }
 
         return OperationOutcome.Done;
+    }
+
+    private void ChangeMessage(in OperationReader operation)
+    {
+        var queue = state.Queues.Find(operation.Queue)!;
+        var slot = queue.Index.Find(operation.Token.Offset);
+        switch (operation.Kind)
+        {
+            case OperationKind.Ack:
+                state.Lifecycle.Ack(queue, slot);
+                break;
+            case OperationKind.Nack:
+                state.Lifecycle.Nack(queue, slot, operation.Milliseconds, operation.GivesBack, ErrorOf(operation));
+                break;
+            case OperationKind.Extend:
+                state.Lifecycle.Extend(queue, slot, operation.Milliseconds);
+                break;
+            case OperationKind.Revive:
+                state.Lifecycle.Revive(queue, slot);
+                break;
+            default:
+                Invariant.Check(operation.Kind == OperationKind.Drop);
+                state.Lifecycle.Drop(queue, slot);
+                break;
+        }
     }
 }

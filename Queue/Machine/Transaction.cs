@@ -171,36 +171,6 @@ internal sealed class Transaction(QueueState state)
         return OperationOutcome.Done;
     }
 
-    public void Ack(QueueId id, LeaseToken token)
-    {
-        var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Ack(queue, queue.Index.Find(token.Offset));
-    }
-
-    public void Nack(QueueId id, LeaseToken token, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
-    {
-        var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack, error);
-    }
-
-    public void Extend(QueueId id, LeaseToken token, ulong visibility)
-    {
-        var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Extend(queue, queue.Index.Find(token.Offset), visibility);
-    }
-
-    public void Revive(QueueId id, ulong offset)
-    {
-        var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Revive(queue, queue.Index.Find(offset));
-    }
-
-    public void Drop(QueueId id, ulong offset)
-    {
-        var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Drop(queue, queue.Index.Find(offset));
-    }
-
     private static bool LimitReached(LiveQueue queue, bool hasKey, ulong group) =>
         (hasKey || queue.Lanes is null)
         && ((queue.Options.AcceptedMax > 0 && queue.Counted >= queue.Options.AcceptedMax) || queue.Lanes?.Accepts(group) == false);
