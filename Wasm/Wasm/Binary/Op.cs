@@ -42,11 +42,6 @@ internal static class Op
     public const int TableGet = 0x25;
     public const int TableSet = 0x26;
     public const int I32Load = 0x28;
-    public const int I64Load = 0x29;
-    public const int F32Load = 0x2a;
-    public const int F64Load = 0x2b;
-    public const int I32Load8S = 0x2c;
-    public const int I64Load32U = 0x35;
     public const int I32Store = 0x36;
     public const int I64Store32 = 0x3e;
     public const int MemorySize = 0x3f;

@@ -51,7 +51,7 @@ internal sealed class DelegateShape
     /// <exception cref="ArgumentException">A parameter or result has no corresponding WebAssembly type.</exception>
     public static DelegateShape Of(Type delegateType) => Known.GetOrAdd(delegateType, static type => new DelegateShape(type));
 
-    private static ValType ValueType(Type type) =>
+    public static ValType ValueType(Type type) =>
         type == typeof(int) || type == typeof(uint) ? ValType.I32
         : type == typeof(long) || type == typeof(ulong) ? ValType.I64
         : type == typeof(float) ? ValType.F32

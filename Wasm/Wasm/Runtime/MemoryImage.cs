@@ -1,5 +1,5 @@
-using System.Runtime.ConstrainedExecution;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Runtime;
@@ -9,27 +9,26 @@ namespace Wetware.Wasm.Runtime;
 /// page is copied at an instance's first write to it. Created once per module. Only Linux has such files; on other systems, the segments
 /// are copied.
 /// </summary>
-internal sealed unsafe partial class MemoryImage : CriticalFinalizerObject
+internal sealed partial class MemoryImage
 {
     // Copying a page makes the system allocate it, which costs as much as mapping the image once.
     private const long DataBytesMin = 4 << 10;
 
     private const uint CloseOnExec = 1;
 
-    private readonly int _file;
+    private readonly SafeFileHandle _file;
 
-    private MemoryImage(int file, nuint bytes)
+    private MemoryImage(SafeFileHandle file, nuint bytes)
     {
         _file = file;
         Bytes = bytes;
     }
 
-    ~MemoryImage() => _ = Close(_file);
-
     /// <summary>The size of the image in bytes, from the start of the memory, in whole pages of the machine.</summary>
     public nuint Bytes { get; }
 
-    public int File => _file;
+    /// <summary>The descriptor. It is open as long as the image is reachable.</summary>
+    public int File => (int)_file.DangerousGetHandle();
 
     /// <summary>
     /// Creates the image of a module. Null if the data is small, if the memory or an address is known only at instantiation, or if the
@@ -51,8 +50,22 @@ internal sealed unsafe partial class MemoryImage : CriticalFinalizerObject
         }
 
         Core.Invariant.Check(bytes >= end && bytes <= (ulong)module.Memories[0].Minimum * Memory.PageBytes);
-        var image = new MemoryImage(file, bytes);
-        return Truncate(file, (nint)bytes) == 0 && Write(file, module) ? image : null;
+        var handle = new SafeFileHandle(file, ownsHandle: true);
+        try
+        {
+            RandomAccess.SetLength(handle, (long)bytes);
+            foreach (var segment in module.Data.Where(static segment => segment.Mode == SegmentMode.Active))
+            {
+                RandomAccess.Write(handle, segment.Bytes.Span, (uint)segment.Start.Bits);
+            }
+
+            return new MemoryImage(handle, bytes);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+        {
+            handle.Dispose();
+            return null;
+        }
     }
 
     /// <summary>The end of the last segment; null if some may not fit, or if an image is not worthwhile.</summary>
@@ -78,51 +91,7 @@ internal sealed unsafe partial class MemoryImage : CriticalFinalizerObject
         return sum >= DataBytesMin && end <= (ulong)module.Memories[0].Minimum * Memory.PageBytes ? end : null;
     }
 
-    private static bool Write(int file, ModuleDefinition module)
-    {
-        foreach (var segment in module.Data)
-        {
-            if (segment.Mode != SegmentMode.Active)
-            {
-                continue;
-            }
-
-            var left = segment.Bytes.Span;
-            var at = (nint)(uint)segment.Start.Bits;
-            while (!left.IsEmpty)
-            {
-                nint written;
-                fixed (byte* from = left)
-                {
-                    written = WriteAt(file, from, (nuint)left.Length, at);
-                }
-
-                if (written <= 0)
-                {
-                    return false;
-                }
-
-                left = left[(int)written..];
-                at += written;
-            }
-        }
-
-        return true;
-    }
-
     [LibraryImport("libc", EntryPoint = "memfd_create", StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Create(string name, uint flags);
-
-    [LibraryImport("libc", EntryPoint = "ftruncate")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Truncate(int file, nint length);
-
-    [LibraryImport("libc", EntryPoint = "pwrite")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial nint WriteAt(int file, byte* from, nuint count, nint offset);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Close(int file);
 }

@@ -1,6 +1,6 @@
 using System.Reflection;
-using System.Runtime.Intrinsics;
 using Wetware.Wasm.Binary;
+using Wetware.Wasm.Runtime;
 using Wetware.Wasm.Runtime.Simd;
 
 namespace Wetware.Wasm.Validation;
@@ -61,15 +61,9 @@ internal static class SimdSignatures
     {
         var parameters = method.GetParameters();
         var lanes = parameters.Any(static parameter => parameter.Name == "lane") ? simd.Lanes : 0;
-        var types = parameters.Where(static parameter => parameter.Name != "lane").Select(static parameter => Of(parameter.ParameterType));
-        return new SimdInstruction(method, [.. types], Of(method.ReturnType), lanes);
+        var types = parameters
+            .Where(static parameter => parameter.Name != "lane")
+            .Select(static parameter => DelegateShape.ValueType(parameter.ParameterType));
+        return new SimdInstruction(method, [.. types], DelegateShape.ValueType(method.ReturnType), lanes);
     }
-
-    private static ValType Of(Type type) =>
-        type == typeof(int) || type == typeof(uint) ? ValType.I32
-        : type == typeof(long) || type == typeof(ulong) ? ValType.I64
-        : type == typeof(float) ? ValType.F32
-        : type == typeof(double) ? ValType.F64
-        : type == typeof(Vector128<byte>) ? ValType.V128
-        : throw new InvalidOperationException($"{type} is not a WebAssembly type");
 }
