@@ -8,19 +8,6 @@ internal sealed class FunctionFrame
 {
     private const int Types = 7;
 
-    private static readonly OpCode[] SmallConstants =
-    [
-        OpCodes.Ldc_I4_0,
-        OpCodes.Ldc_I4_1,
-        OpCodes.Ldc_I4_2,
-        OpCodes.Ldc_I4_3,
-        OpCodes.Ldc_I4_4,
-        OpCodes.Ldc_I4_5,
-        OpCodes.Ldc_I4_6,
-        OpCodes.Ldc_I4_7,
-        OpCodes.Ldc_I4_8,
-    ];
-
     private readonly int _parameters;
     private readonly LocalBuilder[] _locals;
     private readonly List<LocalBuilder?> _slots = [];
@@ -65,13 +52,9 @@ internal sealed class FunctionFrame
         {
             Il.Emit(OpCodes.Stloc, _locals[index - _parameters]);
         }
-        else if (index + 1 <= byte.MaxValue)
-        {
-            Il.Emit(OpCodes.Starg_S, (byte)(index + 1));
-        }
         else
         {
-            Il.Emit(OpCodes.Starg, (short)(index + 1));
+            Il.Emit(OpCodes.Starg, index + 1);
         }
     }
 
@@ -204,21 +187,7 @@ internal sealed class FunctionFrame
         Il.Emit(OpCodes.Add);
     }
 
-    public void Int(int value)
-    {
-        if (value is >= 0 and <= 8)
-        {
-            Il.Emit(SmallConstants[value]);
-        }
-        else if (value == (sbyte)value)
-        {
-            Il.Emit(OpCodes.Ldc_I4_S, (sbyte)value);
-        }
-        else
-        {
-            Il.Emit(OpCodes.Ldc_I4, value);
-        }
-    }
+    public void Int(int value) => Il.Emit(OpCodes.Ldc_I4, value);
 
     public void Long(long value)
     {
