@@ -12,34 +12,24 @@ internal static class P256Pem
     private const string Label = "PRIVATE KEY";
     private const string EcPublicKey = "1.2.840.10045.2.1";
 
-    private static readonly Asn1Tag s_curve = new(TagClass.ContextSpecific, 0, isConstructed: true);
-    private static readonly Asn1Tag s_point = new(TagClass.ContextSpecific, 1, isConstructed: true);
+    /// <summary>Version 0, the algorithm and its curve, and the start of the key of SEC 1 with its version 1.</summary>
+    private const string BeforeScalar = "308187020100" + "301306072A8648CE3D020106082A8648CE3D030107" + "046D306B0201010420";
 
+    /// <summary>The tag [1], and the start of a bit string with an uncompressed point.</summary>
+    private const string BeforePoint = "A14403420004";
+
+    private static Asn1Tag CurveTag => new(TagClass.ContextSpecific, 0, isConstructed: true);
+    private static Asn1Tag PointTag => new(TagClass.ContextSpecific, 1, isConstructed: true);
+
+    /// <summary>All fields have fixed lengths, so the DER around the number and the point is constant.</summary>
     internal static string Write(P256Key key)
     {
-        var writer = new AsnWriter(AsnEncodingRules.DER);
-        using (writer.PushSequence())
-        {
-            writer.WriteInteger(0);
-            using (writer.PushSequence())
-            {
-                writer.WriteObjectIdentifier(EcPublicKey);
-                writer.WriteObjectIdentifier(P256.Oid);
-            }
-
-            using (writer.PushOctetString())
-            using (writer.PushSequence())
-            {
-                writer.WriteInteger(1);
-                writer.WriteOctetString(key.ExportScalar());
-                using (writer.PushSequence(s_point))
-                {
-                    writer.WriteBitString([P256.Uncompressed, .. key.Point]);
-                }
-            }
-        }
-
-        return PemEncoding.WriteString(Label, writer.Encode());
+        var scalar = key.ExportScalar();
+        Invariant.Check(scalar.Length == P256.CoordinateBytes);
+        return PemEncoding.WriteString(
+            Label,
+            [.. Convert.FromHexString(BeforeScalar), .. scalar, .. Convert.FromHexString(BeforePoint), .. key.Point]
+        );
     }
 
     /// <summary>Returns the private number, and the point if the text has it uncompressed. Blocks that are no keys are skipped.</summary>
@@ -85,13 +75,13 @@ internal static class P256Pem
         var key = new AsnReader(der, AsnEncodingRules.BER).ReadSequence();
         _ = key.ReadIntegerBytes();
         var scalar = key.ReadOctetString();
-        var named = key.HasData && key.PeekTag() == s_curve ? key.ReadSequence(s_curve).ReadObjectIdentifier() : curve;
+        var named = key.HasData && key.PeekTag() == CurveTag ? key.ReadSequence(CurveTag).ReadObjectIdentifier() : curve;
         if (named != P256.Oid || (curve ?? named) != named)
         {
             throw new FormatException(OtherCurve);
         }
 
-        var point = key.HasData ? key.ReadSequence(s_point).ReadBitString(out _) : null;
+        var point = key.HasData ? key.ReadSequence(PointTag).ReadBitString(out _) : null;
         return (scalar, point is [P256.Uncompressed, ..] ? point[1..] : null);
     }
 }

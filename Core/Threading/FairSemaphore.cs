@@ -14,7 +14,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     private readonly Dictionary<TKey, int> _holders = [];
 
     // The key that is served next comes first. Invariant: no list is empty.
-    private readonly OrderedDictionary<TKey, LinkedList<(TaskCompletionSource Admitted, long Weight)>> _waiting = [];
+    private OrderedDictionary<TKey, LinkedList<Waiter>>? _waiting;
     private long _used;
 
     public bool TryAcquire(TKey key, long weight = 1)
@@ -35,7 +35,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     /// <summary>Completes at once if there is room. Unless it is canceled, the caller must release the same weight.</summary>
     public async Task AcquireAsync(TKey key, long weight, CancellationToken cancellationToken)
     {
-        LinkedListNode<(TaskCompletionSource Admitted, long Weight)> waiter;
+        LinkedListNode<Waiter> waiter;
         lock (_lock)
         {
             if (TryAcquire(key, weight))
@@ -43,14 +43,14 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
                 return;
             }
 
-            _waiting.TryAdd(key, []);
-            waiter = _waiting[key].AddLast((new(TaskCreationOptions.RunContinuationsAsynchronously), weight));
+            (_waiting ??= []).TryAdd(key, []);
+            waiter = _waiting[key].AddLast(new Waiter(weight));
         }
 
         using var registration = cancellationToken.Register(() =>
-            _ = Withdraw(key, waiter) && waiter.Value.Admitted.TrySetCanceled(cancellationToken)
+            _ = Withdraw(key, waiter) && waiter.Value.TrySetCanceled(cancellationToken)
         );
-        await waiter.Value.Admitted.Task.ConfigureAwait(false);
+        await waiter.Value.Task.ConfigureAwait(false);
     }
 
     /// <summary>Runs a job with the weight 1.</summary>
@@ -75,14 +75,14 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
             _used -= weight;
             Invariant.Check(_used >= 0 && (--_holders[key] > 0 || _holders.Remove(key)));
             MoveToBack(key);
-            for (var at = 0; at < _waiting.Count && _used < capacity; at++)
+            for (var at = 0; at < _waiting?.Count && _used < capacity; at++)
             {
                 var (next, waiters) = _waiting.GetAt(at);
                 if (waiters.First is { } waiter && TryAcquire(next, waiter.Value.Weight))
                 {
                     Withdraw(next, waiter);
                     MoveToBack(next);
-                    waiter.Value.Admitted.SetResult();
+                    waiter.Value.SetResult();
                     at--;
                 }
             }
@@ -91,20 +91,25 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
 
     private void MoveToBack(TKey key)
     {
-        if (_waiting.Remove(key, out var waiters))
+        if (_waiting is not null && _waiting.Remove(key, out var waiters))
         {
             _waiting.Add(key, waiters);
         }
     }
 
     /// <returns>False if the waiter has been admitted.</returns>
-    private bool Withdraw(TKey key, LinkedListNode<(TaskCompletionSource, long)> waiter)
+    private bool Withdraw(TKey key, LinkedListNode<Waiter> waiter)
     {
         lock (_lock)
         {
             var own = waiter.List;
             own?.Remove(waiter);
-            return own is not null && (own.Count > 0 || _waiting.Remove(key));
+            return own is not null && (own.Count > 0 || _waiting!.Remove(key));
         }
+    }
+
+    private sealed class Waiter(long weight) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public long Weight => weight;
     }
 }

@@ -17,7 +17,8 @@ internal sealed class QueryHandler : IDisposable
     private const int ScannedMax = 64 << 10;
 
     private readonly MessageOutput _output = new(AnswerBytesFirst);
-    private readonly int[] _found = new int[QueueLimits.ScanCountMax];
+
+    private int[] Found => field ??= new int[QueueLimits.ScanCountMax];
 
     public void Dispose() => _output.Dispose();
 
@@ -199,11 +200,11 @@ internal sealed class QueryHandler : IDisposable
         {
             WriteFound(state, queue, count, next);
         }
-        catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(_found[0]))
+        catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(Found[0]))
         {
             // The messages before a damaged one are returned. The next scan starts at it, and fails.
             next = damage.Record.Offset;
-            WriteFound(state, queue, Array.IndexOf(_found, queue.Index.Find(next), 0, count), next);
+            WriteFound(state, queue, Array.IndexOf(Found, queue.Index.Find(next), 0, count), next);
         }
     }
 
@@ -214,7 +215,7 @@ internal sealed class QueryHandler : IDisposable
         var list = entries.InitList(count);
         for (var i = 0; i < count; i++)
         {
-            var (slot, entry) = (_found[i], list[i]);
+            var (slot, entry) = (Found[i], list[i]);
             ref readonly var message = ref state.Messages.Read(slot);
             entry.Offset = state.Messages.OffsetOf(slot);
             entry.State = (ushort)message.State;
@@ -277,7 +278,7 @@ internal sealed class QueryHandler : IDisposable
                     break;
                 }
 
-                _found[count++] = slot;
+                Found[count++] = slot;
             }
 
             next = state.Messages.OffsetOf(slot) + 1;

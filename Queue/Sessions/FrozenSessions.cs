@@ -8,7 +8,7 @@ internal sealed class FrozenSessions(SessionTable sessions, Arena replies)
     public readonly ulong NextId = sessions.NextId;
 
     /// <summary>All sessions, the longest idle first.</summary>
-    public readonly FrozenSession[] All = [.. sessions.All.Select(static session => new FrozenSession(session))];
+    public readonly FrozenSession[] All = Array.ConvertAll(sessions.All.ToArray(), static session => new FrozenSession(session));
 
     public ReadOnlySpan<byte> Reply(in FrozenSession session, int place) => replies.Read(session.Replies[place]);
 }

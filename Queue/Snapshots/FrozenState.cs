@@ -31,13 +31,7 @@ internal sealed record FrozenState(
 )
 {
     /// <summary>The leaves that have keys, in their order.</summary>
-    public int[] LeafNumbers =>
-        field ??= [
-            .. Enumerable
-                .Range(0, Leaves.Length)
-                .Where(number => Leaves[number].Used > 0)
-                .OrderBy(number => Leaves[number].First, Comparer<byte[]>.Create(static (a, b) => a.AsSpan().SequenceCompareTo(b))),
-        ];
+    public int[] LeafNumbers => field ??= SortLeaves();
 
     private ILookup<int, int> PageNumbers =>
         field ??= Enumerable
@@ -100,5 +94,20 @@ internal sealed record FrozenState(
         {
             queue.Release();
         }
+    }
+
+    private int[] SortLeaves()
+    {
+        var numbers = new List<int>();
+        for (var number = 0; number < Leaves.Length; number++)
+        {
+            if (Leaves[number].Used > 0)
+            {
+                numbers.Add(number);
+            }
+        }
+
+        numbers.Sort((a, b) => Leaves[a].First.AsSpan().SequenceCompareTo(Leaves[b].First));
+        return [.. numbers];
     }
 }

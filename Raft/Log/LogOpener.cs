@@ -70,7 +70,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         _sizes = new SegmentSizes(_options) { Format = _format };
-        FindChain(names);
+        var highest = FindChain(names);
         // The first batch is written before any snapshot.
         Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
         var lacksTail = _chain.Count > 0 && SegmentHeader.IsSealed(_newest);
@@ -88,7 +88,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         log.Snapshots.Load(names, _garbage);
         var replay = new Replayer(log);
         var last = Replay(replay, out var report);
-        var next = Math.Max(1, Math.Max(last.NextSequence, _slots.Select(slot => slot.Slot.Batch + 1).Append(1UL).Max()));
+        var next = Math.Max(1, Math.Max(last.NextSequence, Highest(static slot => slot.Batch + 1)));
         if (lacksTail)
         {
             // The new segment skips the number of a batch, so that each later start finds the loss too.
@@ -117,7 +117,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
         var skipped = TakeSkipped(bytes);
         _spares.ForEach(Free);
-        var highest = names.Select(name => FileNames.TrySegment(name, out var number) ? number : 0).Append(0UL).Max();
+
         Start(log, highest + 1, next, bytes, last);
         skipped.ForEach(Free);
         log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
@@ -253,12 +253,13 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     }
 
     /// <summary>Follows the links from the newest segment with a batch.</summary>
-    private void FindChain(IReadOnlyList<string> names)
+    /// <returns>The highest number of any segment; 0 if there is none.</returns>
+    private ulong FindChain(IReadOnlyList<string> names)
     {
-        var numbers = new SortedSet<ulong>();
+        var numbers = new List<ulong>();
         foreach (var name in names)
         {
-            if (FileNames.TrySegment(name, out var number))
+            if (FileNames.TrySegment(name, out var number) && !numbers.Contains(number))
             {
                 numbers.Add(number);
             }
@@ -268,12 +269,14 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             }
         }
 
-        var oldest = _slots.Select(slot => slot.Slot.OldestSegment).Append(0UL).Max();
+        numbers.Sort();
+        numbers.Reverse();
+        var oldest = Highest(static slot => slot.OldestSegment);
         var wanted = 0UL;
         var end = 0;
         var next = 0UL;
         var isWholeChain = false;
-        foreach (var number in numbers.Reverse())
+        foreach (var number in numbers)
         {
             if (isWholeChain || number < oldest || (wanted != 0 && number > wanted))
             {
@@ -308,13 +311,26 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
 
             // Earlier segments were deleted or never existed. If no copy of the link can be read, the oldest existing segment is used. Data
             // that was damaged with it is reported as lost.
-            isWholeChain = link is null ? number <= Math.Max(oldest, numbers.Min) : wanted == 0 || wanted < oldest;
+            isWholeChain = link is null ? number <= Math.Max(oldest, numbers[^1]) : wanted == 0 || wanted < oldest;
         }
 
         if (!isWholeChain && (_chain.Count > 0 || oldest > 0))
         {
             throw new LogFormatException($"{files.Name} lacks segment {FileNames.Segment(Math.Max(oldest, wanted))}");
         }
+
+        return numbers.Count > 0 ? numbers[0] : 0;
+    }
+
+    private ulong Highest(Func<StateSlot, ulong> value)
+    {
+        var highest = 0UL;
+        foreach (var (_, slot) in _slots)
+        {
+            highest = Math.Max(highest, value(slot));
+        }
+
+        return highest;
     }
 
     private int Bounded(in LinkRecord link, ulong number)

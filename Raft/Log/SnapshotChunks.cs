@@ -40,7 +40,10 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
         Invariant.Check(position >= 0 && position < _tableAt + _tableBytes);
         var (chunk, skip) = Math.DivRem(position, LogLimits.SnapshotChunkBytes);
         var expected = (int)Math.Min(LogLimits.SnapshotChunkBytes, _tableAt + _tableBytes - (position - skip));
-        var buffer = (_buffer ??= new byte[SnapshotChunk.Stride]).AsSpan(0, SnapshotChunk.HeaderBytes + expected);
+        var buffer = (_buffer ??= GC.AllocateUninitializedArray<byte>(SnapshotChunk.Stride)).AsSpan(
+            0,
+            SnapshotChunk.HeaderBytes + expected
+        );
         try
         {
             buffer = buffer[..file.ReadAt(buffer, SnapshotChunk.OffsetOf(chunk))];

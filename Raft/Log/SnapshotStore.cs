@@ -83,8 +83,7 @@ public sealed class SnapshotStore
         try
         {
             // The same snapshot may have been stored again from another sender, which may have encoded it differently.
-            var bytes = new byte[SnapshotHeader.Bytes];
-            var isNamed = SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header.IsComplete;
+            var isNamed = SnapshotHeader.TryRead(file, out var header) && header.IsComplete;
             return new(file, name, isNamed ? header : new(group, snapshot.Metadata, reference.Bytes, reference.Checksum, true), Parts);
         }
         catch
@@ -104,9 +103,7 @@ public sealed class SnapshotStore
         ArgumentNullException.ThrowIfNull(snapshot);
         var name = FileNames.Snapshot(group, snapshot.Metadata.Index, snapshot.Metadata.Term);
         using var file = _files.Open(name);
-        var bytes = new byte[SnapshotHeader.Bytes];
-        return SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header)
-            && new SnapshotChunks(file, name, header, store: null).CorrectBits();
+        return SnapshotHeader.TryRead(file, out var header) && new SnapshotChunks(file, name, header, store: null).CorrectBits();
     }
 
     /// <summary>Deletes the group's snapshots that are older than the one in use, and incomplete ones before it.</summary>
@@ -153,7 +150,6 @@ public sealed class SnapshotStore
     /// <summary>Reads the headers of all snapshots. Files with two damaged headers are ignored.</summary>
     internal void Load(IReadOnlyList<string> names, List<string> garbage)
     {
-        var bytes = new byte[SnapshotHeader.Bytes];
         var parts = new Dictionary<string, IReadOnlyList<PartReference>?>(StringComparer.Ordinal);
         foreach (var name in names)
         {
@@ -169,9 +165,8 @@ public sealed class SnapshotStore
             }
 
             using var file = _files.Open(name);
-            var read = file.ReadAt(bytes, 0);
             if (
-                SnapshotHeader.TryRead(bytes.AsSpan(0, read), out var header)
+                SnapshotHeader.TryRead(file, out var header)
                 && header.IsComplete
                 && header.Group == group
                 && header.Metadata.Index == index

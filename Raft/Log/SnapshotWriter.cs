@@ -40,7 +40,7 @@ public sealed class SnapshotWriter : IDisposable
         }
 
         _file = files.Create(name, 0);
-        _file.WriteAt(new SnapshotHeader(group, metadata, 0, 0, IsComplete: false).Encode(), 0);
+        new SnapshotHeader(group, metadata, 0, 0, IsComplete: false).WriteTo(_file);
     }
 
     /// <summary>The number of stored bytes of data. A transfer continues from there.</summary>
@@ -124,7 +124,7 @@ public sealed class SnapshotWriter : IDisposable
         }
 
         _file.Sync();
-        _file.WriteAt(header.Encode(), 0);
+        header.WriteTo(_file);
         _file.Sync();
         var name = FileNames.Snapshot(_group, _metadata.Index, _metadata.Term);
         _store.HoldFor(name, _table.Parts);

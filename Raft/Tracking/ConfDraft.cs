@@ -9,12 +9,12 @@ namespace Wetware.Raft.Tracking;
 /// </summary>
 internal sealed class ConfDraft
 {
-    private readonly SortedSet<NodeId> _incoming;
-    private readonly SortedSet<NodeId> _outgoing;
-    private readonly SortedSet<NodeId> _learners;
-    private readonly SortedSet<NodeId> _learnersNext;
-    private readonly SortedSet<NodeId> _witnesses;
-    private readonly SortedSet<NodeId> _members;
+    private readonly HashSet<NodeId> _incoming;
+    private readonly HashSet<NodeId> _outgoing;
+    private readonly HashSet<NodeId> _learners;
+    private readonly HashSet<NodeId> _learnersNext;
+    private readonly HashSet<NodeId> _witnesses;
+    private readonly HashSet<NodeId> _members;
     private readonly HashSet<NodeId> _renewed = [];
     private readonly int _votersBefore;
     private bool _autoLeave;
@@ -133,16 +133,16 @@ internal sealed class ConfDraft
     public ConfState ToConfState() =>
         new()
         {
-            Voters = [.. _incoming],
-            VotersOutgoing = [.. _outgoing],
-            Learners = [.. _learners],
-            LearnersNext = [.. _learnersNext],
-            Witnesses = [.. _witnesses],
+            Voters = Sorted(_incoming),
+            VotersOutgoing = Sorted(_outgoing),
+            Learners = Sorted(_learners),
+            LearnersNext = Sorted(_learnersNext),
+            Witnesses = Sorted(_witnesses),
             AutoLeave = _autoLeave,
         };
 
     /// <summary>All members as drafted, ascending.</summary>
-    public ImmutableArray<NodeId> Members() => [.. _members];
+    public ImmutableArray<NodeId> Members() => Sorted(_members);
 
     /// <summary>Whether the member was removed and added again by this change. Then nothing that was known about it is valid.</summary>
     public bool IsRenewed(NodeId id) => _renewed.Contains(id);
@@ -245,5 +245,13 @@ internal sealed class ConfDraft
                 _renewed.Add(id);
             }
         }
+    }
+
+    private static ImmutableArray<NodeId> Sorted(HashSet<NodeId> nodes)
+    {
+        var sorted = new NodeId[nodes.Count];
+        nodes.CopyTo(sorted);
+        Array.Sort(sorted);
+        return [.. sorted];
     }
 }

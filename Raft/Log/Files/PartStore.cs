@@ -142,23 +142,53 @@ public sealed class PartStore
     /// <returns>The files that can be deleted.</returns>
     internal List<string> Load(IReadOnlyList<string> names, Dictionary<string, IReadOnlyList<PartReference>?> snapshots)
     {
-        var present = names.Select(static name => FileNames.TryPart(name, out var number) ? number : 0).Where(static n => n > 0).ToList();
-        var unnamed = present.Except(snapshots.Values.SelectMany(static parts => parts ?? []).Select(static part => part.Number)).ToList();
+        var (present, unnamed) = (new HashSet<ulong>(), new HashSet<ulong>());
+        foreach (var name in names)
+        {
+            if (FileNames.TryPart(name, out var number) && number > 0)
+            {
+                present.Add(number);
+                unnamed.Add(number);
+                _last = Math.Max(_last, number);
+            }
+        }
+
+        IsSuspect = names.Contains(FileNames.Suspect);
         foreach (var (name, parts) in snapshots)
         {
-            // A damaged snapshot may refer to any file.
-            _snapshots[name] = [.. parts ?? unnamed.Select(static number => new PartReference(number, 0, 0))];
-            _snapshots[name].ForEach(part => _users[part.Number] = _users.GetValueOrDefault(part.Number) + 1);
+            _snapshots[name] = [];
+            foreach (var part in parts ?? [])
+            {
+                unnamed.Remove(part.Number);
+                Use(name, part);
+            }
         }
 
-        foreach (var part in _snapshots.Values.SelectMany(static parts => parts).Where(static part => part.Bytes > 0))
+        // A damaged snapshot may refer to any file.
+        var damaged = snapshots.Keys.Where(name => snapshots[name] is null).ToList();
+        var garbage = new List<string>();
+        foreach (var number in unnamed)
         {
-            _known[part.Number] = part;
+            damaged.ForEach(name => Use(name, new PartReference(number, 0, 0)));
+            if (damaged.Count == 0)
+            {
+                garbage.Add(FileNames.Part(number));
+            }
         }
 
-        _last = present.Concat(_users.Keys).Append(0UL).Max();
-        IsSuspect = names.Contains(FileNames.Suspect) || _users.Keys.Except(present).Any();
-        return [.. present.Except(_users.Keys).Select(FileNames.Part)];
+        return garbage;
+
+        void Use(string snapshot, PartReference part)
+        {
+            _snapshots[snapshot].Add(part);
+            _users[part.Number] = _users.GetValueOrDefault(part.Number) + 1;
+            _last = Math.Max(_last, part.Number);
+            IsSuspect |= !present.Contains(part.Number);
+            if (part.Bytes > 0)
+            {
+                _known[part.Number] = part;
+            }
+        }
     }
 
     /// <summary>The reference of a part of this store; null for other bytes.</summary>

@@ -34,7 +34,21 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
     public byte[] Encode()
     {
         var bytes = new byte[Bytes];
-        var copy = bytes.AsSpan(0, CopyBytes);
+        Encode(bytes);
+        return bytes;
+    }
+
+    public void WriteTo(IFile file)
+    {
+        Span<byte> bytes = stackalloc byte[Bytes];
+        Encode(bytes);
+        file.WriteAt(bytes, 0);
+    }
+
+    private void Encode(Span<byte> bytes)
+    {
+        var copy = bytes[..CopyBytes];
+        copy.Clear();
         BinaryPrimitives.WriteUInt64LittleEndian(copy, Magic);
         BinaryPrimitives.WriteInt32LittleEndian(copy[12..], PartCount == 0 ? Version : VersionWithParts);
         BinaryPrimitives.WriteInt64LittleEndian(copy[^12..], PartBytes);
@@ -61,8 +75,15 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(copy[8..], Crc32C.Of(copy[12..]));
-        copy.CopyTo(bytes.AsSpan(CopyBytes));
-        return bytes;
+        copy.CopyTo(bytes[CopyBytes..]);
+    }
+
+    /// <summary>Reads the header of a file.</summary>
+    /// <exception cref="LogVersionException">Another format.</exception>
+    public static bool TryRead(IFile file, out SnapshotHeader header)
+    {
+        Span<byte> bytes = stackalloc byte[Bytes];
+        return TryRead(bytes[..file.ReadAt(bytes, 0)], out header);
     }
 
     /// <summary>Reads whichever copy is whole.</summary>
