@@ -98,6 +98,13 @@ internal sealed class FootprintBench(string program, TemporaryFolder folder, boo
     private async Task MeasureIdleAsync(string suffix, WebApp empty, WebApp[] nodes, CancellationToken stop)
     {
         WebApp[] apps = [empty, .. nodes];
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        foreach (var app in apps)
+        {
+            // An application loads much of the framework with its first request. That must not count for the node, which needs it too.
+            await http.GetByteArrayAsync(app.Url, stop);
+        }
+
         await Task.Delay(_quiet, stop);
         var (before, started) = (Array.ConvertAll(apps, static app => app.Usage.Processor), Stopwatch.GetTimestamp());
         await Task.Delay(_quiet, stop);

@@ -34,7 +34,15 @@ internal sealed class WebApp : IDisposable
     public static async Task<WebApp> StartAsync(string program, string[] options, CancellationToken stop)
     {
         var started = Stopwatch.GetTimestamp();
-        var process = new Child("dotnet", [program, "--urls=http://127.0.0.1:0", .. options.Select(static one => "--Wetware:" + one)]);
+        var process = new Child(
+            "dotnet",
+            [
+                program,
+                "--urls=http://127.0.0.1:0",
+                "--contentRoot=" + Path.GetDirectoryName(Path.GetFullPath(program)),
+                .. options.Select(static one => "--Wetware:" + one),
+            ]
+        );
         try
         {
             return new WebApp(process, await process.LineAsync(stop), Stopwatch.GetElapsedTime(started));
