@@ -31,19 +31,6 @@ public sealed class WetwareSession
         _source = source;
         Queues = new QueueClient(source);
         Keys = new KeyClient(Queues.Commands);
-        Locks = new LockClient(new SessionLockKeys(Queues.Commands), TimeProvider.System);
-        Crawls = new CrawlClient(source);
-        Processes = new ProcessClient(() => source.Current.Executor);
-        Topics = new TopicClient(() => source.Current.PubSub);
-        Anchors = new AnchorClient(() => source.Current.Anchor);
-        Channels = new ChannelClient(() => source.Current.Channels, Anchors);
-        Services = new RegistryClient(() => source.Current.Registry);
-        Members = new MemberClient(source);
-        Groups = new GroupClient(source);
-        Upgrade = new UpgradeClient(source);
-        Names = new NameClient(source);
-        Blobs = new BlobClient(source);
-        Machines = new MachineClient(source);
     }
 
     /// <summary>The node that serves the session. It changes when a client's node is lost.</summary>
@@ -70,43 +57,43 @@ public sealed class WetwareSession
     public KeyClient Keys { get; }
 
     /// <summary>Locks, semaphores and leader elections.</summary>
-    public LockClient Locks { get; }
+    public LockClient Locks => field ?? Keep(ref field, new(new SessionLockKeys(Queues.Commands), TimeProvider.System));
 
     /// <summary>The distributed crawler.</summary>
-    public CrawlClient Crawls { get; }
+    public CrawlClient Crawls => field ?? Keep(ref field, new(_source));
 
     /// <summary>The running programs of the node.</summary>
-    public ProcessClient Processes { get; }
+    public ProcessClient Processes => field ?? Keep(ref field, new(() => _source.Current.Executor));
 
     /// <summary>The topics of the cluster.</summary>
-    public TopicClient Topics { get; }
+    public TopicClient Topics => field ?? Keep(ref field, new(() => _source.Current.PubSub));
 
     /// <summary>The registers of all nodes.</summary>
-    public AnchorClient Anchors { get; }
+    public AnchorClient Anchors => field ?? Keep(ref field, new(() => _source.Current.Anchor));
 
     /// <summary>Channels between the members and clients of the cluster.</summary>
-    public ChannelClient Channels { get; }
+    public ChannelClient Channels => field ?? Keep(ref field, new(() => _source.Current.Channels, Anchors));
 
     /// <summary>The services in the cluster and their providers.</summary>
-    public RegistryClient Services { get; }
+    public RegistryClient Services => field ?? Keep(ref field, new(() => _source.Current.Registry));
 
     /// <summary>The members of the consensus.</summary>
-    public MemberClient Members { get; }
+    public MemberClient Members => field ?? Keep(ref field, new(_source));
 
     /// <summary>The placement groups.</summary>
-    public GroupClient Groups { get; }
+    public GroupClient Groups => field ?? Keep(ref field, new(_source));
 
     /// <summary>The cluster level.</summary>
-    public UpgradeClient Upgrade { get; }
+    public UpgradeClient Upgrade => field ?? Keep(ref field, new(_source));
 
     /// <summary>The global registry of processes.</summary>
-    public NameClient Names { get; }
+    public NameClient Names => field ?? Keep(ref field, new(_source));
 
     /// <summary>Content by its id.</summary>
-    public BlobClient Blobs { get; }
+    public BlobClient Blobs => field ?? Keep(ref field, new(_source));
 
     /// <summary>The replicated state machines of applications.</summary>
-    public MachineClient Machines { get; }
+    public MachineClient Machines => field ?? Keep(ref field, new(_source));
 
     /// <summary>
     /// Runs a query on the node, and yields its records as they arrive. A slow reader slows the node and does not fill memory. Leaving the
@@ -325,4 +312,8 @@ public sealed class WetwareSession
                 : changes.TakeAsync(call.Untyped, new ClusterChanges(items, call.Params.IsCurrent));
         }
     }
+
+    /// <summary>A client is created at its first use. Of two that are created at once, the first one counts.</summary>
+    private static T Keep<T>(ref T? kept, T created)
+        where T : class => Interlocked.CompareExchange(ref kept, created, null) ?? created;
 }

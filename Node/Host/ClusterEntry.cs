@@ -79,14 +79,18 @@ internal sealed class ClusterEntry(
             () => folder.LastAlone(TimeProvider.System.GetUtcNow()),
             () => folder.SaveAlone(TimeProvider.System.GetUtcNow()),
             logger
-        );
+        )
+        {
+            // An election timeout gives a leader the time to call. That is needless where none can exist.
+            Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
+        };
         List<Task> work =
         [
             _watch.RunAsync(membership.Say, stop),
+            lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             EnterAsync(),
             MarkMemberAsync(stop),
             FollowAdmissionAsync(stop),
-            lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
             new ReachabilityProbe(
                 group,

@@ -10,7 +10,7 @@ namespace Wetware.Host;
 /// </summary>
 internal static class Gauges
 {
-    private static ImmutableList<NodeReadings> s_nodes = [];
+    private static ImmutableArray<NodeReadings> s_nodes = [];
 
     private static readonly Instrument[] s_instruments =
     [

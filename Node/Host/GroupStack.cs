@@ -26,8 +26,9 @@ internal sealed class GroupStack : IAsyncDisposable
 {
     private readonly ConsensusStack _consensus;
     private readonly GroupDirectory _directory;
-    private readonly GroupController _controller;
-    private readonly FormerMember _former;
+    private readonly Lazy<GroupController> _controller;
+    private readonly Lazy<FormerMember> _former;
+    private readonly Lazy<MachineStack> _machines;
     private readonly BackgroundJob _following;
     private readonly BackgroundJob _placing;
     private readonly BackgroundJob _splitting;
@@ -49,8 +50,8 @@ internal sealed class GroupStack : IAsyncDisposable
         var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
         var sites = new GroupSites(first.Directory, () => handler.DescribeAsync(first.Id), options.ReplaceDeadAfter);
         (_consensus, Commands) = (consensus, new QueueSender(proposer, first.Id));
-        var keys = new ReservedKeys(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: true));
-        _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
+        var keys = KeysOf(GroupDirectory.Service);
+        _directory = new GroupDirectory(keys, KeysOf(GroupDirectory.Service, isLinear: false));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
         Admission = new CommandAdmission(options.Budget, consensus.Queues.Memory, () => first.Alarms);
@@ -62,14 +63,18 @@ internal sealed class GroupStack : IAsyncDisposable
         Digests = new DigestExchange(loop, peers, options.Release);
         _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
         handler.WhyNeeded = Admin.WhyNeeded;
-        Machines = new MachineStack(options, consensus, this, _directory, sites, logger);
-        Router.Machines = Machines.Replicas;
-        _controller = new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger);
-        _former = new FormerMember(first, peers);
+        _machines = new(() => new MachineStack(options, consensus, this, _directory, sites, logger));
+        Router.Machines = new(() => Machines.Replicas);
+        _controller = new(() => new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger));
+        _former = new(() => new FormerMember(first, peers));
         _following = new BackgroundJob("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
         _placing = new BackgroundJob("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
         _splitting = new BackgroundJob("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), logger);
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, first.Id) { Subject = () => Start(Change) });
+        if (options.Machines.Count > 0)
+        {
+            Machines.Wake();
+        }
 
         Proposer NewProposer(RaftGroup group, Func<string> note) =>
             new(
@@ -110,7 +115,7 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public ClusterBackups Backups { get; }
 
-    public MachineStack Machines { get; }
+    public MachineStack Machines => _machines.Value;
 
     public GroupHandler Handler { get; }
 
@@ -121,6 +126,9 @@ internal sealed class GroupStack : IAsyncDisposable
     /// <summary>The groups after the first.</summary>
     public async Task<IEnumerable<GroupId>> ListAsync() =>
         (await _directory.ReadAsync().ConfigureAwait(false)).Select(static place => place.Id);
+
+    /// <summary>The keys that the node keeps for a service.</summary>
+    public ReservedKeys KeysOf(string service, bool isLinear = true) => new(service, Commands, query => ReadAsync(query, isLinear));
 
     /// <summary>Answers a query of the node itself from the first group.</summary>
     public Task<byte[]> ReadAsync(ReadOnlyMemory<byte> query, bool isLinear) =>
@@ -193,7 +201,7 @@ internal sealed class GroupStack : IAsyncDisposable
         var places = await _directory.ReadAsync(isLinear: isReady).WaitAsync(stop).ConfigureAwait(false);
         if (!isReady)
         {
-            places = _consensus.Loop.Groups.All.Length > 1 ? await _former.FindLeftAsync(stop).ConfigureAwait(false) : [];
+            places = _consensus.Loop.Groups.All.Length > 1 ? await _former.Value.FindLeftAsync(stop).ConfigureAwait(false) : [];
         }
 
         if (
@@ -210,7 +218,10 @@ internal sealed class GroupStack : IAsyncDisposable
 
     private async Task<bool> PlaceAsync(CancellationToken stop)
     {
-        if (_consensus.Group.Status is { IsLeader: true, IsReady: true } && await _controller.RunRoundAsync(stop).ConfigureAwait(false))
+        if (
+            _consensus.Group.Status is { IsLeader: true, IsReady: true }
+            && await _controller.Value.RunRoundAsync(stop).ConfigureAwait(false)
+        )
         {
             _placing.Wake();
         }

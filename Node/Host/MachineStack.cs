@@ -4,7 +4,6 @@ using Wetware.Core;
 using Wetware.Host.Loops;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Machines;
-using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 
 namespace Wetware.Host;
@@ -35,15 +34,10 @@ internal sealed class MachineStack : IAsyncDisposable
         var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites);
         _local = NewDirectory(isLinear: false);
         Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, options.ProposalTimeout, logger);
-        Service = new MachinesService(router, new MachineLocator(options.Machines, machines, _local, directory, router), groups.Admission);
+        Locator = new MachineLocator(options.Machines, machines, _local, directory, router);
         _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, logger);
-        if (options.Machines.Count > 0)
-        {
-            Wake();
-        }
 
-        MachineDirectory NewDirectory(bool isLinear) =>
-            new(new ReservedKeys(ServiceNames.Machines, groups.Commands, query => groups.ReadAsync(query, isLinear)));
+        MachineDirectory NewDirectory(bool isLinear) => new(groups.KeysOf(ServiceNames.Machines, isLinear));
 
         async Task<bool> PlaceAsync(CancellationToken stop) =>
             (options.Machines.Count > 0 || (await _local.ListHostsAsync().ConfigureAwait(false)).Count > 0)
@@ -52,7 +46,7 @@ internal sealed class MachineStack : IAsyncDisposable
 
     public MachineReplicas Replicas { get; }
 
-    public MachinesService Service { get; }
+    public MachineLocator Locator { get; }
 
     /// <summary>Called when the directory of groups has changed, which every change of the hosts of machines does too.</summary>
     public void Wake() => _placing.Wake();

@@ -101,6 +101,9 @@ internal sealed class MembershipStack : IAsyncDisposable
             ? TimeSpan.Zero
             : Listening;
 
+    /// <summary>Whether the node knows of no peer, searches for none, and cannot be found by one.</summary>
+    public bool IsIsolated => !_boot.IsSearching && !Known.Any() && WaitBeforeFounding == TimeSpan.Zero;
+
     /// <summary>All addresses where a member may listen.</summary>
     public IEnumerable<Multiaddr> Known => Told.Concat(_remembered).Concat(_boot.Found).Concat(Gossip.Table.AddressesBut(_peer));
 
@@ -304,7 +307,7 @@ internal sealed class MembershipStack : IAsyncDisposable
         try
         {
             return Profile
-                .Create(_peer, Dns.GetHostName(), [.. _options.Meta.Select(pair => $"{pair.Key}={pair.Value}")], Addresses)
+                .Create(_peer, LocalAddresses.HostName(), [.. _options.Meta.Select(pair => $"{pair.Key}={pair.Value}")], Addresses)
                 .With(_lineage)
                 .WithVersion(System.Text.Encoding.UTF8.GetBytes(WetwareOptions.Version));
         }

@@ -247,7 +247,7 @@ internal sealed class NodeRun : IAsyncDisposable
             JoinsInBackground = joinsInBackground,
         };
         _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
-        _services.StartCrawls();
+        _services.StartCrawls(_consensus);
         _tasks.Add(_membership.FollowAsync(_stop.Token));
         _session.Attach(_services.OwnSession(_session.Current.Incarnation));
         Task[] ends =
@@ -277,7 +277,7 @@ internal sealed class NodeRun : IAsyncDisposable
             StaysSuspect = atStart.Trouble.Length > 0,
         };
         consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
-        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger)
+        var scrubber = new Scrubber(loop, log, router, _services.FindBlocks, repair, _logger)
         {
             BytesPerSecond = _options.ScrubBytesPerSecond,
             Folder = _folder.FullPath,

@@ -1,10 +1,12 @@
-using System.Net;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Core.Threading;
 using Wetware.Host.Admission;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Loops;
 using Wetware.Host.Membership;
@@ -14,12 +16,11 @@ using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Channels;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Extra;
+using Wetware.Host.Services.Machines;
 using Wetware.Host.Services.Members;
-using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Services.PubSub;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Services.Registry;
 using Wetware.Host.Services.Relays;
@@ -33,16 +34,23 @@ namespace Wetware.Host;
 /// <summary>Starts and stops the services that the node offers to sessions, in the right order, and the node's own session.</summary>
 internal sealed class ServiceStack : IAsyncDisposable
 {
+    /// <summary>
+    /// Routing queries that wait for their receivers at the same time. Each can keep a whole table in memory: 6 MB with 10,000 members.
+    /// </summary>
+    private const int SlowReadsMax = 32;
+
     private readonly WetwareOptions _options;
     private readonly ClusterAdmission _admission;
     private readonly PolicyWatch _policy;
     private readonly Heap _heap;
     private readonly ILogger _logger;
-    private readonly BytecodeStore _bytecode;
-    private readonly ProcessTable _processes;
-    private readonly TopicHub _topics;
+    private readonly PeerMemory _peers;
+    private readonly Lazy<TopicHub> _topics;
+    private readonly TaskCompletionSource _draining = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private GroupStack? _groups;
-    private CrawlRunner? _crawls;
+    private Lazy<ProgramStack>? _programs;
+    private Lazy<CrawlStack>? _crawls;
+    private Task _crawling = Task.CompletedTask;
     private NodeServices? _services;
     private HeldSession? _own;
     private RightsLife? _ownLife;
@@ -71,14 +79,12 @@ internal sealed class ServiceStack : IAsyncDisposable
         _policy = policy;
         _logger = logger;
         _heap = heap;
-        var programs = options.Processes.Within(options.Budget);
-        _bytecode = new BytecodeStore(programs, logger);
-        _processes = new ProcessTable(programs, logger) { PeerMemory = peers };
-        _topics = new TopicHub(publish, options.Budget.Topics);
+        _peers = peers;
+        _topics = new(() => new TopicHub(publish, options.Budget.Topics));
     }
 
     /// <summary>Receives the messages of topics from gossip.</summary>
-    public Action<Wetware.Membership.Gossip.TopicMessage> Deliver => _topics.Deliver;
+    public Action<Wetware.Membership.Gossip.TopicMessage> Deliver => message => _topics.Value.Deliver(message);
 
     /// <inheritdoc cref="ClusterAdmission.IsOpen"/>
     public bool IsOpen => _admission.IsOpen;
@@ -87,7 +93,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     public CancellationToken Stopped => _ownLife!.Over;
 
     /// <summary>How many programs run.</summary>
-    public int Programs => _processes.Count;
+    public int Programs => _programs is { IsValueCreated: true } ? _programs.Value.Processes.Count : 0;
 
     /// <summary>Returns the queues of this node's replicas. Blocks for a moment. Valid after <see cref="Open"/>.</summary>
     public Func<IReadOnlyList<QueueSum>> Queues { get; private set; } = static () => [];
@@ -110,8 +116,8 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>Knows the replicas of this node. Valid once the services are open.</summary>
     public Services.Groups.GroupRouter Router => _groups!.Router;
 
-    /// <summary>The blocks of blobs. Valid once the services are open.</summary>
-    public BlockFolder Blocks { get; private set; } = null!;
+    /// <summary>The blocks of blobs; null if the node has none.</summary>
+    public BlockFolder? FindBlocks() => _programs is { IsValueCreated: true } ? _programs.Value.Blocks : null;
 
     /// <summary>Creates the services. They cannot be reached until the node accepts connections.</summary>
     /// <param name="key">The key of this node.</param>
@@ -147,43 +153,27 @@ internal sealed class ServiceStack : IAsyncDisposable
         {
             Alarms = () => consensus.Group.Alarms,
         };
-        var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)))
-        {
-            Level = () => consensus.Group.Status.Level,
-            Handlers = _options.PageHandlers,
-        };
         Policies = new PolicyBook(queues, groups.ReadAsync);
         Security = new SecurityBook(SecurityRecord.Of(_options), queues, groups.ReadAsync, _logger);
         Copy = new AdmissionCopy(_admission, Revocations, _policy, Policies, () => consensus.Group.Status.IsReady);
-        _crawls = new CrawlRunner(
-            book,
-            () => consensus.Group.Changed,
-            () => consensus.Machine.NamesVersion,
-            new RomLoader(book.Store, _bytecode, _processes, _options.Processes.ItemTimeMax),
-            _heap,
-            _logger
-        );
         var known = new KnownSenders(consensus.Loop, TimeProvider.System);
         consensus.Links.NewReverseLink = (other, route) => Capability.Serve(NewConsensusServer(consensus, handler, known, other, route));
         _peerEndpoint = new PeerEndpoint(other => NewConsensusServer(consensus, handler, known, other, null), membership.Gossip);
         _services = new NodeServices(
-            new LocalNode(peer, server, _options.Namespace, Dns.GetHostName(), pool.Gate),
+            new LocalNode(peer, server, _options.Namespace, LocalAddresses.HostName(), pool.Gate),
             [
-                new ViewService(membership.Gossip.Table),
+                LazyService.Of(
+                    ServiceNames.View,
+                    static () => new SlowReads(SlowReadsMax),
+                    (slow, session) =>
+                        new ViewServer(membership.Gossip.Table, slow, isReverse: false, session.Rights.Changed)
+                        {
+                            HasTextPeerIds = session.HasTextPeerIds,
+                        }
+                ),
                 queueService,
-                new CrawlsService(book, _bytecode),
-                .. _options.Services.Any(static own => own.Name == ServiceNames.Http)
-                    ? []
-                    : (IService[])[new FetchService(book, _crawls.Network)],
-                NewMemberAdmin(handler, consensus),
-                new ProcessesService(_processes, _bytecode),
-                new PubSubService(_topics, _options.PublishesPerSecondMax, TimeProvider.System),
-                new ChannelsService(_options.Budget),
-                new RegistryService(hosts),
-                .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
-                    groups.ReadAsync(query, isLinear: true)
-                )),
-                .. _options.Services.Any(static own => own.Name == ServiceNames.Machines) ? [] : (IService[])[groups.Machines.Service],
+                .. OnDemand(server, consensus, groups, hosts, handler)
+                    .Where(service => _options.Services.All(own => own.Name != service.Name)),
                 new ExtraServices([
                     new RelayService(membership.AddressesOf, _options.DialTimeout, pool.Reservations),
                     .. _options.Services,
@@ -203,22 +193,60 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>Ends the calls and streams of the node's own session, and of the objects that it has returned.</summary>
     public void DisconnectOwn(string reason) => _ownLife?.Disconnect(reason);
 
-    private IService[] NamesAndBlobs(ServerId server, ClusterHosts hosts, Func<string, ReservedKeys> keys)
+    /// <summary>The services that cost nothing until they are used.</summary>
+    private IService[] OnDemand(ServerId server, ConsensusStack consensus, GroupStack groups, ClusterHosts hosts, MemberHandler handler)
     {
-        var names = new NameBook(keys(ServiceNames.Names));
-        var folder = Blocks = new BlockFolder(
-            Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)),
-            _options.BlobBytesMax
+        var blobFolder = Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs));
+        var programs = _programs = new(() => new ProgramStack(_options, blobFolder, server, groups, hosts, _peers, _logger));
+        var crawls = _crawls = new(() => new CrawlStack(_options, consensus, groups.Router, programs.Value, _heap, _logger));
+        groups.Backups.OpenBlobs = stop =>
+            BlobArchive.OpenAsync(programs.Value.Pins, programs.Value.Exchange, consensus.Group.Status.Level, stop);
+        if (Directory.Exists(blobFolder))
+        {
+            // Stored blobs need their upkeep without any call.
+            _ = programs.Value;
+        }
+
+        var admin = new Lazy<MemberAdminServer>(() =>
+            new(handler, consensus.Loop, groups.Backups, groups.Admin, groups.Upgrade, Security, Revocations)
         );
-        var pins = new PinStore(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
-        var exchange = new BlockExchange(folder, hosts);
-        _groups!.Backups.OpenBlobs = stop => BlobArchive.OpenAsync(pins, exchange, _groups.Router.First.Group.Status.Level, stop);
-        (_processes.Server, _bytecode.ReadBlob) = (server, exchange.ReadAllAsync);
         return
         [
-            new NamesService(names, new NameKeeper(names, _processes, hosts, _logger)),
-            new BlobsService(folder, exchange, new PinKeeper(pins, folder, exchange, hosts, _logger) { ProgramHeld = _bytecode.Prepare }),
+            new LazyService(ServiceNames.Crawls, session => crawls.Value.NewServer(session.Rights)),
+            new LazyService(ServiceNames.Http, session => crawls.Value.Fetches.NewServer(session.Rights)),
+            LazyService.Of(
+                ServiceNames.MemberAdmin,
+                () => new PolicyHandler(_admission.Rules, _policy, Policies, () => consensus.Group.Status.Level),
+                (policies, session) => new MemberScope(admin.Value, policies, session.Rights)
+            ),
+            new ProcessesService(new(() => programs.Value.Processes), () => programs.Value.Bytecode),
+            LazyService.Of(ServiceNames.PubSub, static () => new ConditionalWeakTable<RightsLife, RateLimiter>(), NewRouterServer),
+            LazyService.Of(
+                ServiceNames.Channels,
+                () => new ChannelHub(_options.Budget.Channels),
+                static (hub, session) => new ChannelsServer(hub, session.Rights.Account)
+            ),
+            LazyService.Of(
+                ServiceNames.Registry,
+                static () => new ProviderHub(TimeProvider.System),
+                (hub, session) => new RegistryServer(hub, hosts, session.Rights)
+            ),
+            new LazyService(ServiceNames.Names, session => programs.Value.NewNamesServer(session.Rights)),
+            new LazyService(ServiceNames.Blobs, session => programs.Value.NewBlobsServer(session.Rights)),
+            new LazyService(ServiceNames.Machines, session => new MachineServer(
+                groups.Router,
+                groups.Machines.Locator,
+                groups.Admission,
+                session.Rights
+            )),
         ];
+    }
+
+    /// <summary>In a closed cluster, the sessions of an account share its life, and so one limit. In an open one, accounts cost nothing.</summary>
+    private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, RateLimiter> limiters, SessionOpening session)
+    {
+        var rate = _options.PublishesPerSecondMax;
+        return new(_topics.Value, limiters.GetValue(session.Rights.Life, _ => new(rate, burst: rate, TimeProvider.System)), session.Rights);
     }
 
     private MemberHandler NewMemberHandler(ConsensusStack consensus, MembershipStack membership, PeerPool pool) =>
@@ -231,12 +259,6 @@ internal sealed class ServiceStack : IAsyncDisposable
             () => consensus.Note,
             _options.RaftTick,
             _logger
-        );
-
-    private MemberAdminService NewMemberAdmin(MemberHandler handler, ConsensusStack consensus) =>
-        new(
-            new MemberAdminServer(handler, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Security, Revocations),
-            new PolicyHandler(_admission.Rules, _policy, Policies, () => consensus.Group.Status.Level)
         );
 
     private ConsensusServer NewConsensusServer(
@@ -320,31 +342,50 @@ internal sealed class ServiceStack : IAsyncDisposable
         return rights;
     }
 
-    /// <summary>Starts this node's workers for crawls.</summary>
-    public void StartCrawls()
+    /// <summary>Runs this node's workers for crawls, from the first crawl of the cluster until the node drains.</summary>
+    public void StartCrawls(ConsensusStack consensus)
     {
-        Invariant.Check(_crawls is not null);
-        _crawls.Start();
+        var first = new FirstCrawl(consensus.Machine);
+        _ = consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, consensus.Group.Id) { Subject = (Action)first.Watch });
+        _crawling = CrawlAsync(first.Seen);
+    }
+
+    private async Task CrawlAsync(Task first)
+    {
+        if (await Task.WhenAny(_draining.Task, first).ConfigureAwait(false) == first)
+        {
+            var runner = _crawls!.Value.Runner;
+            runner.Start();
+            await _draining.Task.ConfigureAwait(false);
+            await runner.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits for the current work of crawls, then kills the programs.</summary>
     /// <param name="limit">Cuts both short.</param>
     public async Task DrainAsync(CancellationToken limit)
     {
-        if (_crawls is not null)
+        _draining.TrySetResult();
+        await _crawling.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_programs is not null)
         {
-            await _crawls.DisposeAsync().AsTask().WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // Also if no program has run, so that none starts from now on.
+            await _programs.Value.Processes.DisposeAsync().AsTask().WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        await _processes.DisposeAsync().AsTask().WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async ValueTask DisposeAsync()
     {
         _own?.Dispose();
-        if (_services is not null)
+        _topics.Value.Dispose();
+        if (_programs is not null)
         {
-            await _services.DisposeAsync().ConfigureAwait(false);
+            await _programs.Value.DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (_crawls is { IsValueCreated: true })
+        {
+            _crawls.Value.Fetches.Dispose();
         }
 
         if (_groups is not null)

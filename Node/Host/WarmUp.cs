@@ -1,13 +1,7 @@
 using System.Buffers;
-using System.Reflection;
 using System.Runtime;
 using System.Runtime.CompilerServices;
-using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Proposals;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Queues;
 using Wetware.Raft;
@@ -20,9 +14,6 @@ namespace Wetware.Host;
 /// </summary>
 internal static class WarmUp
 {
-    private const BindingFlags Declared =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-
     /// <summary>Starts it, unless the code is compiled already: ahead of time, or for an earlier node.</summary>
     public static void Begin()
     {
@@ -35,26 +26,7 @@ internal static class WarmUp
 
     /// <summary>Works in the order in which the node needs the code.</summary>
     /// <returns>Whether the message was published.</returns>
-    public static bool Run()
-    {
-        var isPublished = Publish() & Commit();
-        Type[] path =
-        [
-            typeof(RaftGroup),
-            typeof(ProposalBatch),
-            typeof(Proposer),
-            typeof(ReplicaQueues),
-            typeof(QueueSender),
-            typeof(CommandSessions),
-            typeof(QueueCalls),
-            typeof(QueueServer),
-            typeof(QueueGate),
-            typeof(PooledCommand),
-            typeof(TransactionBatcher),
-        ];
-        Array.ForEach(path, Compile);
-        return isPublished;
-    }
+    public static bool Run() => Publish() & Commit();
 
     /// <summary>Its first call shows whether this assembly needs the compiler.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -62,13 +34,11 @@ internal static class WarmUp
 
     private static bool Publish()
     {
-        _ = QueueStateMachine.Blank(Protocol.ClusterLevel.Max);
         using var machine = new QueueStateMachine(Queue.PayloadOptions.InMemory);
-        _ = machine.Ask(QueueQuery.Get(new byte[1]));
         Apply(QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max), session: 0);
         var session = Apply(QueueCommand.OpenSession, session: 0).Session;
         Apply(QueueCommand.CreateQueue("q", QueueOptions.Default), session);
-        _ = machine.Ask(QueueQuery.Find("q"));
+        _ = machine.Ask(QueueQuery.Queues);
         return Apply(QueueCommand.Transact(QueueOperation.Enqueue(machine.Current.Find("q"), new byte[1])), session).Status
             == QueueStatus.Ok;
 
@@ -110,19 +80,5 @@ internal static class WarmUp
                 node.Advance();
             }
         }
-    }
-
-    /// <summary>Compiles the methods of a type that runs only with a log, and those of its asynchronous methods.</summary>
-    private static void Compile(Type type)
-    {
-        foreach (var method in type.GetMethods(Declared))
-        {
-            if (!method.ContainsGenericParameters && !method.IsAbstract)
-            {
-                RuntimeHelpers.PrepareMethod(method.MethodHandle);
-            }
-        }
-
-        Array.ForEach(type.GetNestedTypes(Declared), Compile);
     }
 }

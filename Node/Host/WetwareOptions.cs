@@ -21,6 +21,9 @@ namespace Wetware.Host;
 /// </summary>
 public sealed record WetwareOptions
 {
+    // A field of its type would make every node load the crawler's assembly.
+    private readonly object? _pageHandlers;
+
     /// <summary>The default options: one loopback TCP port that the system chooses, and no cluster to join.</summary>
     public static WetwareOptions Default { get; } = new();
 
@@ -329,8 +332,13 @@ public sealed record WetwareOptions
     public IReadOnlyList<MachineRegistration> Machines { get; init; } = [];
 
     /// <summary>The application's code for the pages of crawls, by the name that a crawl asks for. Give every node the same.</summary>
-    public IReadOnlyDictionary<string, Crawler.Fetch.PageHandler> PageHandlers { get; init; } =
-        System.Collections.ObjectModel.ReadOnlyDictionary<string, Crawler.Fetch.PageHandler>.Empty;
+    public IReadOnlyDictionary<string, Crawler.Fetch.PageHandler> PageHandlers
+    {
+        get =>
+            (IReadOnlyDictionary<string, Crawler.Fetch.PageHandler>?)_pageHandlers
+            ?? System.Collections.ObjectModel.ReadOnlyDictionary<string, Crawler.Fetch.PageHandler>.Empty;
+        init => _pageHandlers = value;
+    }
 
     /// <summary>The limits for the programs on the node.</summary>
     [Settings]
@@ -409,13 +417,11 @@ public sealed record WetwareOptions
             }
         }
 
-        foreach (var peer in Allow.Concat(Authority is null ? [] : [Authority]))
+        if (Authority is not null || Allow.Count > 0)
         {
-            Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it");
+            ValidatePeers();
         }
 
-        var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
-        Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
         Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");
         Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
         Require(Enum.IsDefined(Crypto), "Crypto is auto, system or managed");
@@ -451,6 +457,17 @@ public sealed record WetwareOptions
             var refusal = setting.Check(this);
             Require(refusal is null, refusal ?? "");
         }
+    }
+
+    private void ValidatePeers()
+    {
+        foreach (var peer in Allow.Concat(Authority is null ? [] : [Authority]))
+        {
+            Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it");
+        }
+
+        var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
+        Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
     }
 
     private static void ValidateAdvertised(string address)

@@ -47,6 +47,10 @@ internal static class SessionParts
     /// <summary>Returns a service that every node has; the null capability if it is not granted.</summary>
     public static Capability? Find(Session.Reader held, string service) => s_parts.First(part => part.Service == service).Get(held);
 
+    /// <summary>Sets a service that every node has. The message takes a reference of its own.</summary>
+    public static void Set(Session.Builder wire, string service, Capability capability) =>
+        s_parts.First(part => part.Service == service).Set(wire, capability);
+
     /// <summary>Sets each service that every node has.</summary>
     /// <param name="wire">The session in a message.</param>
     /// <param name="create">Creates a service from its name. The message takes the reference over.</param>

@@ -22,16 +22,15 @@ internal sealed class Authorities(string ns, PeerId first)
     /// <summary>Statements of keys that may turn out to precede the first one; null once its predecessor is known.</summary>
     private List<Statement>? _unproven = [];
     private ImmutableArray<PeerId> _keys = first.IsNone ? [] : [first];
-    private ImmutableList<ReadOnlyMemory<byte>> _statements = [];
 
     /// <summary>Whether the cluster has no authority.</summary>
     public bool IsNone => first.IsNone;
 
     /// <summary>The statements that had an effect, in their order. Accepting them again restores this object.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Statements => _statements;
+    public IReadOnlyList<ReadOnlyMemory<byte>> Statements { get; private set; } = [];
 
     /// <summary>Those of the statements that name a successor.</summary>
-    public ImmutableList<ReadOnlyMemory<byte>> Successions { get; private set; } = [];
+    public IReadOnlyList<ReadOnlyMemory<byte>> Successions { get; private set; } = [];
 
     /// <summary>The place of a key among those that can sign certificates, the newest last; negative if it cannot.</summary>
     public int IndexOf(in PeerId key) => _keys.IndexOf(key);
@@ -74,8 +73,10 @@ internal sealed class Authorities(string ns, PeerId first)
                 !_keys.Contains(statement.Signer) ? Inherit(statement)
                 : TryApply(statement) ? [statement]
                 : [];
-            _statements = _statements.AddRange(accepted.Select(static one => one.Bytes));
-            Successions = Successions.AddRange(accepted.Where(static one => !one.IsRevocation).Select(static one => one.Bytes));
+            Statements = Statements.ToImmutableList().AddRange(accepted.Select(static one => one.Bytes));
+            Successions = Successions
+                .ToImmutableList()
+                .AddRange(accepted.Where(static one => !one.IsRevocation).Select(static one => one.Bytes));
             Invariant.Check(_keys.IsEmpty == IsNone);
             return accepted;
         }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Frozen;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -21,7 +20,7 @@ internal sealed class ClusterAdmission : IAdmission
 
     private readonly PeerId _self;
     private readonly string _ns;
-    private readonly FrozenSet<PeerId> _listed;
+    private readonly HashSet<PeerId> _listed = [];
     private readonly ConcurrencyLimiter.Shared _permits;
     private readonly OpenRights _rights;
     private readonly TimeProvider _clock;
@@ -43,7 +42,11 @@ internal sealed class ClusterAdmission : IAdmission
     {
         (_self, _ns, _clock) = (self, options.Namespace, clock);
         Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
-        _listed = options.Allow.Select(PeerId.Parse).ToFrozenSet();
+        foreach (var peer in options.Allow)
+        {
+            _listed.Add(PeerId.Parse(peer));
+        }
+
         Rules = new GrantRules(options, _listed);
         _permits = new ConcurrencyLimiter.Shared(options.Budget);
         _rights = new OpenRights(Rules, _permits);

@@ -6,6 +6,11 @@ internal readonly record struct FileStamp(DateTime Written, long Length)
     /// <summary>The default if the file cannot be read.</summary>
     public static FileStamp Of(string path)
     {
+        if (!File.Exists(path))
+        {
+            return default;
+        }
+
         try
         {
             // By its path, the time would be that of the link.

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -12,7 +11,7 @@ namespace Wetware.Host.Admission;
 /// </summary>
 /// <param name="options">The validated options.</param>
 /// <param name="listed">The peers that need no certificate.</param>
-internal sealed class GrantRules(WetwareOptions options, FrozenSet<PeerId> listed)
+internal sealed class GrantRules(WetwareOptions options, IReadOnlySet<PeerId> listed)
 {
     private static readonly SessionGrant s_client = SessionGrant.All.Within(ServiceNames.MemberAdmin, new NameScope([GrantText.Read], "*"));
 

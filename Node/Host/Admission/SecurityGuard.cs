@@ -140,6 +140,12 @@ internal sealed class SecurityGuard
         byte[] bytes;
         try
         {
+            // Unlike File.Exists, this tells a missing file from one that cannot be looked at.
+            if (new FileInfo(PathIn(folder)).Attributes == (FileAttributes)(-1))
+            {
+                return null;
+            }
+
             bytes = File.ReadAllBytes(PathIn(folder));
         }
         catch (FileNotFoundException)

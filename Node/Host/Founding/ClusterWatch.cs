@@ -29,14 +29,14 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     private long? _saidAt;
 
     /// <summary>Whether another node has the data of a cluster with this name. Safe for concurrent use.</summary>
-    private bool KnowsCluster => Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
+    private bool KnowsCluster => !table.IsAlone && Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
 
     private Lineage Own
     {
         get
         {
             var histories = _group.Directory.Histories;
-            return new Lineage(histories, histories.Length > 0 && !consensus.Founding.IsBlank(_group.Status.Digest));
+            return new Lineage(histories, histories.Length > 0 && !GroupFounding.IsBlank(_group.Status.Digest));
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
                 announce(own);
             }
 
-            var evidence = ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder);
+            var evidence = table.IsAlone ? new(Kinship.Same, "") : Judge(own);
             consensus.Advice = evidence.Advice;
             if (evidence.Kinship == Kinship.Predecessor)
             {
@@ -102,6 +102,8 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             }
         }
     }
+
+    private ClusterEvidence Judge(Lineage own) => ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder);
 
     private async Task<bool> HasGivenWayAsync()
     {

@@ -28,9 +28,11 @@ internal sealed class Founder(ConsensusStack consensus, ClusterWatch watch, ILog
         Call(() => consensus.Founding.Found(consensus.Self, done.SetResult));
         if (await done.Task.WaitAsync(stop).ConfigureAwait(false))
         {
-            while (consensus.Group.Status.Voters.IsEmpty)
+            // A member cannot campaign until its snapshot is applied.
+            var group = consensus.Group;
+            for (var changed = group.Changed; group.Status.Applied == LogIndex.Zero; changed = group.Changed)
             {
-                await consensus.Group.MembersChanged.WaitAsync(stop).ConfigureAwait(false);
+                await changed.WaitAsync(stop).ConfigureAwait(false);
             }
 
             consensus.Folder.Raise(consensus.Folder.Release.LevelMax);

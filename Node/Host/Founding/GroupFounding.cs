@@ -4,7 +4,6 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Queues.Replication;
-using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Founding;
@@ -17,13 +16,11 @@ namespace Wetware.Host.Founding;
 /// <param name="level">The cluster level of a new group.</param>
 internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log, int level)
 {
-    private readonly ulong[] _blank =
-    [
-        .. Enumerable.Range(ClusterLevel.First, level).Select(static one => QueueStateMachine.Blank(one).Digest),
-    ];
+    /// <summary>The digest of <see cref="QueueStateMachine.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
+    public static ReadOnlySpan<ulong> BlankDigests => [0xc5daf82c7dfe672a, 0x794d449b3cceed5a, 0xbf06738eff5f4c49];
 
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
-    public bool IsBlank(ulong digest) => _blank.Contains(digest);
+    public static bool IsBlank(ulong digest) => BlankDigests.Contains(digest);
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 
@@ -16,7 +15,7 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
     : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(1);
+    private readonly SemaphoreSlim _wakes = new(0, 1);
     private readonly CancellationTokenSource _stop = new();
     private Task? _running;
 
@@ -24,7 +23,11 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
     {
         lock (_lock)
         {
-            _wakes.Writer.TryWrite(true);
+            if (_wakes.CurrentCount == 0)
+            {
+                _wakes.Release();
+            }
+
             _running ??= Task.Run(RunAsync, CancellationToken.None);
         }
     }
@@ -37,8 +40,9 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
         System.Diagnostics.Activity.Current = null;
         using var timer = new Timer(_ => Wake());
         var hasFailed = false;
-        await foreach (var _ in _wakes.Reader.ReadAllAsync(_stop.Token).ConfigureAwait(false))
+        while (true)
         {
+            await _wakes.WaitAsync(_stop.Token).ConfigureAwait(false);
             await Task.Delay(interval / 10, _stop.Token).ConfigureAwait(false);
             try
             {

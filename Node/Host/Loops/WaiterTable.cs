@@ -10,8 +10,8 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>The waiters of each key, and the count of its last wake since one was added. Invariant: no list is empty.</summary>
-    private readonly Dictionary<TKey, (LinkedList<Waiter> Waiters, ulong Available)> _keys = [];
+    /// <summary>The waiters of each key. Invariant: no list is empty.</summary>
+    private readonly Dictionary<TKey, Waiters> _keys = [];
     private volatile bool _hasWaiters;
 
     /// <summary>Takes no lock, so that a hot path can ask before it wakes.</summary>
@@ -30,8 +30,8 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 
         lock (_gate)
         {
-            var waiters = _keys.GetValueOrDefault(key).Waiters ?? [];
-            (_keys[key], _hasWaiters) = ((waiters, 0), true);
+            var waiters = _keys.GetValueOrDefault(key) ?? [];
+            (_keys[key], waiters.Available, _hasWaiters) = (waiters, 0, true);
             return waiters.AddLast(new Waiter(key, condition));
         }
     }
@@ -71,9 +71,9 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
                 return;
             }
 
-            _keys[key] = (entry.Waiters, available ?? 0);
             var left = available is { } count ? count - Math.Min(count, entry.Available) : ulong.MaxValue;
-            for (var next = entry.Waiters.First; left > 0 && next is { } node; )
+            entry.Available = available ?? 0;
+            for (var next = entry.First; left > 0 && next is { } node; )
             {
                 next = node.Next;
                 if (node.Value.Condition?.Invoke() != false)
@@ -110,6 +110,12 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
                 _hasWaiters = _keys.Count > 0;
             }
         }
+    }
+
+    private sealed class Waiters : LinkedList<Waiter>
+    {
+        /// <summary>The count of the last wake since one was added.</summary>
+        public ulong Available { get; set; }
     }
 
     internal sealed class Waiter(TKey key, Func<bool>? condition) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)

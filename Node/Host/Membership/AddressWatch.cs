@@ -1,4 +1,4 @@
-using System.Net.NetworkInformation;
+using System.ComponentModel;
 using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Membership;
@@ -23,7 +23,7 @@ internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Act
                 changed(now);
             }
         }
-        catch (NetworkInformationException)
+        catch (Win32Exception)
         {
             // The system cannot answer now. The next check tries again.
         }

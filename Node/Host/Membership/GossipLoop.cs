@@ -15,7 +15,8 @@ namespace Wetware.Host.Membership;
 
 /// <summary>
 /// Runs this node's membership on one loop: ticks, received frames, and snapshots of the routing table. Short frames are sent as datagrams
-/// to the port on which the peer also accepts connections, long ones over a connection.
+/// to the port on which the peer also accepts connections, long ones over a connection. The protocol starts with the first peer,
+/// seed or message, so a single node does not pay for it.
 /// </summary>
 internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 {
@@ -32,9 +33,9 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private const ulong CalmMs = 5_000;
     private const int CalmTickSpan = 5;
 
-    private readonly GossipEndpoint _endpoint;
-    private readonly EventLoop<GossipEvent> _loop;
-    private readonly MemberNews _news;
+    private readonly GossipOptions _options;
+    private readonly ulong _seed;
+    private readonly TaskCompletionSource<Task> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PeerPool _pool;
     private readonly ILogger _logger;
     private readonly GossipSockets _sockets;
@@ -44,6 +45,10 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private ulong _calmFrom = CalmMs;
     private readonly TaskCompletionSource _yielded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasTwin;
+    private bool _knowsPeers;
+    private readonly Lock _starting = new();
+    private GossipIdentity _identity;
+    private volatile EventLoop<GossipEvent>? _loop;
 
     public GossipLoop(GossipIdentity identity, GossipOptions options, ulong seed, PeerPool pool, ILogger logger)
     {
@@ -51,17 +56,16 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         _sockets = new(pool.Network);
         _logger = logger;
         _datagrams = new DatagramWatch(logger, [.. identity.Profile.Addresses]);
-        _endpoint = new GossipEndpoint(identity, options, seed, now: 0);
-        _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(options.TickMs), FramesMax);
-        _news = new MemberNews(_endpoint, logger);
-        Table = new TableView(_endpoint.Table.Snapshot());
+        identity.Validate();
+        (_identity, _options, _seed) = (identity, options, seed);
+        Table = new TableView(OwnTable());
     }
 
     /// <summary>Called on the loop with each message of a topic. It must return quickly. Set it before <see cref="Start"/>.</summary>
     public Action<TopicMessage>? Delivered { get; set; }
 
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
-    public Task Ended => _loop.Ended;
+    public Task Ended => _started.Task.Unwrap();
 
     /// <summary>
     /// Fails if another process with this node's identity is running and this one must stop. Exactly one of the two must.
@@ -73,7 +77,11 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     int ILoopBody<GossipEvent>.TickSpan => Now >= _calmFrom && Table.IsAlone ? CalmTickSpan : 1;
 
-    private ulong Now => (ulong)_loop.Now;
+    private ulong Now => (ulong)(_loop?.Now ?? 0);
+
+    private GossipEndpoint Endpoint => field ??= new(_identity, _options, _seed, now: 0);
+
+    private MemberNews News => field ??= new(Endpoint, _logger);
 
     /// <summary>Adds a bound datagram socket, and takes ownership. Must be called before <see cref="Start"/>.</summary>
     public void Add(Socket datagrams) => _sockets.Add(datagrams);
@@ -82,7 +90,8 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     /// <returns>Their last known addresses.</returns>
     public IReadOnlyList<Multiaddr> Remember(byte[] peers, out string? error)
     {
-        _endpoint.TryRemember(peers, out var addresses, out error);
+        _knowsPeers = true;
+        Endpoint.TryRemember(peers, out var addresses, out error);
         return addresses;
     }
 
@@ -90,21 +99,38 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     public byte[] Remembered => Volatile.Read(ref _remembered);
 
     /// <summary>Changes the published profile of this node. Safe for concurrent use.</summary>
-    public void Say(Profile profile) => _loop.Post(GossipEvent.Said(profile));
+    public void Say(Profile profile)
+    {
+        lock (_starting)
+        {
+            if (_loop is not null)
+            {
+                _loop.Post(GossipEvent.Said(profile));
+                return;
+            }
 
-    /// <summary>Starts the loop.</summary>
+            _identity = _identity with { Profile = profile, FirstSeq = _identity.FirstSeq + 1 };
+            Table.Publish(OwnTable());
+        }
+    }
+
+    /// <summary>Starts to listen.</summary>
     /// <param name="seeds">Addresses of other members.</param>
     /// <param name="boot">Receives the boot packets that arrive at the sockets of this loop.</param>
     public void Start(IEnumerable<Multiaddr> seeds, BootLoop? boot)
     {
-        Invariant.Check(Delivered is not null && !_loop.IsStarted);
+        Invariant.Check(Delivered is not null && _loop is null);
         foreach (var seed in seeds)
         {
-            _endpoint.AddSeed(seed);
+            Endpoint.AddSeed(seed);
+            _knowsPeers = true;
         }
 
         _sockets.Start(Hear, boot);
-        _loop.Start();
+        if (_knowsPeers)
+        {
+            _ = Running();
+        }
     }
 
     /// <summary>Passes on a frame from the connection of a peer. The frame is copied.</summary>
@@ -115,14 +141,14 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     }
 
     /// <summary>Adds an address where another member may listen. Safe for concurrent use.</summary>
-    public void AddSeed(Multiaddr seed) => _loop.Offer(GossipEvent.Met(seed));
+    public void AddSeed(Multiaddr seed) => Running().Offer(GossipEvent.Met(seed));
 
     /// <summary>Publishes a message of a topic. Returns when the message has been sent. Safe for concurrent use.</summary>
     /// <exception cref="WetwareException">The node is stopping.</exception>
     public async Task PublishAsync(string topic, ReadOnlyMemory<byte> data)
     {
         var publication = new Publication(topic, data);
-        if (!_loop.Post(GossipEvent.Published(publication)))
+        if (!Running().Post(GossipEvent.Published(publication)))
         {
             throw Stopping();
         }
@@ -134,9 +160,9 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // The loop never waits, so its last turn is short.
-        _loop.Dispose();
+        Running().Dispose();
         await _sockets.DisposeAsync().ConfigureAwait(false);
-        _endpoint.Dispose();
+        Endpoint.Dispose();
     }
 
     void ILoopBody<GossipEvent>.Turn(List<GossipEvent> arrived, bool isTick)
@@ -171,13 +197,36 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
         _rememberAt = 0;
         Remember(Now);
-        if (!_endpoint.Node.HasYielded)
+        if (!Endpoint.Node.HasYielded)
         {
             // Other members would think that the other process leaves, which continues.
-            _endpoint.Leave(Now);
+            Endpoint.Leave(Now);
         }
 
         SendAll();
+    }
+
+    /// <summary>Returns the loop, and starts it if necessary.</summary>
+    private EventLoop<GossipEvent> Running()
+    {
+        lock (_starting)
+        {
+            if (_loop is null)
+            {
+                _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(_options.TickMs), FramesMax);
+                _loop.Start();
+                _started.SetResult(_loop.Ended);
+            }
+
+            return _loop;
+        }
+    }
+
+    private RoutingSnapshot OwnTable()
+    {
+        var table = new RoutingTable(now: 0);
+        table.Upsert(new PeerRecord(_identity.Profile, _identity.Server, _identity.FirstSeq, _identity.TtlMs), now: 0);
+        return table.Snapshot();
     }
 
     private void Hear(ReadOnlySpan<byte> datagram)
@@ -190,7 +239,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     {
         if (!frame.IsEmpty)
         {
-            _loop.Offer(GossipEvent.Came(frame.ToArray()));
+            Running().Offer(GossipEvent.Came(frame.ToArray()));
         }
     }
 
@@ -202,23 +251,23 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     private void Tick(ulong now)
     {
-        _endpoint.Tick(now);
-        Table.Publish(_endpoint.Table.Snapshot());
+        Endpoint.Tick(now);
+        Table.Publish(Endpoint.Table.Snapshot());
         Remember(now);
         LookForTwin();
-        _news.Report();
+        News.Report();
     }
 
     private void LookForTwin()
     {
-        if (!_hasTwin && _endpoint.Node.Counters.Conflicts > 0)
+        if (!_hasTwin && Endpoint.Node.Counters.Conflicts > 0)
         {
             _hasTwin = true;
             Metrics.Twins.Add(1);
             Log.Twin(_logger);
         }
 
-        if (_endpoint.Node.HasYielded)
+        if (Endpoint.Node.HasYielded)
         {
             _yielded.TrySetException(
                 new WetwareException(
@@ -234,19 +283,19 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     {
         if (happened.Frame is { } frame)
         {
-            _endpoint.Receive(frame, Now);
+            Endpoint.Receive(frame, Now);
         }
         else if (happened.Seed is { } seed)
         {
-            _endpoint.AddSeed(seed);
+            Endpoint.AddSeed(seed);
         }
         else if (happened.Profile is { } profile)
         {
-            _endpoint.Say(profile, Now);
+            Endpoint.Say(profile, Now);
         }
         else if (happened.Publication is { } publication)
         {
-            _endpoint.Publish(publication.Topic, publication.Data.Span, Now);
+            Endpoint.Publish(publication.Topic, publication.Data.Span, Now);
             publication.Sent.TrySetResult();
         }
         else
@@ -257,16 +306,16 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     private void Remember(ulong now)
     {
-        if (now >= _rememberAt && _endpoint.Remembers > 0)
+        if (now >= _rememberAt && Endpoint.Remembers > 0)
         {
             _rememberAt = now + RememberMs;
-            Volatile.Write(ref _remembered, _endpoint.Remembered());
+            Volatile.Write(ref _remembered, Endpoint.Remembered());
         }
     }
 
     private void DeliverMessages()
     {
-        while (_endpoint.TryTakeMessage(out var message))
+        while (Endpoint.TryTakeMessage(out var message))
         {
             Delivered?.Invoke(message);
         }
@@ -276,7 +325,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     private void SendAll()
     {
-        while (_endpoint.TryTakeOutgoing(out var frame))
+        while (Endpoint.TryTakeOutgoing(out var frame))
         {
             if (frame.To is not { } member)
             {

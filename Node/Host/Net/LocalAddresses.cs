@@ -11,14 +11,21 @@ namespace Wetware.Host.Net;
 /// </summary>
 internal static class LocalAddresses
 {
-    public static IEnumerable<Multiaddr> Announced(EndPoint endPoint, PeerId peer)
-    {
-        if (endPoint is not IPEndPoint ip || !(ip.Address.Equals(IPAddress.Any) || ip.Address.Equals(IPAddress.IPv6Any)))
-        {
-            return [Endpoints.FromEndPoint(endPoint, peer)];
-        }
+    private const string HostNameFile = "/proc/sys/kernel/hostname";
 
-        return NetworkInterface
+    public static IEnumerable<Multiaddr> Announced(EndPoint endPoint, PeerId peer) =>
+        endPoint is IPEndPoint ip && (ip.Address.Equals(IPAddress.Any) || ip.Address.Equals(IPAddress.IPv6Any))
+            ? OfMachine(ip, peer)
+            : [Endpoints.FromEndPoint(endPoint, peer)];
+
+    /// <summary>The full name of the machine. On Linux, it is read without loading the resolver.</summary>
+    public static string HostName() =>
+        OperatingSystem.IsLinux() && File.Exists(HostNameFile) ? File.ReadAllText(HostNameFile).TrimEnd('\n') : ResolverHostName();
+
+    private static string ResolverHostName() => Dns.GetHostName();
+
+    private static IEnumerable<Multiaddr> OfMachine(IPEndPoint ip, PeerId peer) =>
+        NetworkInterface
             .GetAllNetworkInterfaces()
             .Where(network => network.OperationalStatus == OperationalStatus.Up)
             .SelectMany(network => network.GetIPProperties().UnicastAddresses)
@@ -26,5 +33,4 @@ internal static class LocalAddresses
             .Where(address => address.AddressFamily == ip.AddressFamily && !address.IsIPv6LinkLocal)
             .OrderBy(IPAddress.IsLoopback)
             .Select(address => Endpoints.FromEndPoint(new IPEndPoint(address, ip.Port), peer));
-    }
 }

@@ -19,10 +19,17 @@ namespace Wetware.Host.Repair;
 /// <param name="loop">The loop that owns the log and the machines.</param>
 /// <param name="log">The log.</param>
 /// <param name="router">Has the replicas of this node.</param>
-/// <param name="blobs">The blocks of blobs.</param>
+/// <param name="blobs">Returns the blocks of blobs; null if the node has none.</param>
 /// <param name="repair">Learns of damaged entries. Other files report their damage when they are read.</param>
 /// <param name="logger">Learns of each pass.</param>
-internal sealed class Scrubber(RaftLoop loop, WriteAheadLog log, GroupRouter router, BlockFolder blobs, DamageRepair repair, ILogger logger)
+internal sealed class Scrubber(
+    RaftLoop loop,
+    WriteAheadLog log,
+    GroupRouter router,
+    Func<BlockFolder?> blobs,
+    DamageRepair repair,
+    ILogger logger
+)
 {
     /// <summary>What a read counts for at least, so that the rate also limits the reads of small files.</summary>
     private const int ReadBytesMin = 16 << 10;
@@ -103,10 +110,11 @@ internal sealed class Scrubber(RaftLoop loop, WriteAheadLog log, GroupRouter rou
             await ScrubEntriesAsync(group, stop).ConfigureAwait(false);
         }
 
-        foreach (var block in BlockFile.List(blobs.FullPath))
+        var folder = blobs();
+        foreach (var block in folder is null ? [] : BlockFile.List(folder.FullPath))
         {
             // The folder reads the block again, because it may have been incomplete, and deletes a damaged one.
-            if (await ReadAsync(block.Bytes, () => block.IsDamaged() && blobs.Read(block.Cid) is null, stop).ConfigureAwait(false))
+            if (await ReadAsync(block.Bytes, () => block.IsDamaged() && folder!.Read(block.Cid) is null, stop).ConfigureAwait(false))
             {
                 Metrics.Found.Add(1);
                 Log.BlockDamaged(logger, block.Cid.ToString());

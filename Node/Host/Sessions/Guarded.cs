@@ -15,7 +15,7 @@ namespace Wetware.Host.Sessions;
 internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IServerWrapper, IDisposable
 {
     /// <summary>The object, for callers in this process. One that offers them methods checks the rights itself.</summary>
-    public ICapabilityServer Inner => server;
+    public ICapabilityServer Inner => server is LazyServer lazy ? lazy.Value : server;
 
     public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
     {

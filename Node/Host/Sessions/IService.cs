@@ -4,9 +4,9 @@ namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// A service that a node offers to sessions. It creates the part of each session, writes it to the session's message, and ends it.
-/// Disposing the service ends it for all sessions. Safe for concurrent use.
+/// Safe for concurrent use.
 /// </summary>
-internal interface IService : IAsyncDisposable
+internal interface IService
 {
     /// <summary>The name in policies: one of <see cref="ServiceNames"/>.</summary>
     string Name { get; }

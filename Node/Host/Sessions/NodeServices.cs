@@ -4,10 +4,10 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Sessions;
 
-/// <summary>The services of a node. Owns them, and disposes them in reverse order. Safe for concurrent use.</summary>
+/// <summary>The services of a node. Safe for concurrent use.</summary>
 /// <param name="node">This node.</param>
 /// <param name="services">The services. Each can use those before it.</param>
-internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> services) : IAsyncDisposable
+internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> services)
 {
     /// <summary>This node.</summary>
     public LocalNode Node => node;
@@ -47,13 +47,5 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> servi
         return new NodeSession(local, Describe, parts);
 
         void Describe(Session.Account.Builder wire) => rights.Write(wire, services.SelectMany(static service => service.Names));
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var service in services.Reverse())
-        {
-            await service.DisposeAsync().ConfigureAwait(false);
-        }
     }
 }

@@ -11,22 +11,25 @@ namespace Wetware.Host.Sessions;
 public sealed class SessionGrant
 {
     private readonly bool _isAllBut;
-    private readonly ImmutableSortedSet<string> _names;
+
+    /// <summary>Sorted and distinct.</summary>
+    private readonly string[] _names;
 
     /// <summary>The scopes of the services that are limited. Invariant: each of them is granted.</summary>
-    private readonly ImmutableSortedDictionary<string, NameScope> _scopes;
+    private readonly IReadOnlyDictionary<string, NameScope> _scopes;
 
     private SessionGrant(
         bool isAllBut,
         IEnumerable<string> names,
-        ImmutableSortedDictionary<string, NameScope>? scopes = null,
+        IReadOnlyDictionary<string, NameScope>? scopes = null,
         ProgramLimits? programs = null,
         long? queueBytesMax = null
     )
     {
         _isAllBut = isAllBut;
-        _names = names.ToImmutableSortedSet(StringComparer.Ordinal);
-        _scopes = scopes ?? ImmutableSortedDictionary.Create<string, NameScope>(StringComparer.Ordinal);
+        _names = [.. new HashSet<string>(names, StringComparer.Ordinal)];
+        Array.Sort(_names, StringComparer.Ordinal);
+        _scopes = scopes ?? new Dictionary<string, NameScope>(StringComparer.Ordinal);
         Programs = programs ?? ProgramLimits.None;
         QueueBytesMax = queueBytesMax;
         Invariant.Check(_scopes.Keys.All(Includes));
@@ -39,7 +42,7 @@ public sealed class SessionGrant
     public static SessionGrant All { get; } = new(isAllBut: true, []);
 
     /// <summary>Whether no service is granted.</summary>
-    public bool IsNone => !_isAllBut && _names.Count == 0;
+    public bool IsNone => !_isAllBut && _names.Length == 0;
 
     /// <summary>The limits for programs.</summary>
     internal ProgramLimits Programs { get; }
@@ -78,7 +81,7 @@ public sealed class SessionGrant
     }
 
     /// <summary>Whether a service is granted, at least in part.</summary>
-    public bool Includes(string service) => _names.Contains(service) != _isAllBut;
+    public bool Includes(string service) => (Array.BinarySearch(_names, service, StringComparer.Ordinal) >= 0) != _isAllBut;
 
     /// <summary>The same without some services.</summary>
     public SessionGrant Without(params IReadOnlyCollection<string> services)
@@ -86,7 +89,7 @@ public sealed class SessionGrant
         var less = new SessionGrant(
             _isAllBut,
             _isAllBut ? _names.Union(services) : _names.Except(services),
-            _scopes.RemoveRange(services),
+            _scopes.ToImmutableSortedDictionary(StringComparer.Ordinal).RemoveRange(services),
             Programs,
             QueueBytesMax
         );
@@ -110,7 +113,13 @@ public sealed class SessionGrant
 
     /// <summary>Limits a service to some names.</summary>
     internal SessionGrant Within(string service, NameScope scope) =>
-        new(_isAllBut, _names, _scopes.SetItem(service, scope), Programs, QueueBytesMax);
+        new(
+            _isAllBut,
+            _names,
+            _scopes.ToImmutableSortedDictionary(StringComparer.Ordinal).SetItem(service, scope),
+            Programs,
+            QueueBytesMax
+        );
 
     /// <summary>Limits the programs.</summary>
     internal SessionGrant Within(ProgramLimits programs) => new(_isAllBut, _names, _scopes, programs, QueueBytesMax);
@@ -151,7 +160,7 @@ public sealed class SessionGrant
     /// <summary>Whether two grants allow the same.</summary>
     internal bool IsSame(SessionGrant other) =>
         _isAllBut == other._isAllBut
-        && _names.SetEquals(other._names)
+        && _names.SequenceEqual(other._names)
         && _scopes.Keys.SequenceEqual(other._scopes.Keys)
         && Describe(_scopes.Keys).SequenceEqual(other.Describe(_scopes.Keys))
         && Programs == other.Programs
@@ -180,9 +189,9 @@ public sealed class SessionGrant
     public override string ToString() =>
         (
             _isAllBut ? "all"
-            : _names.Count == 0 ? "nothing"
+            : _names.Length == 0 ? "nothing"
             : ""
         )
-        + (_isAllBut && _names.Count > 0 ? " but " : "")
+        + (_isAllBut && _names.Length > 0 ? " but " : "")
         + string.Join(", ", _isAllBut ? _names : Describe(_names));
 }

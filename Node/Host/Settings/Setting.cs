@@ -130,18 +130,21 @@ internal sealed class Setting
         };
 
     /// <summary>Why a value is invalid; null if it is valid.</summary>
-    public string? Check(object options) => Get(options) is { } value && Refuse(value) is { } why ? $"{Property} {why}" : null;
+    public string? Check(object options) =>
+        (_attribute.Min ?? _attribute.Max) is not null && Get(options) is { } value && Refuse(value) is { } why
+            ? $"{Property} {why}"
+            : null;
 
     private static IEnumerable<Setting> Find(Type options, PropertyInfo[] above)
     {
         foreach (var property in options.GetProperties(BindingFlags.Public | BindingFlags.Instance))
         {
             PropertyInfo[] path = [.. above, property];
-            if (property.GetCustomAttribute<SettingAttribute>() is { } attribute)
+            if (property.GetCustomAttribute<SettingAttribute>(inherit: false) is { } attribute)
             {
                 yield return new Setting(path, attribute);
             }
-            else if (property.GetCustomAttribute<SettingsAttribute>() is not null)
+            else if (property.IsDefined(typeof(SettingsAttribute), inherit: false))
             {
                 foreach (var inner in Find(property.PropertyType, path))
                 {
@@ -162,7 +165,16 @@ internal sealed class Setting
         return name.ToString();
     }
 
-    private static string Plain(string name) => new([.. name.Where(char.IsLetterOrDigit).Select(char.ToUpperInvariant)]);
+    private static string Plain(string name)
+    {
+        var plain = new StringBuilder(name.Length);
+        foreach (var letter in name)
+        {
+            plain.Append(char.ToUpperInvariant(letter), char.IsLetterOrDigit(letter) ? 1 : 0);
+        }
+
+        return plain.ToString();
+    }
 
     private static string? ReadMap(IReadOnlyList<string> texts, out object? value)
     {

@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -17,7 +17,8 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
 
     private readonly Lock _gate = new();
-    private readonly Channel<Place> _free = Channel.CreateUnbounded<Place>();
+    private readonly Queue<Place> _free = new();
+    private readonly ChangeSignal _freed = new();
     private Task _opening = Task.CompletedTask;
     private int _sessions;
 
@@ -26,23 +27,28 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         while (true)
         {
-            while (_free.Reader.TryRead(out var place))
+            Task freed;
+            lock (_gate)
             {
-                if (!place.Session.IsForgotten)
+                while (_free.TryDequeue(out var place))
                 {
-                    return place;
+                    if (!place.Session.IsForgotten)
+                    {
+                        return place;
+                    }
                 }
+
+                freed = _freed.Next;
             }
 
             // Without a quorum, no session can be opened. The caller receives the error.
-            var free = _free.Reader.WaitToReadAsync(cancellationToken).AsTask();
-            var first = await Task.WhenAny(free, OpenMore(free)).ConfigureAwait(false);
+            var first = await Task.WhenAny(freed, OpenMore(freed)).WaitAsync(cancellationToken).ConfigureAwait(false);
             await first.ConfigureAwait(false);
         }
     }
 
     /// <summary>Gives a place to the next command.</summary>
-    public void Release(Place place) => _free.Writer.TryWrite(place with { Number = place.Number + QueueLimits.SessionWindow });
+    public void Release(Place place) => Add(place with { Number = place.Number + QueueLimits.SessionWindow });
 
     /// <summary>Stops using a session that the cluster has closed.</summary>
     public void Forget(Opened session)
@@ -52,6 +58,16 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
             _sessions -= session.IsForgotten ? 0 : 1;
             session.IsForgotten = true;
         }
+    }
+
+    private void Add(Place place)
+    {
+        lock (_gate)
+        {
+            _free.Enqueue(place);
+        }
+
+        _freed.Raise();
     }
 
     /// <summary>Opens one session at a time. If there are enough, it only waits for <paramref name="free"/>.</summary>
@@ -85,7 +101,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 
         for (var number = 1UL; number <= (ulong)places; number++)
         {
-            _free.Writer.TryWrite(new Place(opened, number));
+            Add(new Place(opened, number));
         }
     }
 

@@ -31,14 +31,19 @@ internal sealed class MemberDirectory
     public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null)
     {
         var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
-        former ??= new MemberDirectory();
-        var next = new MemberDirectory { Histories = [id, .. former.Histories.Take(Lineage.IdsMax - 1)], _places = former._places };
-        foreach (var other in former.Members.Where(member => member.Peer != self.Peer).OrderBy(static member => member.Node))
+        var next = former?.Succeed(id, self) ?? new MemberDirectory { Histories = [id] };
+        next.Set(self);
+        return next;
+    }
+
+    private MemberDirectory Succeed(ulong id, MemberInfo self)
+    {
+        var next = new MemberDirectory { Histories = [id, .. Histories.Take(Lineage.IdsMax - 1)], _places = _places };
+        foreach (var other in Members.Where(member => member.Peer != self.Peer).OrderBy(static member => member.Node))
         {
             next.RememberPlaces(other);
         }
 
-        next.Set(self);
         return next;
     }
 
@@ -153,14 +158,16 @@ internal sealed class MemberDirectory
         var (all, body) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
         BinaryPrimitives.WriteUInt64LittleEndian(all.GetSpan(sizeof(ulong)), History);
         all.Advance(sizeof(ulong));
-        foreach (var member in _members.Values.OrderBy(member => member.Node))
+        var members = _members.Values.ToList();
+        members.Sort(static (a, b) => a.Node.CompareTo(b.Node));
+        foreach (var member in members)
         {
             WriteBlock(body, member.Encode());
         }
 
         WriteBlock(all, body.WrittenSpan);
-        WriteNumbers(all, _retired.Select(static node => node.Value));
-        WriteNumbers(all, _histories.Skip(1));
+        WriteNumbers(all, Array.ConvertAll(_retired, static node => node.Value));
+        WriteNumbers(all, _histories is [_, .. var former] ? former : []);
         body.ResetWrittenCount();
         foreach (var place in _places)
         {

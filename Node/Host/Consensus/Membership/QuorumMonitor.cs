@@ -95,12 +95,17 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
 
     private void ForgetRemoved(ConfState config)
     {
-        foreach (var member in _reported.Union(_starved).Where(member => !config.Contains(member)).ToArray())
+        _reported.RemoveWhere(IsRemoved);
+        _starved.RemoveWhere(IsRemoved);
+        foreach (var (member, _) in _troubles)
         {
-            _reported.Remove(member);
-            _troubles.Remove(member);
-            _starved.Remove(member);
+            if (IsRemoved(member))
+            {
+                _troubles.Remove(member);
+            }
         }
+
+        bool IsRemoved(NodeId member) => !config.Contains(member);
     }
 
     private bool IsShort(ImmutableArray<NodeId> voters) => voters.Length > 0 && voters.Count(CanStore) <= voters.Length / 2;

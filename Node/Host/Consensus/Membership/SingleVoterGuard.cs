@@ -38,6 +38,9 @@ internal sealed class SingleVoterGuard(
     /// <summary>A folder that was in use so recently is not an older copy: others could hardly join since then.</summary>
     private static readonly TimeSpan s_recent = s_interval * 3;
 
+    /// <summary>Called on the loop when the member may lead.</summary>
+    public Action? Allowed { get; init; }
+
     private bool IsAlone => group.Status.Voters is [var only] && only == group.Status.Node;
 
     /// <summary>Decides whether the group may lead alone, and then records from time to time that it does.</summary>
@@ -52,7 +55,7 @@ internal sealed class SingleVoterGuard(
             return;
         }
 
-        _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.LeadAlone });
+        _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = group.LeadAlone + Allowed });
         using var timer = Pulse.Every(s_interval);
         do
         {

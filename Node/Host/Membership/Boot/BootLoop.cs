@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
@@ -47,7 +46,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private readonly string _ns;
     private readonly ulong _seed;
     private readonly ILogger _logger;
-    private readonly BootResponder _responder;
+    private readonly IAdmission _admission;
+    private readonly Lock _gate = new();
     private readonly List<(BootTarget Target, BootSocket Socket)> _places = [];
     private readonly List<(BootSearch Search, BootSocket Socket)> _searches = [];
     private readonly Dictionary<(BootPacketKind, byte), byte[]> _questions = [];
@@ -57,8 +57,10 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private readonly List<Task> _tasks = [];
     private EventLoop<BootEvent>? _loop;
     private FoundingRule? _founding;
-    private ImmutableList<Multiaddr> _found = [];
-    private Func<bool> _isAlone = static () => true;
+    private BootResponder _responder = null!;
+    private IReadOnlyList<Multiaddr>? _addresses;
+    private volatile Multiaddr[] _found = [];
+    private volatile Func<bool>? _isAlone;
     private bool _advertises;
     private bool _hasCompany;
     private ulong _searchAgainAt = ulong.MaxValue;
@@ -74,14 +76,14 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _ns = ns;
         _seed = seed;
         _logger = logger;
-        _responder = new BootResponder(key, now: 0, admission);
+        _admission = admission;
     }
 
     /// <summary>Called on the loop with every found address.</summary>
     public Action<Multiaddr>? WhenFound { get; set; }
 
     /// <summary>The configured addresses. They do not change after <see cref="Start"/>.</summary>
-    public ImmutableList<Multiaddr> Told { get; private set; } = [];
+    public IReadOnlyList<Multiaddr> Told { get; private set; } = [];
 
     /// <summary>Whether there is a place to search.</summary>
     public bool IsSearching => _places.Count > 0;
@@ -98,7 +100,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         Invariant.Check(_loop is null);
         if (target.Kind == BootKind.Static)
         {
-            Told = Told.Add(target.Address);
+            Told = [.. Told, target.Address];
             return;
         }
 
@@ -118,8 +120,26 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <param name="isAlone">Returns whether the node knows no other member. Called on the loop.</param>
     public void Start(Func<bool> isAlone)
     {
-        Invariant.Check(_loop is null);
         _isAlone = isAlone;
+        if (IsSearching)
+        {
+            _ = EnsureStarted();
+        }
+    }
+
+    /// <summary>Without a search of its own, the loop starts with the first question of another node.</summary>
+    /// <returns>Null before <see cref="Start"/>, or if it was disposed without a loop.</returns>
+    private EventLoop<BootEvent>? EnsureStarted()
+    {
+        lock (_gate)
+        {
+            return _loop ?? (_isAlone is null || _stop.IsCancellationRequested ? null : StartLoop());
+        }
+    }
+
+    private EventLoop<BootEvent> StartLoop()
+    {
+        _responder = new BootResponder(_key, now: 0, _admission);
         var loop = _loop = new EventLoop<BootEvent>("boot", this, _places.Count == 0 ? s_idleTick : s_tick, DatagramsMax);
         SearchAnew(UrgentPauseMs);
         var window = _searches.Count == 0 ? 0 : _searches.Max(search => search.Search.PassMs) + FoundingMs;
@@ -130,14 +150,27 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
 
         loop.Start();
+        if (_addresses is not null)
+        {
+            loop.Post(new BootEvent { Addresses = _addresses });
+        }
+
+        return loop;
     }
 
     /// <summary>Passes on a boot datagram from another socket of the node.</summary>
-    public void Deliver(BootDatagram datagram) => _loop?.Offer(new BootEvent { Datagram = datagram });
+    public void Deliver(BootDatagram datagram) => EnsureStarted()?.Offer(new BootEvent { Datagram = datagram });
 
     /// <summary>Answers questions from now on, and searches less often.</summary>
     /// <param name="addresses">The addresses of the node.</param>
-    public void Advertise(IReadOnlyList<Multiaddr> addresses) => _loop?.Post(new BootEvent { Addresses = addresses });
+    public void Advertise(IReadOnlyList<Multiaddr> addresses)
+    {
+        lock (_gate)
+        {
+            _addresses = addresses;
+            _loop?.Post(new BootEvent { Addresses = addresses });
+        }
+    }
 
     /// <summary>Waits until it is clear whether there is a cluster to join.</summary>
     /// <returns>Whether this node must found a cluster instead.</returns>
@@ -149,7 +182,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        _loop?.Dispose();
+        EnsureStarted()?.Dispose();
         foreach (var (_, socket) in _places)
         {
             socket.Dispose();
@@ -158,7 +191,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         await Task.WhenAll(_tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _founds.TrySetCanceled();
         _met.TrySetCanceled();
-        _responder.Dispose();
+        _responder?.Dispose();
         _key.Dispose();
         _stop.Dispose();
     }
@@ -236,7 +269,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private void Look(ulong now)
     {
         var hadCompany = _hasCompany;
-        _hasCompany = !_isAlone();
+        _hasCompany = !_isAlone!();
         if (_hasCompany)
         {
             Stop();
@@ -308,8 +341,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         if (!_found.Contains(address))
         {
             Log.PeerFound(_logger, address.ToString());
-            _found = _found.Count < FoundMax ? _found.Add(address) : _found.RemoveAt(0).Add(address);
-            Invariant.Check(_found.Count <= FoundMax);
+            _found = [.. _found.TakeLast(FoundMax - 1), address];
         }
 
         WhenFound?.Invoke(address);

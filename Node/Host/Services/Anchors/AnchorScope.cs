@@ -16,14 +16,15 @@ namespace Wetware.Host.Services.Anchors;
 internal sealed class AnchorScope : IDisposable
 {
     private readonly HeldSession _own;
+    private readonly Lazy<AnchorTree> _tree;
     private readonly SemaphoreSlim _gate = new(1);
     private readonly Dictionary<PeerId, RemoteSession> _sessions = [];
     private int _users;
     private bool _isOver;
 
-    private AnchorScope(IHosts hosts, AnchorTree tree, SessionOpening session)
+    private AnchorScope(IHosts hosts, Lazy<AnchorTree> tree, SessionOpening session)
     {
-        (Hosts, Tree) = (hosts, tree);
+        (Hosts, _tree) = (hosts, tree);
         _own = session.Borrow();
         Rights = session.Rights;
     }
@@ -32,7 +33,7 @@ internal sealed class AnchorScope : IDisposable
     public IHosts Hosts { get; }
 
     /// <summary>The registers of this node.</summary>
-    public AnchorTree Tree { get; }
+    public AnchorTree Tree => _tree.Value;
 
     /// <summary>The rights of the session.</summary>
     public SessionRights Rights { get; }
@@ -41,7 +42,7 @@ internal sealed class AnchorScope : IDisposable
     /// <param name="hosts">The nodes of the cluster.</param>
     /// <param name="tree">The registers of this node.</param>
     /// <param name="session">The session that receives the root.</param>
-    public static Anchor.Client NewRoot(IHosts hosts, AnchorTree tree, SessionOpening session)
+    public static Anchor.Client NewRoot(IHosts hosts, Lazy<AnchorTree> tree, SessionOpening session)
     {
         var scope = new AnchorScope(hosts, tree, session);
         var root = scope.ServeRoot();

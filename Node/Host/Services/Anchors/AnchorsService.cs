@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Anchors;
 /// <param name="budget">The memory of the node.</param>
 internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : IService
 {
-    private readonly AnchorTree _tree = new(budget.Anchors);
+    private readonly Lazy<AnchorTree> _tree = new(() => new(budget.Anchors));
 
     public string Name => ServiceNames.Anchors;
 
@@ -19,6 +19,4 @@ internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : IServi
         var root = AnchorScope.NewRoot(hosts, _tree, session);
         return new Lent(wire => wire.SetAnchor(root), root);
     }
-
-    public ValueTask DisposeAsync() => default;
 }

@@ -5,12 +5,11 @@ using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Crawls;
-using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>HTTP requests of programs. They share the memory and the sockets of this node's crawls.</summary>
-internal sealed class FetchService(CrawlBook book, Network network) : IService
+internal sealed class FetchService(CrawlBook book, Network network) : IDisposable
 {
     private readonly SharedQuota _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");
 
@@ -20,24 +19,18 @@ internal sealed class FetchService(CrawlBook book, Network network) : IService
     private readonly Network _network = network;
     private readonly CrawlBook _book = book;
 
-    public string Name => ServiceNames.Http;
-
-    public IServiceSession Open(SessionOpening session)
+    public FetchServer NewServer(SessionRights rights)
     {
-        var own = AddressesOf(session.Rights) is [_, ..] addresses ? NewFetcher(_book, _network, addresses) : null;
-        var server = new FetchServer(own ?? _public, ownsFetcher: own is not null, _book, _requests, session.Rights);
-        var served = session.Rights.Serve<HttpService.Client>(server);
-        return new Lent(wire => wire.SetHttp(served), served);
+        var own = AddressesOf(rights) is [_, ..] addresses ? NewFetcher(_book, _network, addresses) : null;
+        return new FetchServer(own ?? _public, ownsFetcher: own is not null, _book, _requests, rights);
     }
 
-    public ValueTask DisposeAsync()
+    public void Dispose()
     {
         if (_public.IsValueCreated)
         {
             _public.Value.Dispose();
         }
-
-        return default;
     }
 
     private static Lazy<PoliteFetcher> NewFetcher(CrawlBook book, Network network, string[] addresses) =>

@@ -35,6 +35,19 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
     public async Task RunAsync(DivergenceMarker marker, Func<bool> canReplace, CancellationToken stop)
     {
         var marked = marker.Read();
+        for (var changed = loop.Groups.Changed; marked is null && IsOnlyReplica(); changed = loop.Groups.Changed)
+        {
+            await changed.WaitAsync(stop).ConfigureAwait(false);
+            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+        }
+
+        await WatchAsync(marker, marked, canReplace, stop).ConfigureAwait(false);
+    }
+
+    private bool IsOnlyReplica() => loop.Groups.All is [{ Status: { Voters.Length: <= 1, Learners.Length: 0 } }];
+
+    private async Task WatchAsync(DivergenceMarker marker, GroupId? marked, Func<bool> canReplace, CancellationToken stop)
+    {
         var firstRestart = marked is null ? 0 : RetryRounds;
         while (true)
         {

@@ -28,8 +28,6 @@ internal sealed class ExtraServices(IReadOnlyList<IWetwareService> services) : I
         return new ExtraSession(opened);
     }
 
-    public ValueTask DisposeAsync() => default;
-
     /// <summary>Passes calls on to the application's object. Owns the reference to it.</summary>
     private sealed class Forwarder(Capability target) : ICapabilityServer, IDisposable
     {

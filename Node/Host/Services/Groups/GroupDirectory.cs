@@ -29,8 +29,7 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
     public static ReadOnlySpan<byte> Version => "ww/groups/version"u8;
 
     /// <summary>The places after the latest read, without the first group.</summary>
-    public ImmutableSortedDictionary<GroupId, GroupPlace> Places { get; private set; } =
-        ImmutableSortedDictionary<GroupId, GroupPlace>.Empty;
+    public IReadOnlyDictionary<GroupId, GroupPlace> Places { get; private set; } = new Dictionary<GroupId, GroupPlace>();
 
     /// <summary>Reads the places.</summary>
     /// <exception cref="WetwareException">The read is linearizable, and the first group has no quorum.</exception>
@@ -77,7 +76,7 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
         Invariant.Check(revision > 0);
         lock (_gate)
         {
-            var places = Places.ToBuilder();
+            var places = Places.ToImmutableSortedDictionary().ToBuilder();
             foreach (var entry in entries)
             {
                 if (

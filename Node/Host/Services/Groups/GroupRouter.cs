@@ -58,7 +58,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     public GroupPeers Peers => peers;
 
     /// <summary>Answers the requests for machines of the application. Set before the first request.</summary>
-    public IMachineReplicas Machines { get; set; } = null!;
+    public Lazy<IMachineReplicas> Machines { get; set; } = null!;
 
     /// <inheritdoc cref="Proposer.Repair"/>
     public Func<ReplicaQueues, DamagedPayload, Task<bool>> Repair { get; set; } = static (_, _) => Task.FromResult(false);
@@ -94,7 +94,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         FindDirect(request) switch
         {
             { } replica when !MachineRequest.IsIn(request.Bytes.Span) => replica.RequestAsync(request, recipient, cancellationToken),
-            not null when !Machines.IsDown(request.Group) => Machines.ServeAsync(request, recipient, cancellationToken),
+            not null when !Machines.Value.IsDown(request.Group) => Machines.Value.ServeAsync(request, recipient, cancellationToken),
             _ => new(SendAsync(request.Detach(), cancellationToken)),
         };
 
@@ -108,7 +108,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
         if (MachineRequest.IsIn(request.Bytes.Span))
         {
-            return await Machines.ServeAsync(request, default, stop).ConfigureAwait(false);
+            return await Machines.Value.ServeAsync(request, default, stop).ConfigureAwait(false);
         }
 
         if (request.Kind == RequestKind.Command)
@@ -184,7 +184,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 !place.IsFounded ? Task.FromResult(Outcome.Dropped($"group {place.Id} is being founded"))
                 : FindServing(request) is { } own
                 && IsHome(own, place)
-                && !(MachineRequest.IsIn(request.Bytes.Span) && Machines.IsDown(place.Id))
+                && !(MachineRequest.IsIn(request.Bytes.Span) && Machines.Value.IsDown(place.Id))
                     ? ServeAsync(request, stop)
                 : PassOnAsync(place, request, stop);
             var outcome = await sending.ConfigureAwait(false);

@@ -8,13 +8,21 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>The limits for the WebAssembly programs of a node. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record ProcessOptions
 {
+    // Fields of their types would make every node load the WebAssembly engine's assembly.
+    private readonly object? _engines;
+    private readonly object? _folders;
+
     /// <summary>The defaults.</summary>
     public static ProcessOptions Default { get; } = new();
 
     /// <summary>
     /// Engines besides the managed one, the preferred one first, such as <c>new WasmtimeEngine()</c> of Wetware.Wasmtime.
     /// </summary>
-    public IReadOnlyList<IEngine> Engines { get; init; } = [];
+    public IReadOnlyList<IEngine> Engines
+    {
+        get => (IReadOnlyList<IEngine>?)_engines ?? [];
+        init => _engines = value;
+    }
 
     /// <summary>
     /// The engine of programs that name none. By default, the first of <see cref="Engines"/> that loads, or the managed one.
@@ -27,7 +35,11 @@ public sealed record ProcessOptions
     public int WasmVersion { get; init; } = 3;
 
     /// <summary>The folders of this machine that every program sees.</summary>
-    public IReadOnlyList<Preopen> Folders { get; init; } = [];
+    public IReadOnlyList<Preopen> Folders
+    {
+        get => (IReadOnlyList<Preopen>?)_folders ?? [];
+        init => _folders = value;
+    }
 
     /// <summary>The number of concurrent programs on the node. Each takes a thread and its memory.</summary>
     [Setting("Number of concurrent programs on the node.", Min = "0")]

@@ -65,6 +65,4 @@ internal sealed class QueuesService(
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }
-
-    public ValueTask DisposeAsync() => default;
 }

@@ -21,7 +21,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
     /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
     private const int QuiesceTicks = 40;
 
-    private readonly ConcurrentDictionary<GroupId, (RaftGroup Group, QueueStateMachine Machine)> _placed = new();
+    private readonly ConcurrentDictionary<GroupId, Replica> _placed = new();
     private readonly PayloadOptions _payloads;
     private readonly Heap? _heap;
     private readonly Func<RaftConfig, RaftConfig> _configure;
@@ -91,7 +91,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         _count++;
         var machine = new QueueStateMachine(_payloads, Memory, _heap, Catalog);
         var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
-        Invariant.Check(_placed.TryAdd(group.Id, (group, machine)));
+        Invariant.Check(_placed.TryAdd(group.Id, new(group, machine)));
         _changed?.Invoke(group, machine);
         return group;
     }
@@ -117,4 +117,6 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         HasFoundDamage = true;
         Damaged?.Invoke();
     }
+
+    private sealed record Replica(RaftGroup Group, QueueStateMachine Machine);
 }

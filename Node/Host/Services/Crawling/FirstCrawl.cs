@@ -1,0 +1,51 @@
+using System.Text;
+using Wetware.Host.Services.Queues.Replication;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>Notices that the cluster has, or has had, a crawl. Until then, a node needs no crawler.</summary>
+/// <param name="replica">The state of the first group.</param>
+internal sealed class FirstCrawl(QueueStateMachine replica)
+{
+    private readonly TaskCompletionSource _seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly byte[] _key = Encoding.UTF8.GetBytes(CrawlNames.Last);
+    private ulong _revision;
+    private uint _lastQueue;
+
+    public Task Seen => _seen.Task;
+
+    /// <summary>Must be called on the loop.</summary>
+    public void Watch()
+    {
+        replica.Observed += Observe;
+        Observe(replica.Current);
+    }
+
+    private void Observe(QueueMachine state)
+    {
+        if (
+            (state.Revision != _revision && MayHaveKey(state))
+            || (state.LastQueue.Value != _lastQueue && state.Find(OldCrawls.Queue) != default)
+        )
+        {
+            replica.Observed -= Observe;
+            _seen.SetResult();
+        }
+
+        (_revision, _lastQueue) = (state.Revision, state.LastQueue.Value);
+    }
+
+    private bool MayHaveKey(QueueMachine state)
+    {
+        try
+        {
+            return state.RevisionOf(_key) != 0;
+        }
+        catch (IOException)
+        {
+            // The crawler's own queries report it.
+            return true;
+        }
+    }
+}

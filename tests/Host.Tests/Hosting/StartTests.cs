@@ -1,0 +1,65 @@
+using System.Net;
+using Wetware.Host.Founding;
+using Wetware.Host.Net;
+using Wetware.Host.Services.Queues.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Host.Tests.Hosting;
+
+/// <summary>A single node starts without waits, and without the parts that it does not use.</summary>
+public sealed class StartTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("ww-start-").FullName;
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_single_node_leads_without_an_election_timeout_at_each_start()
+    {
+        var options = WetwareOptions.Default with { DataFolder = _folder, ElectionTicks = 10_000 };
+        for (var start = 0UL; start < 3; start++)
+        {
+            await using var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+            var queue = await node.Session.Queues.OpenAsync("q", cancellationToken: Limit);
+            Assert.Equal(start, (await queue.PublishAsync(new byte[1], cancellationToken: Limit)).Offset);
+        }
+    }
+
+    [Fact]
+    public async Task Blobs_are_loaded_at_their_first_use_and_at_each_later_start()
+    {
+        var options = WetwareOptions.Default with { DataFolder = _folder };
+        await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
+        {
+            await node.Session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit);
+            Assert.Null(node.Running!.Services.FindBlocks());
+            await node.Session.Blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit);
+        }
+
+        await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        Assert.NotNull(again.Running!.Services.FindBlocks());
+    }
+
+    [Fact]
+    public async Task A_node_that_has_never_gossiped_lists_itself()
+    {
+        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        Assert.Equal(node.Peer, Assert.Single(await node.Session.QueryAsync(Query.All, Limit).ToListAsync(Limit)).Peer);
+    }
+
+    [Fact]
+    public void Each_level_has_the_digest_of_its_blank_state() =>
+        Assert.Equal(
+            Enumerable.Range(ClusterLevel.First, ClusterLevel.Max).Select(level => QueueStateMachine.Blank(level).Digest),
+            GroupFounding.BlankDigests.ToArray()
+        );
+
+    [Fact]
+    public void The_host_name_is_that_of_the_resolver() => Assert.Equal(Dns.GetHostName(), LocalAddresses.HostName());
+
+    [Fact]
+    public void The_warm_up_gets_as_far_as_a_published_message() => Assert.True(WarmUp.Run());
+}
