@@ -6,6 +6,7 @@ namespace Wetware.Bench;
 internal sealed class Child : IDisposable
 {
     private readonly Process _process;
+    private string? _lastError;
 
     /// <summary>Starts any program.</summary>
     /// <param name="program">Its name or path.</param>
@@ -15,7 +16,7 @@ internal sealed class Child : IDisposable
         : this(With(environment, new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }))
     {
         // The output must be read, because the program waits when the pipe is full.
-        _process.ErrorDataReceived += static (_, _) => { };
+        _process.ErrorDataReceived += (_, line) => _lastError = string.IsNullOrWhiteSpace(line.Data) ? _lastError : line.Data;
         _process.BeginErrorReadLine();
     }
 
@@ -73,6 +74,10 @@ internal sealed class Child : IDisposable
     public StreamReader Output => _process.StandardOutput;
 
     public int Id => _process.Id;
+
+    /// <summary>A line with its exit code and last error, or nothing while it runs.</summary>
+    public string ExitReport =>
+        _process.HasExited ? $"\n{_process.StartInfo.FileName} has exited with code {_process.ExitCode}: {_lastError}" : "";
 
     /// <summary>The processor time and memory of the process.</summary>
     public (TimeSpan Processor, long ResidentBytes) Usage

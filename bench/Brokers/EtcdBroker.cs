@@ -47,7 +47,7 @@ internal sealed class EtcdBroker : IBroker
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
         var broker = new EtcdBroker(folder, await Servers.VersionAsync("etcd", cancellationToken));
-        return await Servers.UntilAsync(
+        return await broker._servers.ReadyAsync(
             async () =>
             {
                 await using var publisher = new Publisher(broker.Url(++broker._leader % Nodes), 0);

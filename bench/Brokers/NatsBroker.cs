@@ -48,7 +48,7 @@ internal sealed class NatsBroker : IBroker
         var broker = new NatsBroker(folder, await Servers.VersionAsync("nats-server", cancellationToken), wantsSync);
         await using var connection = new NatsConnection(new NatsOpts { Url = broker.Url(0) });
         var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
-        var created = await Servers.UntilAsync(
+        var created = await broker._servers.ReadyAsync(
             async () => await new NatsJSContext(connection).CreateOrUpdateStreamAsync(stream, cancellationToken),
             cancellationToken
         );

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -30,6 +31,8 @@ internal sealed class RabbitBroker : IBroker
             ]
         );
         File.WriteAllText(Path.Combine(home, "plugins"), "[].");
+
+        WriteCookie(Path.Combine(home, ".erlang.cookie"));
 
         // Erlang would start a port mapper that listens on all addresses and outlives the benchmark.
         var mapper = _ports[^1].ToString(CultureInfo.InvariantCulture);
@@ -78,12 +81,12 @@ internal sealed class RabbitBroker : IBroker
             // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
             for (var i = 0; i < Nodes; i++)
             {
-                await Servers.UntilAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
+                await broker._servers.ReadyAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
             }
 
             await using var publisher = await broker.ConnectAsync(0, cancellationToken);
             await publisher.PublishAsync(new byte[1]);
-            await Servers.UntilAsync(
+            await broker._servers.ReadyAsync(
                 () =>
                     broker._folders.TrueForAll(HasReplica)
                         ? Task.FromResult(true)
@@ -130,6 +133,16 @@ internal sealed class RabbitBroker : IBroker
     {
         _servers.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Servers that start together would race to create this file, and one could read it empty.</summary>
+    private static void WriteCookie(string path)
+    {
+        File.WriteAllText(path, RandomNumberGenerator.GetHexString(32));
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, UnixFileMode.UserRead);
+        }
     }
 
     private async Task<bool> MeetAsync(int server, CancellationToken stop)

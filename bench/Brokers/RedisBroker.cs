@@ -30,7 +30,8 @@ internal sealed class RedisBroker : IBroker
             );
         }
 
-        await using var first = (Publisher)await Servers.UntilAsync(() => broker.ConnectAsync(0, cancellationToken), cancellationToken);
+        await using var first = (Publisher)
+            await broker._servers.ReadyAsync(() => broker.ConnectAsync(0, cancellationToken), cancellationToken);
         await first.PublishAsync(new byte[1]);
         await first.WaitAsync(replicas: 2);
         return broker;

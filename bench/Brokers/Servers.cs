@@ -32,6 +32,22 @@ internal sealed class Servers : IDisposable
     public void Start(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
         _all.Add(new Child(program, arguments, environment));
 
+    /// <summary>Repeats an attempt until the servers answer it. If they never do, it kills them.</summary>
+    /// <exception cref="InvalidOperationException">They have not answered. The message has the last errors of those that have exited.</exception>
+    public async Task<T> ReadyAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await UntilAsync(attempt, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            var exits = string.Concat(_all.Select(static server => server.ExitReport));
+            Dispose();
+            throw new InvalidOperationException($"the servers of a rival have not started: {failure.Message}{exits}", failure);
+        }
+    }
+
     /// <summary>Repeats an attempt until it succeeds, because servers take a while to find each other.</summary>
     public static async Task<T> UntilAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
     {
@@ -50,5 +66,9 @@ internal sealed class Servers : IDisposable
         }
     }
 
-    public void Dispose() => _all.ForEach(static server => server.Dispose());
+    public void Dispose()
+    {
+        _all.ForEach(static server => server.Dispose());
+        _all.Clear();
+    }
 }
