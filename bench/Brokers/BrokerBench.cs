@@ -33,7 +33,7 @@ internal static class BrokerBench
 
     private static readonly Load s_warmUp = new(4, 16, 256);
 
-    private static readonly (string Name, bool IsInstalled, Func<TemporaryFolder, CancellationToken, Task<IBroker>> Start)[] s_systems =
+    private static readonly (string Name, bool IsInstalled, Starter Start)[] s_systems =
     [
         ("ww", true, WwBroker.StartAsync),
         ("etcd", Servers.IsInstalled("etcd"), EtcdBroker.StartAsync),
@@ -44,6 +44,8 @@ internal static class BrokerBench
         ("rabbitmq", RabbitBroker.Program is not null, RabbitBroker.StartAsync),
         ("redis", Servers.IsInstalled("redis-server"), RedisBroker.StartAsync),
     ];
+
+    private delegate Task<IBroker> Starter(TemporaryFolder folder, CancellationToken cancellationToken);
 
     public static Command Command()
     {
@@ -56,6 +58,10 @@ internal static class BrokerBench
         var rounds = new CountOption("--rounds", 5, "How often each load is run.", min: 1);
         var seconds = new CountOption("--seconds", 5, "The duration of each load, after a warm-up of a quarter of it.", min: 1);
         var only = new Option<string[]>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
+        var others = new Option<FileInfo[]>("--against")
+        {
+            Description = "Another build of ww, which gets its own column.",
+        }.AcceptExistingOnly();
         var smoke = new SmokeOption();
         var command = new Command("broker", "Published messages and keys: three nodes, compared with etcd, NATS, RabbitMQ and Redis.")
         {
@@ -63,6 +69,7 @@ internal static class BrokerBench
             rounds,
             seconds,
             only,
+            others,
             smoke,
         };
         command.SetAction(
@@ -73,7 +80,14 @@ internal static class BrokerBench
                 var time = isSmoke ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromSeconds(parsed.GetValue(seconds));
                 var loads = s_loads.Where(load => IsChosen(load.Name) && (!isSmoke || load.Clients < 64));
                 var idle = IsChosen(IdleConsumers.Name) && !isSmoke;
-                return RunAsync(names, loads, idle, isSmoke ? 1 : parsed.GetValue(rounds), time, cancellationToken);
+                return RunAsync(
+                    Choose(names, parsed.GetValue(others)!),
+                    loads,
+                    idle,
+                    isSmoke ? 1 : parsed.GetValue(rounds),
+                    time,
+                    cancellationToken
+                );
 
                 bool IsChosen(string name) =>
                     parsed.GetValue(only) is not [_, ..] texts || texts.Any(text => name.Contains(text, StringComparison.Ordinal));
@@ -82,8 +96,14 @@ internal static class BrokerBench
         return command;
     }
 
+    private static IEnumerable<Starter> Choose(string[] names, FileInfo[] builds) =>
+        s_systems
+            .Where(system => names.Contains(system.Name) || (names.Length == 0 && system.IsInstalled))
+            .Select(static system => system.Start)
+            .Concat(builds.Select(static build => new Starter((folder, stop) => WwBroker.StartAsync(folder, build.FullName, stop))));
+
     private static async Task<int> RunAsync(
-        string[] names,
+        IEnumerable<Starter> systems,
         IEnumerable<Load> loads,
         bool withIdle,
         int rounds,
@@ -95,20 +115,17 @@ internal static class BrokerBench
         var brokers = new List<IBroker>();
         try
         {
-            foreach (var (name, isInstalled, start) in s_systems)
+            foreach (var start in systems)
             {
-                if (names.Contains(name) || (names.Length == 0 && isInstalled))
+                var broker = await start(folder, cancellationToken);
+                // A release of NATS that cannot sync would run twice.
+                if (brokers.Exists(other => other.Name == broker.Name))
                 {
-                    var broker = await start(folder, cancellationToken);
-                    // A release of NATS that cannot sync would run twice.
-                    if (brokers.Exists(other => other.Name == broker.Name))
-                    {
-                        await broker.DisposeAsync();
-                        continue;
-                    }
-
-                    brokers.Add(broker);
+                    await broker.DisposeAsync();
+                    continue;
                 }
+
+                brokers.Add(broker);
             }
 
             // Young processes compile their code while they work.

@@ -5,13 +5,15 @@ using Wetware.Protocol.Members;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>Three nodes of Wetware with default options, so with TLS.</summary>
-internal sealed class WwBroker(TemporaryFolder folder) : IBroker
+/// <param name="folder">Holds their data.</param>
+/// <param name="program">Another build of <c>ww</c>, or null for this one.</param>
+internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroker
 {
     private const int Nodes = 3;
     private readonly List<Child> _nodes = [];
     private readonly List<string> _addresses = [];
 
-    public string Name => "Wetware";
+    public string Name => program ?? "Wetware";
 
     public IReadOnlyList<string> Addresses => _addresses;
 
@@ -30,9 +32,12 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
 
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
+    public static Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken) =>
+        StartAsync(folder, null, cancellationToken);
+
+    public static async Task<IBroker> StartAsync(TemporaryFolder folder, string? program, CancellationToken cancellationToken)
     {
-        var broker = new WwBroker(folder);
+        var broker = new WwBroker(folder, program);
         while (broker._nodes.Count < Nodes)
         {
             await broker.AddAsync(cancellationToken);
@@ -84,7 +89,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     private async Task AddAsync(CancellationToken cancellationToken)
     {
-        var node = new WwProgram(WwProgram.Built).Start(WwNode.Arguments(folder.Take(), _addresses.FirstOrDefault()));
+        var node = new WwProgram(program ?? WwProgram.Built).Start(WwNode.Arguments(folder.Take(), _addresses.FirstOrDefault()));
         _nodes.Add(node);
         _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
     }
