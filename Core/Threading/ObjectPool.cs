@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Wetware.Core.Threading;
 
 /// <summary>
@@ -18,7 +20,7 @@ internal sealed class ObjectPool<T>(int countMax)
 
     private readonly Lock _gate = new();
     private readonly int _countMax = (int)Math.Min(countMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryPerObject);
-    private T?[] _shared = new T?[Math.Min(OwnMax, countMax)];
+    private Slot[] _shared = new Slot[Math.Min(OwnMax, countMax)];
     private int _count;
 
     /// <summary>An object that was returned, or null.</summary>
@@ -56,8 +58,8 @@ internal sealed class ObjectPool<T>(int countMax)
         {
             while (_count > 0 && own.Count < OwnMax / 2)
             {
-                own.Add(_shared[--_count]!);
-                _shared[_count] = null;
+                own.Add(_shared[--_count].Item!);
+                _shared[_count] = default;
             }
         }
     }
@@ -76,16 +78,25 @@ internal sealed class ObjectPool<T>(int countMax)
                 var item = own.TryTake();
                 if (_count < _shared.Length)
                 {
-                    _shared[_count++] = item;
+                    _shared[_count++].Item = item;
                 }
             }
         }
     }
 
+    /// <summary>An array of references would check the type at each store, which reads the object.</summary>
+    private record struct Slot(T? Item);
+
+    [InlineArray(OwnMax)]
+    private struct Slots
+    {
+        private T? _first;
+    }
+
     /// <summary>The objects of one thread.</summary>
     private sealed class Own
     {
-        private readonly T?[] _items = new T?[OwnMax];
+        private Slots _items;
 
         public int Count { get; private set; }
 
