@@ -59,23 +59,21 @@ public sealed class LogRoom
     public bool CanReclaim => IsFree(_segments.Oldest);
 
     /// <summary>
-    /// Whether the segments take more than twice the size of the needed data. Then <see cref="MoveOldest"/> frees room. Groups that write
-    /// little need old segments that others no longer need, and each start leaves a nearly empty segment.
+    /// Whether the oldest segment is mostly unused, or the log <see cref="IsOversized"/>. Then <see cref="MoveOldest"/> frees room. Groups
+    /// that write little need old segments that others no longer need, and each start leaves a nearly empty segment.
     /// </summary>
-    public bool IsSparse
+    public bool IsSparse =>
+        _segments.Count >= 2
+        && _segments.Oldest != _tail.Active
+        && _segments.Oldest != _stuck
+        && !CanReclaim
+        && (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2 || IsOversized);
+
+    /// <summary>Whether the segments, less two, take more than twice the size of the needed data.</summary>
+    public bool IsOversized
     {
         get
         {
-            if (_segments.Count < 2 || _segments.Oldest == _tail.Active || _segments.Oldest == _stuck || CanReclaim)
-            {
-                return false;
-            }
-
-            if (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2)
-            {
-                return true;
-            }
-
             var (live, all) = (0L, 0L);
             foreach (var segment in _segments.All)
             {

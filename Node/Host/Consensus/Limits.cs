@@ -59,6 +59,11 @@ internal static class Limits
     public const long LogMoveBytesMax = 1L << 20;
 
     /// <summary>
+    /// While batches have this many bytes, only an oversized log copies old entries. The next snapshot soon frees them without a copy.
+    /// </summary>
+    public const long LogBulkBytes = 128L << 10;
+
+    /// <summary>
     /// Bytes of log from which on a snapshot is due, however small the state is. This is one segment, which is read quickly.
     /// </summary>
     public const long LogBytesBeforeSnapshot = 64L << 20;

@@ -86,7 +86,8 @@ public sealed class LogCostTests
         Assert.True(log.Room.MoveOldest());
         Assert.False(log.Room.MoveOldest());
         log.Commit();
-        Assert.Equal((4, false), (log.Room.Reclaim(), log.Room.IsSparse));
+        Assert.True(log.Room.IsOversized);
+        Assert.Equal((4, false, false), (log.Room.Reclaim(), log.Room.IsSparse, log.Room.IsOversized));
     }
 
     [Fact]

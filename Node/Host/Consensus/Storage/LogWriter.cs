@@ -38,6 +38,9 @@ internal sealed class LogWriter : ILogWriter
     private bool _isReclaimed;
     private bool _isFileCheckDue;
     private int _reclaimPause;
+
+    // Ticks until the last large batch is a second old.
+    private int _bulkTicks;
     private uint _ticks;
     private uint? _toldAt;
 
@@ -180,6 +183,7 @@ internal sealed class LogWriter : ILogWriter
     public void Tick()
     {
         _reclaimPause = Math.Max(0, _reclaimPause - 1);
+        _bulkTicks = Math.Max(0, _bulkTicks - 1);
         _disk.Tick(_isBusy);
         if (++_ticks % LookTicks != 0)
         {
@@ -224,10 +228,7 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
-        // A move that frees a segment can use a part of the reserve. Otherwise, the disk could stay full because of that segment.
-        var mayMove = Space == LogSpace.Enough || (Space == LogSpace.Short && ReserveBytes > 2L * Limits.LogMoveBytesMax);
-        var step = Math.Clamp(Space == LogSpace.Enough ? _log.PendingBytes : long.MaxValue, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax);
-        var isAnyUrgent = _isFlushDue || (mayMove && _log.Room.IsSparse && _log.Room.MoveOldest(step));
+        var isAnyUrgent = _isFlushDue || TryMoveOldest();
         foreach (var job in _waiting)
         {
             isAnyUrgent |= job.Ready.MustSync || job.Ready.Snapshot is not null;
@@ -245,6 +246,21 @@ internal sealed class LogWriter : ILogWriter
         }
 
         return Finish(_waiting);
+    }
+
+    private bool TryMoveOldest()
+    {
+        _bulkTicks = _log.PendingBytes >= Limits.LogBulkBytes ? LookTicks : _bulkTicks;
+        if (!_log.Room.IsSparse)
+        {
+            return false;
+        }
+
+        // A move that frees a segment can use a part of the reserve. Otherwise, the disk could stay full because of that segment.
+        return Space == LogSpace.Enough
+            ? (_bulkTicks == 0 || _log.Room.IsOversized)
+                && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax))
+            : Space == LogSpace.Short && ReserveBytes > 2L * Limits.LogMoveBytesMax && _log.Room.MoveOldest(Limits.LogMoveBytesMax);
     }
 
     private void Look()
@@ -286,7 +302,7 @@ internal sealed class LogWriter : ILogWriter
     private void Start(Action work)
     {
         _isBusy = true;
-        _isReclaiming = work == _reclaim;
+        _isReclaiming = ReferenceEquals(work, _reclaim);
         _work.Flush(work);
     }
 
