@@ -29,6 +29,8 @@ FROM runtime AS ww
 COPY --from=build /out/ww /app
 # The node does not start until WW_AUTHORITY, WW_ALLOW or WW_OPEN says who may connect.
 ENV WW_DATA_FOLDER=/data WW_LISTEN=/ip4/0.0.0.0/tcp/8822 WW_HTTP=http://0.0.0.0:8823
+# A node runs long enough to gain from dynamic PGO.
+ENV DOTNET_TieredPGO=1
 EXPOSE 8822/tcp 8822/udp 8823/tcp
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["ww", "health", "http://127.0.0.1:8823", "--timeout", "4"]
 ENTRYPOINT ["ww"]
