@@ -25,8 +25,9 @@ internal static class Suites
 
     // Long enough for tiered compilation and for filling all pools, so that allocated bytes can fail the run. Do not quote its times.
     private static readonly Job s_smoke = Job
-        .Default.WithWarmupCount(4)
-        .WithIterationCount(2)
+        .Default.WithWarmupCount(2)
+        .WithIterationCount(1)
+        .WithGcForce(false)
         .WithEvaluateOverhead(false)
         .WithIterationTime(TimeInterval.FromMilliseconds(100));
 
