@@ -83,6 +83,7 @@ internal sealed class ClusterEntry(
         {
             // An election timeout gives a leader the time to call. That is needless where none can exist.
             Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
+            IsReachable = !membership.IsIsolated || membership.HasStableAddress,
         };
         List<Task> work =
         [

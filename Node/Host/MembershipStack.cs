@@ -80,12 +80,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     /// </summary>
     public TimeSpan Listening =>
         _remembered.Count > 0 ? s_listeningMin
-        : !_boot.IsSearching
-        && (
-            _options.Advertise.Count > 0
-            || _options.Listen.Any(static text => Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is not IPEndPoint { Port: 0 })
-        )
-            ? _options.FoundAfter
+        : !_boot.IsSearching && HasStableAddress ? _options.FoundAfter
         : TimeSpan.Zero;
 
     /// <summary>
@@ -100,6 +95,11 @@ internal sealed class MembershipStack : IAsyncDisposable
         && LocalNeighbours.AreNone([.. Listeners.Select(static listener => listener.EndPoint)])
             ? TimeSpan.Zero
             : Listening;
+
+    /// <summary>Whether an address of the node can be that of an earlier run.</summary>
+    public bool HasStableAddress =>
+        _options.Advertise.Count > 0
+        || _options.Listen.Any(static text => Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is not IPEndPoint { Port: 0 });
 
     /// <summary>Whether the node knows of no peer, searches for none, and cannot be found by one.</summary>
     public bool IsIsolated => !_boot.IsSearching && !Known.Any() && WaitBeforeFounding == TimeSpan.Zero;

@@ -6,6 +6,8 @@ namespace Wetware.Host.Tests;
 /// <summary>The warnings and errors of a node. Safe for concurrent use.</summary>
 internal sealed class Warnings : ILoggerFactory, ILogger
 {
+    public LogLevel Level { get; init; } = LogLevel.Warning;
+
     public ConcurrentQueue<string> Lines { get; } = new();
 
     public TaskCompletionSource Unsaved { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -17,7 +19,7 @@ internal sealed class Warnings : ILoggerFactory, ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= Level;
 
     public void Log<TState>(
         LogLevel logLevel,

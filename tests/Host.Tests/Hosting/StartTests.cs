@@ -1,4 +1,6 @@
 using System.Net;
+using Microsoft.Extensions.Logging;
+using Wetware.Fuzz.Processes;
 using Wetware.Host.Founding;
 using Wetware.Host.Net;
 using Wetware.Host.Services.Queues.Replication;
@@ -26,6 +28,36 @@ public sealed class StartTests : IDisposable
             var queue = await node.Session.Queues.OpenAsync("q", cancellationToken: Limit);
             Assert.Equal(start, (await queue.PublishAsync(new byte[1], cancellationToken: Limit)).Offset);
         }
+    }
+
+    [Theory]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [Long]
+    public async Task Only_an_old_folder_at_a_fixed_port_waits_for_a_leader(bool isFixed, bool isOld, bool waits)
+    {
+        var options = WetwareOptions.Default with
+        {
+            DataFolder = _folder,
+            Listen = [$"/ip4/127.0.0.1/tcp/{(isFixed ? Ports.Take() : 0)}"],
+            FoundAfter = TimeSpan.Zero,
+        };
+        using var log = new Warnings { Level = LogLevel.Information };
+        for (var start = 0; start < 2; start++)
+        {
+            await using (var node = await WetwareNode.StartAsync(options, log, Limit))
+            {
+                await node.Session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit);
+            }
+
+            if (isOld)
+            {
+                File.Delete(Path.Combine(_folder, "alone"));
+            }
+        }
+
+        Assert.Equal(waits, log.Lines.Any(static line => line.Contains("listens for a leader", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -41,6 +41,9 @@ internal sealed class SingleVoterGuard(
     /// <summary>Called on the loop when the member may lead.</summary>
     public Action? Allowed { get; init; }
 
+    /// <summary>Whether a leader could know an address of this node. Otherwise, the node does not wait for one.</summary>
+    public bool IsReachable { get; init; } = true;
+
     private bool IsAlone => group.Status.Voters is [var only] && only == group.Status.Node;
 
     /// <summary>Decides whether the group may lead alone, and then records from time to time that it does.</summary>
@@ -56,6 +59,11 @@ internal sealed class SingleVoterGuard(
         }
 
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = group.LeadAlone + Allowed });
+        for (var changed = group.Changed; group.Status.Voters.IsEmpty; changed = group.Changed)
+        {
+            await changed.WaitAsync(stop).ConfigureAwait(false);
+        }
+
         using var timer = Pulse.Every(s_interval);
         do
         {
@@ -71,7 +79,7 @@ internal sealed class SingleVoterGuard(
         // A leader that reaches this node changes its voters at any moment.
         var wasAlone = IsAlone;
         var isOld = await IsContinuedAsync(known, stop).ConfigureAwait(false);
-        if (!isOld && IsAlone && lastAlone() > s_recent)
+        if (!isOld && IsReachable && IsAlone && lastAlone() > s_recent)
         {
             Log.ListensForLeader(logger, s_listening.TotalSeconds);
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
