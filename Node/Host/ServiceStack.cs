@@ -377,7 +377,6 @@ internal sealed class ServiceStack : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _own?.Dispose();
-        _topics.Value.Dispose();
         if (_programs is not null)
         {
             await _programs.Value.DisposeAsync().ConfigureAwait(false);

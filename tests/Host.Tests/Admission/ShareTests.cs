@@ -20,7 +20,7 @@ public sealed class ShareTests
     [Fact]
     public void Of_subscriptions()
     {
-        using var hub = new TopicHub(static (_, _) => Task.CompletedTask);
+        var hub = new TopicHub(static (_, _) => Task.CompletedTask);
         RequireShare(account => hub.Subscribe("news", 1, account));
     }
 

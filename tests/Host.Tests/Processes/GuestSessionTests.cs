@@ -156,7 +156,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
     {
         const int Messages = 50_000;
         var number = 0ul;
-        using var hub = new TopicHub((_, _) => Task.CompletedTask);
+        var hub = new TopicHub((_, _) => Task.CompletedTask);
         using var router = Router.Client.Serve(new RouterServer(hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         using var output = new SignalStream();
         using var process = await _processes.StartAsync(
@@ -192,7 +192,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
     public async Task A_program_receives_the_messages_of_its_subscription(string rom)
     {
         var number = 0ul;
-        using var hub = new TopicHub((_, _) => Task.CompletedTask);
+        var hub = new TopicHub((_, _) => Task.CompletedTask);
         using var router = Router.Client.Serve(new RouterServer(hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         using var output = new SignalStream();
         using var process = await _processes.StartAsync(
@@ -221,7 +221,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
     {
         const int PerSecond = 50;
         var (published, clock) = (0, new WatchedClock());
-        using var hub = new TopicHub((_, _) => Task.FromResult(Interlocked.Increment(ref published)));
+        var hub = new TopicHub((_, _) => Task.FromResult(Interlocked.Increment(ref published)));
         using var router = Router.Client.Serve(new RouterServer(hub, new(PerSecond, PerSecond, clock), TestRights.All));
         using var process = await _processes.StartAsync(
             Roms.Rude,

@@ -20,7 +20,7 @@ public class RustGuestTests
     public async Task A_program_in_Rust_reads_its_input_and_publishes_what_it_reads()
     {
         var published = new List<string>();
-        using var hub = new TopicHub(
+        var hub = new TopicHub(
             (topic, data) =>
             {
                 published.Add($"{topic}: {Encoding.UTF8.GetString(data.Span)}");

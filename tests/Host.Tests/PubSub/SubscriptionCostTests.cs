@@ -33,7 +33,7 @@ public sealed class SubscriptionCostTests(ITestOutputHelper output)
     private static async Task<long> MeasureAsync()
     {
         var limit = TestContext.Current.CancellationToken;
-        using var hub = new TopicHub(static (_, _) => Task.CompletedTask);
+        var hub = new TopicHub(static (_, _) => Task.CompletedTask);
         var (here, there) = Transports.InMemory();
         using var served = Router.Client.Serve(new RouterServer(hub, new(1, 1, TimeProvider.System), TestRights.All));
         await using var server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = served.Capability });

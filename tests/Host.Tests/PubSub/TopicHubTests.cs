@@ -45,7 +45,6 @@ public sealed class TopicHubTests : IAsyncDisposable
         _router.Dispose();
         await _client.DisposeAsync();
         await _server.DisposeAsync();
-        _hub.Dispose();
     }
 
     [Fact]

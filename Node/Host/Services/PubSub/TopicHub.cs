@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Core;
 using Wetware.Host.Budget;
@@ -12,7 +13,8 @@ namespace Wetware.Host.Services.PubSub;
 /// <summary>The subscriptions of a node, and the publication of its messages. Safe for concurrent use.</summary>
 /// <param name="publish">Sends a message to the cluster, including this node.</param>
 /// <param name="bytesMax">Its part of the memory budget.</param>
-internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish, long bytesMax = long.MaxValue) : IDisposable
+[SuppressMessage("Design", "CA1001", Justification = "Publications can outlast the node, and the semaphore has no wait handle.")]
+internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish, long bytesMax = long.MaxValue)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
@@ -121,8 +123,6 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
             return queue;
         }
     }
-
-    public void Dispose() => _permits.Dispose();
 
     private static Activity? Watch(string topic, int bytes)
     {
