@@ -87,6 +87,8 @@ internal sealed class ConnectOptions
                 OutageMax = parsed.GetResult(_timeout) is { Implicit: false }
                     ? TimeSpan.FromSeconds(parsed.GetValue(_timeout))
                     : WetwareClientOptions.Default.OutageMax,
+                // The node's reason tells an operator more than the command's timeout would.
+                RetriesQueries = false,
             }
         );
 }

@@ -29,6 +29,9 @@ public sealed record WetwareClientOptions
     /// <summary>Where the leases are noted; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }
 
+    /// <inheritdoc cref="SessionOwner.RetriesQueries"/>
+    internal bool RetriesQueries { get; init; } = true;
+
     /// <inheritdoc cref="Net.Dialer.Network"/>
     internal Net.INetwork? Network { get; init; }
 

@@ -56,6 +56,9 @@ internal sealed class NodeRun : IAsyncDisposable
     private IDisposable? _readings;
     private int _isStopping;
 
+    // A fault that has ended consensus for good, and left the process up for an operator.
+    private volatile Exception? _fatalAtStop;
+
     private NodeRun(WetwareOptions options, SessionSwitch session, DataFolder folder, PeerKey key, bool hasNewKey, ILogger logger)
     {
         _hasNewKey = hasNewKey;
@@ -134,13 +137,13 @@ internal sealed class NodeRun : IAsyncDisposable
     /// <summary>Starts a run; see <see cref="WetwareNode.StartAsync"/>.</summary>
     /// <param name="options">The options of the node, which are valid.</param>
     /// <param name="session">The application's session. The run attaches to it while it serves calls.</param>
-    /// <param name="joinsInBackground">See <see cref="ClusterEntry.JoinsInBackground"/>.</param>
+    /// <param name="isHosted">See <see cref="NodeSupervisor"/>.</param>
     /// <param name="logger">The logger of the node.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     public static async Task<NodeRun> StartAsync(
         WetwareOptions options,
         SessionSwitch session,
-        bool joinsInBackground,
+        bool isHosted,
         ILogger logger,
         CancellationToken cancellationToken
     )
@@ -157,7 +160,7 @@ internal sealed class NodeRun : IAsyncDisposable
             var hasNewKey = !File.Exists(identity);
             var key = IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto);
             node = new NodeRun(options, session, folder, key, hasNewKey, logger);
-            await node.RunAsync(joinsInBackground, cancellationToken).ConfigureAwait(false);
+            await node.RunAsync(isHosted, cancellationToken).ConfigureAwait(false);
             return node;
         }
         catch (Exception failure)
@@ -187,7 +190,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _certificate.Reload();
     }
 
-    public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(null, cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(_fatalAtStop, cancellationToken);
 
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
@@ -204,7 +207,7 @@ internal sealed class NodeRun : IAsyncDisposable
         }
     }
 
-    private async Task RunAsync(bool joinsInBackground, CancellationToken cancellationToken)
+    private async Task RunAsync(bool isHosted, CancellationToken cancellationToken)
     {
         if (_options.Insecure)
         {
@@ -244,15 +247,16 @@ internal sealed class NodeRun : IAsyncDisposable
         _readings = Gauges.Add(Readings(_consensus, servers));
         var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
         {
-            JoinsInBackground = joinsInBackground,
+            JoinsInBackground = isHosted,
         };
         _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
         _services.StartCrawls(_consensus);
         _tasks.Add(_membership.FollowAsync(_stop.Token));
+        _session.Owner.IsRecovering = false;
         _session.Attach(_services.OwnSession(_session.Current.Incarnation));
         Task[] ends =
         [
-            WatchDiskAsync(_consensus.Loop.Ended),
+            WatchDiskAsync(_consensus.Loop.Ended, isHosted),
             _consensus.Links.Refused,
             _guard.Refused,
             new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
@@ -349,7 +353,7 @@ internal sealed class NodeRun : IAsyncDisposable
     /// continue. Gossip, calls and programs continue on this node too, until the disk works again.
     /// </summary>
     /// <exception cref="RestartException">The disk works again, and only a new start can read the log.</exception>
-    private async Task WatchDiskAsync(Task loop)
+    private async Task WatchDiskAsync(Task loop, bool isHosted)
     {
         try
         {
@@ -362,10 +366,12 @@ internal sealed class NodeRun : IAsyncDisposable
             {
                 // A start could succeed with what is left, and hide the loss. An operator must decide.
                 Log.ConsensusEnded(_logger, failure.Message, "put the files back if you can, and restart the node");
+                _fatalAtStop = isHosted ? failure : null;
                 return;
             }
 
             Log.ConsensusEnded(_logger, failure.Message, "repair the disk, then the node restarts by itself");
+            _session.Owner.IsRecovering = isHosted;
             var retry = new Retry(s_diskPause);
             do
             {

@@ -31,7 +31,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     private long? _repairedAt;
     private int _isBegun;
 
-    public SessionSwitch Session { get; } = new(NotStarted, WetwareClientOptions.Default.OutageMax);
+    public SessionSwitch Session { get; } = new(NotStarted, WetwareClientOptions.Default.OutageMax) { Owner = { RetriesQueries = true } };
 
     /// <summary>Completes when the last run has ended.</summary>
     public Task Completion => _completion.Task;
@@ -106,7 +106,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
 
     private async Task StartRunAsync(WetwareOptions options, CancellationToken cancellationToken)
     {
-        _run = await NodeRun.StartAsync(options, Session, joinsInBackground: isHosted, logger, cancellationToken).ConfigureAwait(false);
+        _run = await NodeRun.StartAsync(options, Session, isHosted, logger, cancellationToken).ConfigureAwait(false);
         Interlocked.Exchange(ref _nextRun, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 

@@ -56,7 +56,8 @@ internal static class OrdersApp
         {
             return await next(context);
         }
-        catch (WetwareException failure) when (failure is { IsTransient: true } or { Reason: FailureReason.OutcomeUnknown })
+        catch (WetwareException failure)
+            when (failure is { IsTransient: true } or { Reason: FailureReason.OutcomeUnknown or FailureReason.Storage })
         {
             return Results.Problem(failure.Message, statusCode: 503);
         }

@@ -126,7 +126,10 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             )
         {
             stop.ThrowIfCancellationRequested();
-            throw new WetwareException(FailureReason.OutcomeUnknown, HttpLimits.Late(timeout), failure);
+            // A query that was retried until now knows its reason.
+            throw failure.InnerException is WetwareException { Reason: FailureReason.Unavailable } last and not Rpc.RpcException
+                ? last
+                : new WetwareException(FailureReason.OutcomeUnknown, HttpLimits.Late(timeout), failure);
         }
     }
 

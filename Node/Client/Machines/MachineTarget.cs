@@ -16,6 +16,8 @@ namespace Wetware.Client;
 /// <param name="isStale">Whether a replica answers queries from what it has.</param>
 internal sealed class MachineTarget(PinnedSession source, string name, bool isStale) : ICommandTarget
 {
+    public bool IsRecovering => source.Owner is { IsRecovering: true };
+
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<Outcome> ProposeAsync(
         GroupId group,

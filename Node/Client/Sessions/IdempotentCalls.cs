@@ -1,3 +1,5 @@
+using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 
 namespace Wetware.Client;
@@ -5,11 +7,13 @@ namespace Wetware.Client;
 /// <summary>Calls that can be repeated on another node, because they have no effect, or the same one each time.</summary>
 internal static class IdempotentCalls
 {
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Asks the current node. If it is lost, or has no leader while another node has one, asks the next one.</summary>
     /// <param name="source">The nodes.</param>
     /// <param name="ask">Asks one node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="Core.WetwareException">The node refuses the call, or there is no other node.</exception>
+    /// <exception cref="WetwareException">The node refuses the call, or there is no other node.</exception>
     public static async Task<T> AskAsync<T>(
         this ISessionSource source,
         Func<GrantedServices, Task<T>> ask,
@@ -42,7 +46,7 @@ internal static class IdempotentCalls
 
     /// <summary>Waits for the next node after a call has failed.</summary>
     /// <returns>False if no other node would answer it.</returns>
-    /// <exception cref="Core.WetwareException">The node does not know the call, or no node answered in time.</exception>
+    /// <exception cref="WetwareException">The node does not know the call, or no node answered in time.</exception>
     public static async Task<bool> RecoverAsync(
         this ISessionSource source,
         GrantedServices services,
@@ -57,7 +61,29 @@ internal static class IdempotentCalls
                     + failure.Message,
                 inner: failure
             )
-        : failure.Reason == Core.FailureReason.Unavailable && await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false);
+        : failure.Reason == FailureReason.Unavailable && await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Waits for the next attempt of a query that has found no quorum, or a node that cannot answer for now.</summary>
+    /// <param name="source">The nodes.</param>
+    /// <param name="failure">The failure of the last attempt.</param>
+    /// <param name="since">The timestamp of the first attempt.</param>
+    /// <param name="stop">Stops waiting. Its exception then has the failure inside.</param>
+    /// <returns>False after any other failure, and after the retry timeout.</returns>
+    public static async Task<bool> RetryQueryAsync(this ISessionSource source, WetwareException failure, long since, CancellationToken stop)
+    {
+        try
+        {
+            return source.Owner is { RetriesQueries: true }
+                && failure is { Reason: FailureReason.Unavailable } and not RpcException { Type: RpcErrorType.Disconnected }
+                && await new Retry(s_pause) { Started = since, Timeout = source.OutageMax }
+                    .TryAgainAsync(stop)
+                    .ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new OperationCanceledException(failure.Message, failure, stop);
+        }
+    }
 
     /// <summary>The build of the node that serves a session.</summary>
     public static Protocol.Release ReleaseOf(GrantedServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);

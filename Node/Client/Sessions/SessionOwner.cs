@@ -16,6 +16,12 @@ internal sealed class SessionOwner
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
     public Action<WetwareException>? Log { get; set; }
 
+    /// <summary>Whether queries of queues and keys wait for a quorum as long as commands do.</summary>
+    public bool RetriesQueries { get; set; }
+
+    /// <summary>Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for that.</summary>
+    public bool IsRecovering { get; set; }
+
     public void End(string reason)
     {
         _endReason ??= reason;

@@ -69,6 +69,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The groups. Only the loop can add or remove one after the start.</summary>
     public RaftGroups Groups => _groups;
 
+    /// <summary>The reason for callers once the loop takes no more events.</summary>
+    public string WhyEnded => Failure is { } failure ? $"consensus has stopped on this node: {failure.Message}" : "the node is stopping";
+
     int ILoopBody<RaftEvent>.TickSpan => _pace.Span(Now, _groups.All.AsSpan());
 
     /// <summary>Like <see cref="Status"/>, with the sizes of the states and the room on the disk.</summary>
@@ -204,7 +207,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         read.Deadline = Now + (long)timeout.TotalMilliseconds;
         if (!Post(new RaftEvent(RaftEventKind.Read, group) { Subject = read }))
         {
-            read.Fail(new WetwareException(FailureReason.Unavailable, "the node is stopping"));
+            read.Fail(new WetwareException(FailureReason.Unavailable, WhyEnded));
         }
     }
 
@@ -237,7 +240,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
         return done.Task.IsCompleted
             ? await done.Task.ConfigureAwait(false)
-            : throw new WetwareException(FailureReason.Unavailable, "the node is stopping");
+            : throw new WetwareException(FailureReason.Unavailable, WhyEnded);
     }
 
     /// <summary>

@@ -8,6 +8,7 @@ using Wetware.Fuzz.Processes;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Hosting;
+using Wetware.Raft.Log;
 
 namespace Wetware.Host.Tests.Hosting;
 
@@ -144,6 +145,70 @@ public sealed class HostedLifecycleTests : IDisposable
         Fail(host.Services.GetRequiredService<WetwareNode>(), fault);
         Assert.Same(fault, await Assert.ThrowsAsync<InvalidOperationException>(() => host.WaitForShutdownAsync(Limit)));
         Assert.Equal(HealthStatus.Unhealthy, await StatusAsync(host, "live"));
+    }
+
+    [Fact]
+    [Long]
+    public async Task Reads_and_writes_wait_for_the_restart_after_a_disk_fault()
+    {
+        using var host = Build(services => services.AddWetware(_ => Options("a")));
+        await host.StartAsync(Limit);
+        var node = host.Services.GetRequiredService<WetwareNode>();
+        await node.Session.Keys.PutAsync("before", s_value, cancellationToken: Limit);
+        var ended = node.Consensus.Loop.Ended;
+        Fail(node, new IOException("a test"));
+        await Assert.ThrowsAsync<IOException>(() => ended);
+
+        var put = node.Session.Keys.PutAsync("during", s_value, cancellationToken: Limit);
+        Assert.NotNull(await node.Session.Keys.GetAsync("before", Limit));
+        await put;
+        await host.StopAsync(Limit);
+    }
+
+    [Fact]
+    public async Task A_host_whose_log_was_deleted_stays_up_and_fails_its_stop()
+    {
+        using var host = Build(services => services.AddWetware(_ => Options("a")));
+        await host.StartAsync(Limit);
+        var node = host.Services.GetRequiredService<WetwareNode>();
+        await node.WhenReadyAsync(Limit);
+        Fail(node, new LogFailedException("a test", new LogRemovedException("its file was deleted")));
+        await Assert.ThrowsAsync<WetwareException>(() => node.Session.Keys.PutAsync("k", s_value, cancellationToken: Limit));
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Healthy), (await StatusAsync(host, "ready"), await StatusAsync(host, "live")));
+        await Assert.ThrowsAsync<LogFailedException>(() => host.StopAsync(Limit));
+    }
+
+    [Fact]
+    [Long]
+    public async Task Reads_wait_for_a_quorum_until_their_retry_timeout()
+    {
+        var address = $"/ip4/127.0.0.1/tcp/{Ports.Take()}";
+        var options = Options("b") with { Join = [address], ProposalTimeout = TimeSpan.FromSeconds(1) };
+        using var host = Build(services => services.AddWetware(_ => options));
+        await host.StartAsync(Limit);
+        var node = host.Services.GetRequiredService<WetwareNode>();
+        var brief = WetwareClientOptions.Default with { OutageMax = 2 * options.ProposalTimeout };
+        await using var impatient = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], brief, Limit);
+        await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
+        Task[] reads = [.. Read(node.Session), .. Read(client.Session)];
+
+        var late = await Assert.ThrowsAnyAsync<WetwareException>(() => impatient.Session.Keys.GetAsync("k", Limit));
+        Assert.Equal(FailureReason.Unavailable, late.Reason);
+        Assert.DoesNotContain(reads, static read => read.IsCompleted);
+
+        await using var first = await WetwareNode.StartAsync(Options("a") with { Listen = [address] }, cancellationToken: Limit);
+        await Task.WhenAll(reads);
+        await host.StopAsync(Limit);
+
+        static Task[] Read(WetwareSession session) =>
+            [
+                session.Keys.GetAsync("k", Limit),
+                session
+                    .Keys.ListAndWatchAsync(cancellationToken: Limit)
+                    .FirstAsync(static change => change.Kind == KeyChangeKind.Listed, Limit)
+                    .AsTask(),
+                session.Queues.ListAsync(Limit),
+            ];
     }
 
     [Fact]

@@ -10,14 +10,16 @@ namespace Wetware.Host.Tests.Queues;
 public class CommandSenderTests
 {
     /// <summary>The node that had the command is lost, and no other one can be reached.</summary>
-    [Fact]
-    public async Task A_failed_attempt_after_one_in_doubt_does_not_prove_that_nothing_happened()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failed_attempt_after_one_in_doubt_does_not_prove_that_nothing_happened(bool isDisposed)
     {
         var attempts = 0;
         var sender = WithSession(_ =>
-            attempts++ == 0
-                ? Task.FromResult(Outcome.Unknown("the node is lost"))
-                : throw new WetwareException(FailureReason.Unavailable, "there is no other node")
+            attempts++ == 0 ? Task.FromResult(Outcome.Unknown("the node is lost"))
+            : isDisposed ? throw new ObjectDisposedException(null, "the node has stopped")
+            : throw new WetwareException(FailureReason.Unavailable, "there is no other node")
         );
         var failure = await Assert.ThrowsAsync<WetwareException>(async () =>
             await sender.ExecuteAsync(QueueCommand.Tick, TestContext.Current.CancellationToken)

@@ -120,7 +120,8 @@ internal abstract class CommandSender<TStatus>
             attempts.IsInDoubt = true;
             throw attempts.Expire("no node has answered");
         }
-        catch (WetwareException failure) when (attempts.IsInDoubt && failure.Reason != FailureReason.OutcomeUnknown)
+        catch (Exception failure)
+            when (attempts.IsInDoubt && failure is ObjectDisposedException or WetwareException { Reason: not FailureReason.OutcomeUnknown })
         {
             // This attempt had no effect, but an earlier one may have had.
             throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
@@ -155,7 +156,7 @@ internal abstract class CommandSender<TStatus>
             if (outcome.Kind == OutcomeKind.Refused)
             {
                 _refusedAt = _refusedAt == 0 ? Stopwatch.GetTimestamp() : _refusedAt;
-                if (Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
+                if (sender._target.IsRecovering ? Elapsed > sender.OutageMax : Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
                 {
                     var refusal = sender.Refuse(outcome.Reason);
                     throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, outcome.Reason, refusal.InnerException) : refusal;

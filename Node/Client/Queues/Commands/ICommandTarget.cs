@@ -6,6 +6,9 @@ namespace Wetware.Client;
 /// <summary>Takes encoded commands to the leader of their group. Safe for concurrent use.</summary>
 internal interface ICommandTarget
 {
+    /// <inheritdoc cref="SessionOwner.IsRecovering"/>
+    bool IsRecovering => false;
+
     /// <summary>Sends a command once.</summary>
     /// <param name="group">The placement group.</param>
     /// <param name="command">The command. Borrowed until the task ends.</param>

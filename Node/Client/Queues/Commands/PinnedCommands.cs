@@ -170,9 +170,22 @@ internal sealed class PinnedCommands : IQueueCommands
     }
 
     /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
-    public Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
+    public async Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
     {
-        return _source.CallAsync(AskAsync, cancellationToken);
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            try
+            {
+                return await _source.CallAsync(AskAsync, cancellationToken).ConfigureAwait(false);
+            }
+            catch (WetwareException failure)
+            {
+                if (!await _source.RetryQueryAsync(failure, since, cancellationToken).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
+        }
 
         async Task<List<(string Name, QueueId Id)>> AskAsync(GrantedServices services)
         {

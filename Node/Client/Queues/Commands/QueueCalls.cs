@@ -14,6 +14,8 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
 {
+    public bool IsRecovering => source.Owner is { IsRecovering: true };
+
     /// <summary>
     /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
     /// </summary>
@@ -70,7 +72,7 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         CancellationToken cancellationToken
     )
     {
-        while (true)
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             cancellationToken.ThrowIfCancellationRequested();
             var services = source.Current;
@@ -86,9 +88,11 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
             {
                 throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             }
-            catch (RpcException failure)
+            catch (WetwareException failure)
             {
-                if (!await source.RecoverAsync(services, failure, cancellationToken).ConfigureAwait(false))
+                var hasOtherNode =
+                    failure is RpcException remote && await source.RecoverAsync(services, remote, cancellationToken).ConfigureAwait(false);
+                if (!hasOtherNode && !await source.RetryQueryAsync(failure, since, cancellationToken).ConfigureAwait(false))
                 {
                     throw;
                 }

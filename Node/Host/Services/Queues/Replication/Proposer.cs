@@ -197,7 +197,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     private ValueTask<Outcome> TryAsync(ReadOnlyMemory<byte> command, Recipient recipient)
     {
         var status = group.Topology;
-        return loop.Failure is { } failure ? ValueTask.FromResult(Outcome.Refused($"consensus has stopped on this node: {failure.Message}"))
+        return loop.Failure is not null ? ValueTask.FromResult(Outcome.Refused(loop.WhyEnded))
             : group.Refusal is { Length: > 0 } refusal ? ValueTask.FromResult(Outcome.Refused(refusal))
             : status.Leader == NodeId.None && loop.Trouble is { Length: > 0 } trouble
                 ? ValueTask.FromResult(Outcome.Refused($"no leader is known, and this node cannot lead: {trouble}"))
