@@ -36,9 +36,10 @@ internal sealed class SlowServer : Worker.IServer, IDisposable
 
     public ValueTask SinkAsync(CallContext<Worker.SinkParams.Reader, StreamResult.Builder> call)
     {
-        Write("sink " + call.Params.N);
+        var name = "sink " + call.Params.N;
         if (Successor is { } successor)
         {
+            Write(name);
             var request = successor.Capability.NewRequest(Worker.TypeId, 9);
             request.Params.Set(call.Untyped.Parameters);
             call.Untyped.TailCall(in request);
@@ -48,6 +49,8 @@ internal sealed class SlowServer : Worker.IServer, IDisposable
         var running = new TaskCompletionSource();
         lock (Started)
         {
+            // Together, so that a test can end each call that it sees.
+            Started.Add(name);
             _running.Enqueue(running);
         }
 
