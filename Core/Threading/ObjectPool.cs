@@ -78,14 +78,14 @@ internal sealed class ObjectPool<T>(int countMax)
                 var item = own.TryTake();
                 if (_count < _shared.Length)
                 {
-                    _shared[_count++].Item = item;
+                    _shared[_count++] = new(item);
                 }
             }
         }
     }
 
     /// <summary>An array of references would check the type at each store, which reads the object.</summary>
-    private record struct Slot(T? Item);
+    private readonly record struct Slot(T? Item);
 
     [InlineArray(OwnMax)]
     private struct Slots

@@ -127,7 +127,8 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         {
             stop.ThrowIfCancellationRequested();
             // A query that was retried until now knows its reason.
-            throw failure.InnerException is WetwareException { Reason: FailureReason.Unavailable } last and not Rpc.RpcException
+            throw failure is OperationCanceledException
+            && failure.InnerException is WetwareException { Reason: FailureReason.Unavailable } last
                 ? last
                 : new WetwareException(FailureReason.OutcomeUnknown, HttpLimits.Late(timeout), failure);
         }
