@@ -61,6 +61,33 @@ public sealed class StartTests : IDisposable
     }
 
     [Fact]
+    [Long]
+    public async Task A_node_meets_a_peer_that_starts_after_it_and_has_no_cluster_yet()
+    {
+        var (early, late) = ($"/ip4/127.0.0.1/tcp/{Ports.Take()}", $"/ip4/127.0.0.1/tcp/{Ports.Take()}");
+        using var log = new Warnings { Level = LogLevel.Information };
+        var joining = WetwareOptions.Default with
+        {
+            DataFolder = Path.Combine(_folder, "b"),
+            Listen = [early],
+            Join = [late],
+            FoundAfter = TimeSpan.FromSeconds(15),
+        };
+        var starting = WetwareNode.StartAsync(joining, log, Limit);
+        await Eventually.TrueAsync(() => log.Lines.Any(static line => line.Contains("started:", StringComparison.Ordinal)));
+
+        var founding = WetwareOptions.Default with
+        {
+            DataFolder = Path.Combine(_folder, "a"),
+            Listen = [late],
+            FoundAfter = TimeSpan.FromMinutes(5),
+        };
+        await using var founder = await WetwareNode.StartAsync(founding, cancellationToken: Limit);
+        await using var node = await starting;
+        Assert.False(node.Completion.IsCompleted);
+    }
+
+    [Fact]
     public async Task Blobs_are_loaded_at_their_first_use_and_at_each_later_start()
     {
         var options = WetwareOptions.Default with { DataFolder = _folder };

@@ -105,6 +105,15 @@ internal sealed class MemberJoiner(
 
             if (isLast)
             {
+                // A peer that refused the connection may have started during that wait.
+                if (
+                    round is { IsWorthWaiting: false, HasMetOther: false }
+                    && (await AskAsync(addresses, find, dialer.Timeout, cancellationToken).ConfigureAwait(false)).IsHeard
+                )
+                {
+                    return;
+                }
+
                 throw new WetwareException(
                     $"cannot join: {round.Why}{(rounds > 1 ? $" (round {rounds} of asking, {timeout.TotalSeconds:0.#} s in all)" : "")}"
                 );
