@@ -96,7 +96,7 @@ internal sealed class MembershipStack : IAsyncDisposable
             ? TimeSpan.Zero
             : Listening;
 
-    /// <summary>Whether an address of the node can be that of an earlier run.</summary>
+    /// <summary>Whether an address of the node stays the same across restarts.</summary>
     public bool HasStableAddress =>
         _options.Advertise.Count > 0
         || _options.Listen.Any(static text => Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is not IPEndPoint { Port: 0 });

@@ -275,7 +275,7 @@ public sealed record WetwareOptions
     /// </summary>
     [Setting(
         "How long to try to join at the first start while no configured peer answers. "
-            + "A refused connection ends it, unless members find the node within --found-after.",
+            + "A refused connection ends it, unless the peer starts or members find the node within --found-after.",
         Min = "1ms",
         Max = "1d"
     )]

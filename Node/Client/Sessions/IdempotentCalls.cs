@@ -63,7 +63,7 @@ internal static class IdempotentCalls
             )
         : failure.Reason == FailureReason.Unavailable && await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Waits for the next attempt of a query that has found no quorum, or a node that cannot answer for now.</summary>
+    /// <summary>Waits for the next attempt of a query that has found no quorum, or an unavailable node.</summary>
     /// <param name="source">The nodes.</param>
     /// <param name="failure">The failure of the last attempt.</param>
     /// <param name="since">The timestamp of the first attempt.</param>

@@ -25,7 +25,8 @@ internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Act
         }
         catch (Win32Exception)
         {
-            // The system cannot answer now. The next check tries again.
+            // The system cannot answer now. The next check tries again. The base type of NetworkInformationException
+            // keeps a node on loopback from loading that assembly.
         }
     }
 }

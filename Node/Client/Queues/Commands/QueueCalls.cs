@@ -61,7 +61,10 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         }
     }
 
-    /// <summary>Answers an encoded query. If its node is lost, or has no leader while another node has one, the next one answers.</summary>
+    /// <summary>
+    /// Answers an encoded query. If its node is lost, or has no leader while another node has one, the next one answers. Without a quorum,
+    /// it is retried if the session's owner <see cref="SessionOwner.RetriesQueries"/>.
+    /// </summary>
     /// <returns>The answer, which can lie in <paramref name="answer"/>. After an exception, the node may still use it.</returns>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<ReadOnlyMemory<byte>> QueryAsync(
