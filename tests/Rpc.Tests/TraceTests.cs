@@ -222,6 +222,10 @@ public sealed class TraceTests
         using var worker = pair.Client.Bootstrap<Worker.Client>();
         await worker.Capability.WhenSettledAsync();
         using var answer = worker.Hang();
+
+        // Calls arrive in order, so the first one has its server span after this.
+        await worker.Total().WhenDoneAsync();
+        _ = await spans.TakeAsync(2);
         await pair.DisposeAsync();
         await Assert.ThrowsAsync<RpcException>(async () => await answer);
         var ended = await spans.TakeAsync(2);
