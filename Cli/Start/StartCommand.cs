@@ -5,6 +5,7 @@ using Wetware.Cli.Http;
 using Wetware.Host;
 using Wetware.Host.Admission;
 using Wetware.Raft.Log;
+using Wetware.Wasm;
 
 namespace Wetware.Cli.Start;
 
@@ -53,6 +54,7 @@ internal static class StartCommand
     )
     {
         Exposure.Check(options);
+        _ = Task.Run(GuestThread.GrowFutexTable, CancellationToken.None);
         options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);
         var logs = logging.Factory;

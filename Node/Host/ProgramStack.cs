@@ -41,8 +41,8 @@ internal sealed class ProgramStack : IAsyncDisposable
         Blocks = new BlockFolder(blobFolder, options.BlobBytesMax);
         Pins = new PinStore(groups.KeysOf(ServiceNames.Blobs), groups.KeysOf("pins"), Blocks.BytesMax);
         Exchange = new BlockExchange(Blocks, hosts);
-        Bytecode = new BytecodeStore(limits, logger) { ReadBlob = Exchange.ReadAllAsync };
         Processes = new ProcessTable(limits, logger) { PeerMemory = peers, Server = server };
+        Bytecode = new BytecodeStore(limits, logger, Processes.Shares) { ReadBlob = Exchange.ReadAllAsync };
         _names = new NameBook(groups.KeysOf(ServiceNames.Names));
         _nameKeeper = new NameKeeper(_names, Processes, hosts, logger);
         _pinKeeper = new PinKeeper(Pins, Blocks, Exchange, hosts, logger) { ProgramHeld = Bytecode.Prepare };

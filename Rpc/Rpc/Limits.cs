@@ -71,6 +71,9 @@ public static class Limits
     /// <summary>Milliseconds in one receiver after which a poller gets a new thread. A batch of calls takes about one.</summary>
     internal const int PollerBlockedMilliseconds = 20;
 
+    /// <summary>Milliseconds without an event after which a poller without sockets ends. It outlasts the pauses of a handshake.</summary>
+    internal const int PollerIdleMilliseconds = 2_000;
+
     /// <summary>Calls in flight from which new ones form bursts. Fewer are written one by one, for the lowest latency.</summary>
     internal const int BurstCallsMin = 4;
 

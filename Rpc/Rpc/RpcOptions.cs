@@ -73,7 +73,8 @@ public sealed record RpcOptions
 
     /// <summary>
     /// A socket gets its own receiving thread while the process has fewer of them than this. Otherwise it shares one. A thread of its own
-    /// saves a system call for each message, and keeps a slow handler from delaying other connections.
+    /// saves a system call for each message, and keeps a slow handler from delaying other connections. The connections of a Wetware node or
+    /// client do not count, because each has its own threads.
     /// </summary>
     public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 

@@ -16,11 +16,6 @@ public static unsafe class GuestThread
     /// <summary>Bytes of stack that the thread uses before a guest starts.</summary>
     private const int StartBytes = 64 << 10;
 
-    /// <summary>Threads of guests from which on the system is told to expect many.</summary>
-    private const int Crowd = 256;
-
-    private static int s_count;
-
     [ThreadStatic]
     private static nuint _floor;
 
@@ -35,6 +30,13 @@ public static unsafe class GuestThread
         var size = options.StackBytes + HeadroomBytes + StartBytes + SignalStack.Bytes;
         return new Thread(() => Run(body, size), size) { IsBackground = true, Name = "guest" };
     }
+
+    /// <summary>
+    /// Enlarges the futex table of the process, so that waking a thread stays fast beside thousands of waiting guests. From Linux 6.17 on,
+    /// that table has four slots for each processor, and every wake-up searches a slot. Other systems need nothing. The change affects the
+    /// whole process, so the library never makes it by itself. The call can block for some tens of milliseconds.
+    /// </summary>
+    public static void GrowFutexTable() => HostThread.GrowFutexTable();
 
     /// <summary>Bytes of stack that a guest can have on this thread, with at least half of the head-room below them.</summary>
     internal static long Room()
@@ -77,13 +79,7 @@ public static unsafe class GuestThread
         Invariant.Check(_floor < (nuint)(&here));
         using var signals = new SignalStack(_floor - SignalStack.Bytes);
         MappingBudget.Process.Add(MappingBudget.PerThread);
-        if (Interlocked.Increment(ref s_count) == Crowd)
-        {
-            HostThread.ExpectCrowd();
-        }
-
         body();
-        Interlocked.Decrement(ref s_count);
         MappingBudget.Process.Add(-MappingBudget.PerThread);
     }
 }

@@ -10,9 +10,10 @@ public class StaticStateTests
     /// <summary>The types that have static state, by its reason.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
-        ["pools of unused buffers and objects"] =
+        ["pools of unused buffers, objects and compiler processes"] =
         [
             "ByteArrays",
+            "CompilerProcess",
             "Continuations",
             "Frame",
             "FramedMessage",
@@ -40,14 +41,8 @@ public class StaticStateTests
             "WetwareOptions",
         ],
         ["diagnostics of the process"] = ["CleanupFailures", "Gauges", "LeakDetector"],
-        ["threads, stacks and processors of the process"] =
-        [
-            "CompilerProcess",
-            "GuestThread",
-            "Poller",
-            "ProcessorShares",
-            "SocketTransport",
-        ],
+        ["what has no owner, because no node or client uses it"] = ["GuestStacks", "ReceiveThreads"],
+        ["a limit that the system sets for the process"] = ["MappingBudget"],
     };
 
     [Fact]
@@ -89,6 +84,9 @@ public class StaticStateTests
                 or "FairSemaphore`1"
                 or "ChangeSignal"
                 or "SharedMemoryQuota"
+                or "ReceiveThreads"
+                or "GuestStacks"
+                or "MappingBudget"
                 or nameof(StrongBox<>) + "`1";
 
     private static bool ChangesProcess(MemberInfo member) =>

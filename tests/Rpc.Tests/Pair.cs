@@ -23,12 +23,17 @@ internal sealed class Pair : IAsyncDisposable
         return Over(one, other, server, clientOptions, serverOptions);
     }
 
-    public static async Task<Pair> SocketAsync(ICapabilityServer server, EndPoint endPoint)
+    public static async Task<Pair> SocketAsync(
+        ICapabilityServer server,
+        EndPoint endPoint,
+        ReceiveThreads? threads = null,
+        RpcOptions? serving = null
+    )
     {
         using var listener = RpcListener.Listen(endPoint);
         var accepting = listener.AcceptAsync();
         var client = await Transports.ConnectAsync(listener.EndPoint);
-        return Over(client, Transports.FromSocket(await accepting), server, null, null);
+        return Over(client, Transports.FromSocket(await accepting, threads ?? ReceiveThreads.Unowned), server, null, serving);
     }
 
     public static async Task<Pair> TlsAsync(ICapabilityServer server, Receiver receiver = Receiver.Thread, CallPace? pace = null)
@@ -43,7 +48,9 @@ internal sealed class Pair : IAsyncDisposable
 
     public static Task<FrameTransport> SecureAsync(Socket accepted, Receiver receiver, CancellationToken stop = default) =>
         Transports.SecureAsync(
-            receiver == Receiver.Pool ? new PolledSocket(accepted) : StreamSocket.For(accepted),
+            receiver == Receiver.Pool
+                ? new PolledSocket(accepted, ReceiveThreads.Unowned)
+                : StreamSocket.For(accepted, ReceiveThreads.Unowned),
             tls => tls.AuthenticateAsServerAsync(Certificates.Server(), stop),
             established: null,
             stop

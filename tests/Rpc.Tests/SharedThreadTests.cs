@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Tests;
 
@@ -26,6 +27,32 @@ public sealed class SharedThreadTests
             await remote.NewRequest(1, 0).Send().WhenDoneAsync();
             await remote.NewRequest(1, 0).Send().WhenDoneAsync();
         }
+    }
+
+    [Fact]
+    public async Task Each_owner_has_its_own_limit_of_threads_and_its_own_pollers()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux has pollers");
+        var count = Environment.ProcessorCount + 1;
+        var (one, other) = (new ReceiveThreads(), new ReceiveThreads());
+        var threads = await ReceiversAsync([.. Enumerable.Repeat(one, count), .. Enumerable.Repeat(other, count)], threadsMax: 1);
+
+        Assert.Equal(
+            [0, count],
+            threads.Index().Where(static thread => thread.Item.Name != "rpc poller").Select(static thread => thread.Index)
+        );
+        Assert.Empty(threads[..count].Intersect(threads[count..]));
+    }
+
+    [Fact]
+    public async Task Pollers_end_after_their_last_socket_and_start_again_for_the_next()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux has pollers");
+        var owners = Enumerable.Repeat(new ReceiveThreads(), Environment.ProcessorCount).ToArray();
+        var first = await ReceiversAsync(owners, threadsMax: 0);
+        Assert.All(first, static thread => Assert.True(thread.Join(s_patience)));
+
+        Assert.All(await ReceiversAsync(owners, threadsMax: 0), static thread => Assert.Equal("rpc poller", thread.Name));
     }
 
     [Theory]
@@ -80,6 +107,24 @@ public sealed class SharedThreadTests
         }
 
         await request.Send().WhenDoneAsync().WaitAsync(s_patience);
+    }
+
+    /// <summary>Opens a connection for each owner, all at the same time, and returns the threads that receive for their servers.</summary>
+    private static async Task<List<Thread>> ReceiversAsync(ReceiveThreads[] owners, int threadsMax)
+    {
+        var (threads, pairs) = (new List<Thread>(), new List<Pair>());
+        foreach (var owner in owners)
+        {
+            var server = new Handler(_ => threads.Add(Thread.CurrentThread));
+            pairs.Add(
+                await Pair.SocketAsync(server, new IPEndPoint(IPAddress.Loopback, 0), owner, new() { ReceiveThreadsMax = threadsMax })
+            );
+            using var remote = pairs[^1].Client.Bootstrap();
+            await remote.NewRequest(1, 0).Send().WhenDoneAsync().WaitAsync(s_patience);
+        }
+
+        await Task.WhenAll(pairs.Select(static pair => pair.DisposeAsync().AsTask()));
+        return threads;
     }
 
     private static byte[] Bootstrap(uint question)

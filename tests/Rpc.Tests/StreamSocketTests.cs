@@ -166,11 +166,11 @@ public sealed class StreamSocketTests
     {
         if (implementation == "polled")
         {
-            return new PolledSocket(socket);
+            return new PolledSocket(socket, new());
         }
 
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only on Linux");
-        return new LinuxSocket(socket);
+        return new LinuxSocket(socket, new());
     }
 
     private sealed record Pair(Socket One, Socket Other, string? Path) : IDisposable

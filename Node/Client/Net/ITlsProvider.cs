@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Client.Net;
@@ -13,12 +11,12 @@ internal interface ITlsProvider : IDisposable
     /// <summary>The certificate of this side in DER.</summary>
     byte[] Certificate { get; }
 
-    /// <summary>Connects to an address, and secures the connection.</summary>
-    Task<FrameTransport> ConnectAsync(EndPoint endPoint, PeerCheck check, CancellationToken cancellationToken);
+    /// <summary>Secures a dialed socket, and owns it.</summary>
+    Task<FrameTransport> ConnectAsync(StreamSocket socket, string name, PeerCheck check, CancellationToken cancellationToken);
 
     /// <summary>Secures a stream as the client, and owns it.</summary>
     Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken);
 
     /// <summary>Secures an accepted socket, and owns it.</summary>
-    Task<FrameTransport> AcceptAsync(Socket socket, PeerCheck check, CancellationToken cancellationToken);
+    Task<FrameTransport> AcceptAsync(StreamSocket socket, PeerCheck check, CancellationToken cancellationToken);
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Wetware.Client.Net.Managed;
 using Wetware.Core.Identity;
 using Wetware.Rpc.Transport;
@@ -20,11 +18,8 @@ internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
         return new ManagedTls(PeerCertificate.Encode(peer, own, notBefore, notAfter), own);
     }
 
-    public async Task<FrameTransport> ConnectAsync(EndPoint endPoint, PeerCheck check, CancellationToken cancellationToken)
-    {
-        var socket = await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false);
-        return await SecureAsync(socket, isServer: false, check, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<FrameTransport> ConnectAsync(StreamSocket socket, string name, PeerCheck check, CancellationToken cancellationToken) =>
+        SecureAsync(socket, isServer: false, check, cancellationToken);
 
     public async Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken)
     {
@@ -41,14 +36,14 @@ internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
         }
     }
 
-    public Task<FrameTransport> AcceptAsync(Socket socket, PeerCheck check, CancellationToken cancellationToken) =>
+    public Task<FrameTransport> AcceptAsync(StreamSocket socket, PeerCheck check, CancellationToken cancellationToken) =>
         SecureAsync(socket, isServer: true, check, cancellationToken);
 
     public void Dispose() => key.Dispose();
 
-    private Task<FrameTransport> SecureAsync(Socket socket, bool isServer, PeerCheck check, CancellationToken cancellationToken) =>
+    private Task<FrameTransport> SecureAsync(StreamSocket socket, bool isServer, PeerCheck check, CancellationToken cancellationToken) =>
         Transports.SecureAsync(
-            new TlsSocket(StreamSocket.For(socket), records => new ManagedTlsStream(records, isServer)),
+            new TlsSocket(socket, records => new ManagedTlsStream(records, isServer)),
             stream => AuthenticateAsync((ManagedTlsStream)stream, check, cancellationToken),
             cancellationToken
         );

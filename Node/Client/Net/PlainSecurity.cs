@@ -10,14 +10,17 @@ namespace Wetware.Client.Net;
 /// </summary>
 internal sealed class PlainSecurity : IConnectionSecurity
 {
+    private readonly ReceiveThreads _threads = new();
+
     public async Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken) =>
-        new(await Transports.ConnectAsync(endPoint, cancellationToken).ConfigureAwait(false), PeerId.None, ChannelBinding.None);
+        Over(await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false));
 
     public Task<PeerConnection> ConnectAsync(Stream stream, string name, PeerId expected, CancellationToken cancellationToken) =>
         Task.FromResult(new PeerConnection(Transports.FromStream(stream, name), PeerId.None, ChannelBinding.None));
 
-    public Task<PeerConnection> AcceptAsync(Socket socket, CancellationToken cancellationToken) =>
-        Task.FromResult(new PeerConnection(Transports.FromSocket(socket), PeerId.None, ChannelBinding.None));
+    public Task<PeerConnection> AcceptAsync(Socket socket, CancellationToken cancellationToken) => Task.FromResult(Over(socket));
 
     public void Dispose() { }
+
+    private PeerConnection Over(Socket socket) => new(Transports.FromSocket(socket, _threads), PeerId.None, ChannelBinding.None);
 }

@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -25,8 +23,13 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
 
     public byte[] Certificate { get; } = own.RawData;
 
-    public Task<FrameTransport> ConnectAsync(EndPoint endPoint, PeerCheck check, CancellationToken cancellationToken) =>
-        Transports.ConnectTlsAsync(endPoint, ClientOptions($"{endPoint}", check), stream => Finish(stream, check), cancellationToken);
+    public Task<FrameTransport> ConnectAsync(StreamSocket socket, string name, PeerCheck check, CancellationToken cancellationToken) =>
+        Transports.SecureAsync(
+            socket,
+            tls => tls.AuthenticateAsClientAsync(ClientOptions(name, check), cancellationToken),
+            stream => Finish(stream, check),
+            cancellationToken
+        );
 
     public async Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken)
     {
@@ -44,7 +47,7 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
         }
     }
 
-    public Task<FrameTransport> AcceptAsync(Socket socket, PeerCheck check, CancellationToken cancellationToken)
+    public Task<FrameTransport> AcceptAsync(StreamSocket socket, PeerCheck check, CancellationToken cancellationToken)
     {
         var options = new SslServerAuthenticationOptions
         {
@@ -55,7 +58,12 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsBelieved(certificate, chain, check),
             CertificateChainPolicy = NoChain(),
         };
-        return Transports.AcceptTlsAsync(socket, options, stream => Finish(stream, check), cancellationToken);
+        return Transports.SecureAsync(
+            socket,
+            tls => tls.AuthenticateAsServerAsync(options, cancellationToken),
+            stream => Finish(stream, check),
+            cancellationToken
+        );
     }
 
     public void Dispose() => own.Dispose();

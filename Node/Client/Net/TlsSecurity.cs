@@ -24,6 +24,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
     /// </summary>
     private static readonly TimeSpan s_validity = TimeSpan.FromDays(3650);
 
+    private readonly ReceiveThreads _threads = new();
     private readonly VerifiedCertificates _verified;
     private readonly OwnCertificate _own;
     private readonly byte[] _protocol;
@@ -62,7 +63,11 @@ internal sealed class TlsSecurity : IConnectionSecurity
     }
 
     public Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync(expected, (own, check) => own.ConnectAsync(endPoint, check, cancellationToken));
+        ConnectAsync(expected, async (own, check) =>
+        {
+            var socket = StreamSocket.For(await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false), _threads);
+            return await own.ConnectAsync(socket, $"{endPoint}", check, cancellationToken).ConfigureAwait(false);
+        });
 
     public Task<PeerConnection> ConnectAsync(Stream stream, string name, PeerId expected, CancellationToken cancellationToken) =>
         ConnectAsync(expected, (own, check) => own.ConnectAsync(stream, name, check, cancellationToken));
@@ -72,7 +77,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
         var (check, own) = (new PeerCheck(_protocol, PeerId.None, _verified, _admission), _own.Current);
         try
         {
-            var transport = await own.AcceptAsync(socket, check, cancellationToken).ConfigureAwait(false);
+            var transport = await own.AcceptAsync(StreamSocket.For(socket, _threads), check, cancellationToken).ConfigureAwait(false);
             return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: own.Certificate, client: check.Certificate));
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException or SocketException)

@@ -18,10 +18,10 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
     private const int ConnectionReset = 104;
     private const int TimedOut = 110;
 
-    public LinuxSocket(Socket socket)
-        : base(socket) => Invariant.Check(socket.Blocking);
+    public LinuxSocket(Socket socket, ReceiveThreads threads)
+        : base(socket, threads) => Invariant.Check(socket.Blocking);
 
-    public override Poller? NextPoller() => Poller.Next();
+    public override Poller? NextPoller() => Threads.NextPoller();
 
     public override int Receive(Span<byte> room, Span<byte> behind)
     {

@@ -12,8 +12,8 @@ internal sealed class PolledSocket : StreamSocket
     // Never disposed: it has no timer, and a shutdown can come after the end.
     private readonly CancellationTokenSource _shutdown = new();
 
-    public PolledSocket(Socket socket)
-        : base(socket) => socket.Blocking = false;
+    public PolledSocket(Socket socket, ReceiveThreads threads)
+        : base(socket, threads) => socket.Blocking = false;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReceiveNothingAsync()

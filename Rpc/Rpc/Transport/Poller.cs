@@ -8,8 +8,9 @@ namespace Wetware.Rpc.Transport;
 /// <summary>
 /// A thread that receives for many sockets, with the epoll of Linux. Each ready socket gets one receive in a round,
 /// so a busy peer cannot starve the others. If a receiver blocks, a new thread takes over the other sockets.
+/// It has a thread and a descriptor only while it has sockets, and for a moment afterwards.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "A poller lives as long as its process.")]
+[SuppressMessage("Design", "CA1001", Justification = "The timer holds nothing while no receiver runs.")]
 internal sealed unsafe partial class Poller
 {
     private const int CloseOnExec = 0x80000;
@@ -23,38 +24,24 @@ internal sealed unsafe partial class Poller
 
     // The kernel's epoll_event is 32 bits of flags and 64 bits of data. Only x86 has no padding between them.
     private static readonly int s_eventInts = RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 3 : 4;
-    private static readonly Poller?[] s_all = new Poller?[Environment.ProcessorCount];
-    private static readonly Lock s_gate = new();
-    private static int s_next;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, Watch> _watches = [];
     private readonly Timer _watchdog;
-    private readonly int _epoll;
+
+    // Invariant: negative if there is no polling thread, and then there are no watches.
+    private int _epoll = -1;
 
     // Invariant: while a receiver runs on the polling thread, the watchdog is armed.
     private Watch? _running;
     private bool _isArmed;
     private bool _hasMoved;
 
-    private Poller(int epoll)
+    public Poller()
     {
-        _epoll = epoll;
         using (ExecutionContext.SuppressFlow())
         {
             _watchdog = new Timer(_ => ReplaceIfBlocked());
-        }
-
-        StartThread();
-    }
-
-    /// <summary>The poller whose turn it is; null if the system cannot provide one.</summary>
-    public static Poller? Next()
-    {
-        lock (s_gate)
-        {
-            s_next = (s_next + 1) % s_all.Length;
-            return s_all[s_next] ??= Create(CloseOnExec) is >= 0 and var epoll ? new Poller(epoll) : null;
         }
     }
 
@@ -62,7 +49,7 @@ internal sealed unsafe partial class Poller
     /// <param name="socket">The socket.</param>
     /// <param name="receive">Never runs twice at a time. It may find no bytes.</param>
     /// <param name="isDue">Whether to call it once without an event.</param>
-    /// <returns>False if the system's limit of watched sockets is reached.</returns>
+    /// <returns>False if the system's limit of descriptors or of watched sockets is reached.</returns>
     public bool TryAdd(Socket socket, Action receive, bool isDue)
     {
         // The reference keeps the number of the descriptor from being used again while it is watched.
@@ -71,8 +58,13 @@ internal sealed unsafe partial class Poller
         var watch = new Watch(DescriptorOf(socket), receive);
         lock (_gate)
         {
+            if (_epoll < 0 && (_epoll = Create(CloseOnExec)) >= 0)
+            {
+                StartThread();
+            }
+
             // A new socket is writable, which makes the event.
-            if (TryControl(Add, watch, isDue ? Readable | Writable : Readable))
+            if (_epoll >= 0 && TryControl(Add, watch, isDue ? Readable | Writable : Readable))
             {
                 _watches.Add(watch.Descriptor, watch);
                 return true;
@@ -105,8 +97,13 @@ internal sealed unsafe partial class Poller
         var clean = ExecutionContext.Capture()!;
         while (true)
         {
-            var count = Wait(_epoll, events, Limits.PolledSocketsPerRound, Timeout.Infinite);
+            var count = Wait(_epoll, events, Limits.PolledSocketsPerRound, Limits.PollerIdleMilliseconds);
             Invariant.Check(count >= 0 || Marshal.GetLastPInvokeError() == Interrupted);
+            if (count <= 0 && TryClose())
+            {
+                return;
+            }
+
             for (var i = 0; i < count; i++)
             {
                 if (!Serve(descriptor: events[((i + 1) * s_eventInts) - 2], flags: events[i * s_eventInts]))
@@ -118,6 +115,20 @@ internal sealed unsafe partial class Poller
                 // The handlers of one peer must not leave their async locals to the next peer.
                 ExecutionContext.Restore(clean);
             }
+        }
+    }
+
+    private bool TryClose()
+    {
+        lock (_gate)
+        {
+            if (_watches.Count == 0)
+            {
+                _ = Close(_epoll);
+                _epoll = -1;
+            }
+
+            return _epoll < 0;
         }
     }
 
@@ -188,6 +199,10 @@ internal sealed unsafe partial class Poller
     [LibraryImport("libc", EntryPoint = "epoll_create1")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Create(int flags);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Close(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "epoll_ctl")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -9,9 +9,6 @@ namespace Wetware.Rpc.Transport;
 /// <param name="stream">Sends and receives; owned.</param>
 internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 {
-    // The threads that each receive for one socket.
-    private static int s_threads;
-
     private ITransportSink? _sink;
     private SocketSender? _sender;
     private bool _isClosing;
@@ -22,15 +19,16 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 
     public override string Peer { get; } = stream.Socket.RemoteEndPoint?.ToString() is { Length: > 0 } name ? name : "a Unix socket";
 
+    internal override long DrainCount => _sender?.DrainCount ?? 0;
+
     internal override void Start(ITransportSink sink)
     {
         Invariant.Check(_sink is null);
         (_sink, _sender) = (sink, new SocketSender(stream, sink, Peer));
-        stream.Waits = Volatile.Read(ref s_threads) < sink.ReceiveThreadsMax;
+        stream.Waits = stream.Threads.TryTake(sink.ReceiveThreadsMax);
         var frames = new FrameAssembler(sink.FrameBytesMax, mayRest: !stream.Waits);
         if (stream.Waits)
         {
-            Interlocked.Increment(ref s_threads);
             new Thread(() => ReceiveOnThread(frames)) { IsBackground = true, Name = "rpc " + Peer }.Start();
         }
         else
@@ -77,7 +75,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
             }
         }
 
-        Invariant.Check(Interlocked.Decrement(ref s_threads) >= 0);
+        stream.Threads.Return();
         End(frames, reason);
     }
 

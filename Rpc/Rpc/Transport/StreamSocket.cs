@@ -5,10 +5,13 @@ namespace Wetware.Rpc.Transport;
 /// <summary>
 /// A stream socket as a transport needs it: receives wait, sends do not, and both can run at the same time on different threads.
 /// </summary>
-internal abstract class StreamSocket(Socket socket) : IDisposable
+internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : IDisposable
 {
     /// <summary>The socket.</summary>
     public Socket Socket => socket;
+
+    /// <summary>The threads of its owner.</summary>
+    public ReceiveThreads Threads => threads;
 
     /// <summary>Whether a receive waits for bytes. False if its thread serves other sockets too.</summary>
     public bool Waits { get; set; } = true;
@@ -17,7 +20,8 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
     public virtual bool HasMore => false;
 
     /// <summary>Creates the best implementation for this system.</summary>
-    public static StreamSocket For(Socket socket) => OperatingSystem.IsLinux() ? new LinuxSocket(socket) : new PolledSocket(socket);
+    public static StreamSocket For(Socket socket, ReceiveThreads threads) =>
+        OperatingSystem.IsLinux() ? new LinuxSocket(socket, threads) : new PolledSocket(socket, threads);
 
     /// <summary>Whether an exception means that the connection is lost.</summary>
     public static bool IsLoss(Exception failure) => failure is SocketException or ObjectDisposedException or IOException;

@@ -23,7 +23,7 @@ internal sealed class TlsSocket : StreamSocket
     /// the thread that brings them, and only a write may send.
     /// </param>
     public TlsSocket(StreamSocket socket, Func<Stream, Stream> wrap)
-        : base(socket.Socket)
+        : base(socket.Socket, socket.Threads)
     {
         _socket = socket;
         _records = new TlsRecords(socket);

@@ -16,8 +16,7 @@ public static class Transports
     public static FrameTransport FromSocket(Socket socket)
     {
         ArgumentNullException.ThrowIfNull(socket);
-        Prepare(socket);
-        return new SocketTransport(StreamSocket.For(socket));
+        return FromSocket(socket, ReceiveThreads.Unowned);
     }
 
     /// <summary>Creates a transport over a stream, such as a TLS stream. The transport owns the stream.</summary>
@@ -89,7 +88,7 @@ public static class Transports
     )
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        var socket = StreamSocket.For(await DialAsync(endPoint, cancellationToken).ConfigureAwait(false));
+        var socket = StreamSocket.For(await DialAsync(endPoint, cancellationToken).ConfigureAwait(false), ReceiveThreads.Unowned);
         return await SecureAsync(socket, tls => tls.AuthenticateAsClientAsync(options, cancellationToken), established, cancellationToken)
             .ConfigureAwait(false);
     }
@@ -111,11 +110,17 @@ public static class Transports
     {
         ArgumentNullException.ThrowIfNull(socket);
         return SecureAsync(
-            StreamSocket.For(socket),
+            StreamSocket.For(socket, ReceiveThreads.Unowned),
             tls => tls.AuthenticateAsServerAsync(options, cancellationToken),
             established,
             cancellationToken
         );
+    }
+
+    internal static FrameTransport FromSocket(Socket socket, ReceiveThreads threads)
+    {
+        Prepare(socket);
+        return new SocketTransport(StreamSocket.For(socket, threads));
     }
 
     /// <summary>Performs a handshake. Disposes the socket if it fails.</summary>

@@ -44,11 +44,8 @@ internal static unsafe partial class HostThread
     /// <summary>On Linux, releases whole pages whose content is no longer needed.</summary>
     public static void Discard(nuint address, nuint bytes) => _ = OperatingSystem.IsLinux() && Advise(address, bytes, DontNeed) == 0;
 
-    /// <summary>
-    /// Makes room for thousands of waiting threads. From Linux 6.17 on, a process has its own table of futexes, with four slots for each
-    /// processor, and every wake-up searches a slot.
-    /// </summary>
-    public static void ExpectCrowd()
+    /// <inheritdoc cref="GuestThread.GrowFutexTable"/>
+    public static void GrowFutexTable()
     {
         const int FutexHash = 78,
             SetSlots = 1,

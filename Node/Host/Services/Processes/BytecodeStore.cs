@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 // A semaphore without a wait handle has no resources to release.
 #pragma warning disable CA1001
-internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null)
+internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null, ProcessorShares? shares = null)
 #pragma warning restore CA1001
 {
     // A small call can ask for a large program, so few are read at a time.
@@ -26,7 +26,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     private readonly HashSet<Cid> _preparing = [];
     private Task _prepared = Task.CompletedTask;
 
-    public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance);
+    public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance, shares);
 
     /// <summary>Reads a blob of at most so many bytes; null outside a node.</summary>
     public Func<Cid, long, CancellationToken, Task<byte[]>>? ReadBlob { get; set; }

@@ -47,7 +47,7 @@ internal sealed class GuestProcess : IDisposable
 
     public IReadOnlyList<Preopen> Folders { get; init; } = [];
 
-    public int ReservedProcessors { get; init; }
+    public required ProcessorShares Shares { get; init; }
 
     /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
     public bool HasHadChildren { get; set; }
@@ -120,7 +120,7 @@ internal sealed class GuestProcess : IDisposable
     {
         try
         {
-            using var thread = Thread = ProcessorShares.Enter(Group.Budget.Account, ReservedProcessors);
+            using var thread = Thread = Shares.Enter(Group.Budget.Account);
             thread?.Store = _store;
             using var leases = new ExecutorLeases();
             using var vat = _spec.HasSocket
@@ -141,7 +141,7 @@ internal sealed class GuestProcess : IDisposable
                     Preopens = Folders,
                 }
             );
-            thread?.Confine(ProcessorShares.Of(thread.Account));
+            thread?.Confine(Shares.Of(thread.Account));
             return _spec.Entry.Run(_spec.Module.Instantiate(_store, wasi.Define(new Imports())));
         }
         catch (Exception failure)

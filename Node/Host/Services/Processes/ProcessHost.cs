@@ -32,7 +32,11 @@ public sealed class ProcessHost : IAsyncDisposable
         var logger = (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware");
         _table = new ProcessTable(options, logger);
         _executor = Executor.Client.Serve(
-            new ExecutorServer(_table, new BytecodeStore(options, logger), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
+            new ExecutorServer(
+                _table,
+                new BytecodeStore(options, logger, _table.Shares),
+                new ProcessGroup(ProcessTable.Root, new SessionBudget())
+            )
         );
         Processes = new ProcessClient(_executor);
     }

@@ -39,6 +39,9 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     /// <summary>Is charged for what the connections of programs hold.</summary>
     public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
+    /// <summary>Divides the processors among the accounts that run or compile programs.</summary>
+    public ProcessorShares Shares { get; } = new(options.ReservedProcessors);
+
     /// <summary>How many live.</summary>
     public int Count
     {
@@ -237,7 +240,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
                 Server = Server,
                 PeerMemory = PeerMemory,
                 Folders = options.Folders,
-                ReservedProcessors = options.ReservedProcessors,
+                Shares = Shares,
             };
             _live.GetValueOrDefault(parent)?.HasHadChildren = true;
             Charge(group.Budget, 1);

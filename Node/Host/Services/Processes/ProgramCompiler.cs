@@ -13,12 +13,12 @@ internal sealed class ProgramCompiler
     private readonly Lazy<IEngine> _default;
     private readonly ModuleCache _modules;
     private readonly CompileOptions _options;
-    private readonly int _reserved;
+    private readonly ProcessorShares? _shares;
 
     /// <exception cref="WetwareOptionsException">The options name an unknown engine.</exception>
-    public ProgramCompiler(ProcessOptions options, ILogger logger)
+    public ProgramCompiler(ProcessOptions options, ILogger logger, ProcessorShares? shares = null)
     {
-        _reserved = options.ReservedProcessors;
+        _shares = shares;
         _engines = [.. options.Engines, new ManagedEngine()];
         var named = options.Engine.Length == 0 ? null : Find(options.Engine) ?? throw new WetwareOptionsException(Unknown(options.Engine));
         _default = new Lazy<IEngine>(() => named ?? FirstThatLoads(logger));
@@ -90,7 +90,7 @@ internal sealed class ProgramCompiler
         Task.Factory.StartNew(
             () =>
             {
-                using var thread = ProcessorShares.Enter(PeerId.None, _reserved);
+                using var thread = _shares?.Enter(PeerId.None);
                 (_modules.Get(_default.Value, cid.ToString(), bytecode) as CompiledModule)?.Prepare();
             },
             CancellationToken.None,
@@ -141,7 +141,7 @@ internal sealed class ProgramCompiler
 
     private IModule Compile(IEngine engine, string id, byte[] bytecode, PeerId account, CancellationToken stop)
     {
-        using var thread = ProcessorShares.Enter(account, _reserved);
+        using var thread = _shares?.Enter(account);
         return _modules.Get(engine, id, bytecode, stop);
     }
 

@@ -4,7 +4,7 @@ using Wetware.Wasm;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
-internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] all, Action<ProgramThread> left) : IDisposable
+internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<ProgramThread> left) : IDisposable
 {
     // A child process that waits uses less between two samples, for its own checks.
     private static readonly TimeSpan s_idleTime = TimeSpan.FromMilliseconds(2);
@@ -18,9 +18,6 @@ internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] 
     public int Id => id;
 
     public PeerId Account => account;
-
-    /// <summary>The number of processors that its node wants for itself.</summary>
-    public int Reserved => reserved;
 
     /// <summary>The store of its program. The child process of a component counts as a part of this thread.</summary>
     public Store? Store { get; set; }
@@ -51,8 +48,9 @@ internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] 
     {
         lock (_lock)
         {
-            // A child that starts meanwhile can inherit the old processors, so a busy one is confined again.
-            if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && Child > 0)))
+            // A child that starts meanwhile can inherit the old processors, and another node of the process can take a new thread for an
+            // heir. So a busy one is confined again.
+            if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && (Child > 0 || processors is not null))))
             {
                 _processors = processors;
                 foreach (var each in Ids)
