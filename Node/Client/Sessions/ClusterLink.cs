@@ -26,7 +26,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>How long a check may wait behind other calls while the node answers these.</summary>
     private static readonly TimeSpan s_busyMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a node may send nothing while a check waits. A frozen one must not block its clients.</summary>
+    /// <summary>How long a node may neither send nor read while a check waits. A frozen one must not block its clients.</summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -224,25 +224,28 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <returns>A node that knows the new leader; null if the check has ended.</returns>
     private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId? leads, Task answer, CancellationTokenSource check)
     {
-        var (received, heard) = (remote.ReceiveCount, Stopwatch.GetTimestamp());
+        // Only the pauses and searches count as silence, because this process can be stopped too, as by its garbage collector.
+        var (progress, silence) = (remote.Progress, TimeSpan.Zero);
         while (await Task.WhenAny(answer, Task.Delay(s_successorPause, _stop.Token)).ConfigureAwait(false) != answer)
         {
             _stop.Token.ThrowIfCancellationRequested();
-            if (remote.ReceiveCount != received)
+            if (remote.Progress != progress)
             {
-                (received, heard) = (remote.ReceiveCount, Stopwatch.GetTimestamp());
+                (progress, silence) = (remote.Progress, TimeSpan.Zero);
             }
-            else if (Stopwatch.GetElapsedTime(heard) > s_silenceMax)
+            else if ((silence += s_successorPause) >= s_silenceMax)
             {
                 await check.CancelAsync().ConfigureAwait(false);
             }
-            else if (
-                leads is { } own
-                && Stopwatch.GetElapsedTime(heard) > s_lateMin
-                && await FindLedAsync(remote, own).ConfigureAwait(false) is { } successor
-            )
+            else if (leads is { } own && silence > s_lateMin)
             {
-                return successor;
+                var searched = Stopwatch.GetTimestamp();
+                if (await FindLedAsync(remote, own).ConfigureAwait(false) is { } successor)
+                {
+                    return successor;
+                }
+
+                silence += Stopwatch.GetElapsedTime(searched);
             }
         }
 

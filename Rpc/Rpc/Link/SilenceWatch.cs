@@ -39,7 +39,7 @@ internal sealed class SilenceWatch : IDisposable
     {
         var now = _look();
         // A peer cannot answer before it has received a long message completely.
-        var isAlive = now.Received != _last.Received || now.BytesToSend < _last.BytesToSend;
+        var isAlive = now.Progress != _last.Progress || now.BytesToSend < _last.BytesToSend;
         _last = now;
         _silent = isAlive || !now.IsAwaited ? 0 : _silent + 1;
         if (_silent == 1)
@@ -53,8 +53,8 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     /// <summary>Signs of life.</summary>
-    /// <param name="Received">How often bytes have arrived.</param>
+    /// <param name="Progress">See <see cref="RpcConnection.Progress"/>.</param>
     /// <param name="BytesToSend">The number of bytes that the peer has not yet received.</param>
     /// <param name="IsAwaited">Whether calls wait for the peer.</param>
-    internal readonly record struct Signs(long Received, long BytesToSend, bool IsAwaited);
+    internal readonly record struct Signs(long Progress, long BytesToSend, bool IsAwaited);
 }
