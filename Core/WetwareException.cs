@@ -33,6 +33,13 @@ public class WetwareException : Exception
     /// <summary>Whether the same request may succeed later.</summary>
     public bool IsTransient => Reason is FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.Exhausted;
 
+    /// <summary>Whether an unavailable node stays so until an operator acts. A retry on that node is useless.</summary>
+    internal bool NeedsOperator
+    {
+        get => field || InnerException is WetwareException { NeedsOperator: true };
+        init;
+    }
+
     /// <summary>Makes the exception for something that exceeds a limit on size.</summary>
     /// <param name="what">What is too large, for the message: "a message's payload".</param>
     /// <param name="actual">Its size.</param>

@@ -74,7 +74,9 @@ internal static class IdempotentCalls
         try
         {
             return source.Owner is { RetriesQueries: true }
-                && failure is { Reason: FailureReason.Unavailable } and not RpcException { Type: RpcErrorType.Disconnected }
+                && failure
+                    is { Reason: FailureReason.Unavailable, NeedsOperator: false }
+                        and not RpcException { Type: RpcErrorType.Disconnected }
                 && await new Retry(s_pause) { Started = since, Timeout = source.OutageMax }
                     .TryAgainAsync(stop)
                     .ConfigureAwait(false);

@@ -168,8 +168,7 @@ internal sealed class RaftGroup
                 _arrived.Add((Proposal)happened.Subject!);
                 break;
             case RaftEventKind.Read when IsWitness || Refusal.Length > 0:
-                var why = IsWitness ? "this member is a witness and holds no state" : Refusal;
-                ((PendingRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
+                ((PendingRead)happened.Subject!).Fail(Refuse(IsWitness ? "this member is a witness and holds no state" : Refusal));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
@@ -304,6 +303,10 @@ internal sealed class RaftGroup
 
     /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
     public void Supersede(string reason) => _superseded = reason;
+
+    /// <summary>The failure of a read that this replica does not serve. Unlike a wrong digest, a fork is never repaired by the node.</summary>
+    public WetwareException Refuse(string reason) =>
+        new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal.Length > 0 };
 
     /// <summary>Whether a snapshot with these terms would replace applied entries by others. Must be called on the loop.</summary>
     public bool WouldLose(LogIndex snapshot, TermHistory terms) => _applied <= snapshot && terms.Contradicts(_applied, _appliedTerm);

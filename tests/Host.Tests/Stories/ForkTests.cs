@@ -106,6 +106,7 @@ public sealed class ForkTests
         var write = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.PutAsync(node, "refused"));
         var read = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.HasAsync(node, "whole"));
         Assert.All([write.Message, read.Message], message => Assert.Contains(why, message, StringComparison.Ordinal));
+        Assert.True(read.NeedsOperator, "the read must not wait for a quorum");
         await cluster.UntilAsync(node, static status => !status.IsReady);
     }
 }

@@ -102,7 +102,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     {
         if (group.Refusal is { Length: > 0 } refusal)
         {
-            throw new WetwareException(FailureReason.Unavailable, refusal);
+            throw group.Refuse(refusal);
         }
     }
 
