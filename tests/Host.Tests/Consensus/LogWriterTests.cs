@@ -1,0 +1,87 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+
+namespace Wetware.Host.Tests.Consensus;
+
+/// <summary>One entry of an idle group keeps the oldest segment, while another group writes large batches and compacts them.</summary>
+public sealed class LogWriterTests : ILogScheduler, IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("ww-log-writer-").FullName;
+    private readonly WriteAheadLog _log;
+    private readonly LogWriter _writer;
+    private Action? _flush;
+
+    public LogWriterTests()
+    {
+        _log = WriteAheadLog.Open(new DiskFileSystem(_folder), new LogOptions { Identity = new(1, new(1), 1), SegmentBytes = 1 << 20 });
+        _writer = new LogWriter(_log, this, NullLogger.Instance);
+        _ = Append(group: 1, bytes: 100);
+        _log.Commit();
+    }
+
+    [Fact]
+    public void Old_entries_are_copied_only_after_the_bulk_writes()
+    {
+        for (var batches = 0; batches < 10; batches++)
+        {
+            WriteBulk();
+        }
+
+        Assert.Equal((true, false), (_log.Room.IsSparse, _log.Room.IsOversized));
+        for (var ticks = 0; ticks < 20; ticks++)
+        {
+            _writer.Tick();
+            Pump();
+        }
+
+        Assert.Equal((1, false), (_log.SegmentCount, _log.Room.IsSparse));
+    }
+
+    [Fact]
+    public void Bulk_writes_without_a_pause_do_not_grow_the_log()
+    {
+        for (var batches = 0; batches < 60; batches++)
+        {
+            WriteBulk();
+            Assert.InRange(_log.SegmentCount, 1, 4);
+        }
+    }
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    void ILogScheduler.Flush(Action run) => _flush = run;
+
+    void ILogScheduler.Store(GroupId group, Func<Action> run) => throw new InvalidOperationException("no test takes a snapshot");
+
+    private void WriteBulk()
+    {
+        var busy = Append(group: 2, bytes: (int)Host.Consensus.Limits.LogBulkBytes);
+        Pump();
+        busy.Compact(busy.LastIndex);
+        _log.Commit();
+    }
+
+    private GroupLog Append(uint group, int bytes)
+    {
+        var log = _log.Group(new(group));
+        log.Append([new Entry(new(1), new(log.LastIndex.Value + 1), EntryType.Normal, new byte[bytes])]);
+        return log;
+    }
+
+    private void Pump()
+    {
+        for (_writer.Pump(); Interlocked.Exchange(ref _flush, null) is { } flush; _writer.Pump())
+        {
+            flush();
+            _writer.Flushed();
+        }
+    }
+}
