@@ -13,6 +13,8 @@ jobs:
         with: { global-json-file: global.json }
       - run: sudo apt-get update && sudo apt-get install -y clang lld wasi-libc libclang-rt-dev-wasm32
       - run: dotnet build
+      # Ubuntu forbids the network namespaces in which the pages run.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/tutorials
       - run: .ci/site
       - uses: actions/upload-pages-artifact@v5

@@ -89,7 +89,7 @@ public class AccessTests
             Headers = [header, SiteHeader.Bearer(site, "SECRET")],
             GivenCookies = [new("127.0.0.1", "s", "SECRET")],
         };
-        using var fetcher = new HttpFetcher(new() { Settings = settings, ConnectTimeout = TimeSpan.FromSeconds(30) });
+        using var fetcher = LoopbackNetwork.Fetcher(new() { Settings = settings, ConnectTimeout = TimeSpan.FromSeconds(30) });
         var exchange = (await fetcher.FetchAsync(new(server.Url()), TestContext.Current.CancellationToken)).Exchange!;
         var reason = FetchRules.Reject(new() { Headers = [header with { Value = "SECRET\r\nX: y" }] });
         Assert.Equal(

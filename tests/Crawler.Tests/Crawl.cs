@@ -1,4 +1,3 @@
-using System.Net;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 
@@ -7,15 +6,6 @@ namespace Wetware.Crawler.Tests;
 /// <summary>A whole crawl in one process: a queue machine, some workers, and a site.</summary>
 internal sealed class Crawl : IAsyncDisposable
 {
-    /// <summary>Resolves no name and reaches only this machine, even if a proxy or the address guard is broken.</summary>
-    private static readonly Network s_loopback = new(
-        static (_, _) => Task.FromResult<IPAddress[]>([]),
-        static (server, stop) =>
-            IPAddress.IsLoopback(server.Address)
-                ? Network.Real.ConnectAsync(server, stop)
-                : throw new InvalidOperationException($"a test has dialed {server}")
-    );
-
     private readonly List<(CancellationTokenSource Stop, Task Run)> _workers = [];
     private readonly HttpFetcher _fetcher;
     private readonly FetcherOptions _options;
@@ -33,7 +23,7 @@ internal sealed class Crawl : IAsyncDisposable
         Queue = new(now);
         options ??= FetcherOptions.Default;
         _options = options with { Settings = options.Settings.AllowingLoopbackOf([seed.Text]) };
-        _fetcher = new HttpFetcher(_options, TimeProvider.System, s_loopback);
+        _fetcher = LoopbackNetwork.Fetcher(_options);
         Observer = new Recorder();
         Plan = Queue.Plan((rules ?? new([])) with { DepthMax = depthMax, PagesMax = pagesMax, Fetch = _options.Settings }, seed, retry);
         Queue.Seed(Plan, seed);

@@ -318,7 +318,7 @@ public class HostileWebTests
         Assert.Equal(FetchProblem.TlsFailed, (await FetchAsync(url, Local)).AsRobots(Local).Refusal);
         Assert.Equal(FetchProblem.TlsFailed, (await FetchAsync(Samples.Url(app.Urls.First()), trusting)).Problem);
         Assert.Equal("HTTP/2"u8.ToArray(), (await FetchAsync(url, trusting)).Body.ToArray());
-        using var wide = new HttpFetcher(new FetcherOptions { Settings = trusting, ConnectTimeout = TimeSpan.FromSeconds(30) });
+        using var wide = LoopbackNetwork.Fetcher(new FetcherOptions { Settings = trusting, ConnectTimeout = TimeSpan.FromSeconds(30) });
         for (var i = 0; i < Limits.KeptOriginsMax; i++)
         {
             await wide.FetchAsync(new(Samples.Url($"http://host{i}.localhost:1/")), default);
@@ -343,7 +343,7 @@ public class HostileWebTests
 
     private static async Task<FetchResponse> FetchAsync(CanonicalUrl url, FetchSettings settings)
     {
-        using var fetcher = new HttpFetcher(new FetcherOptions { Settings = settings, ConnectTimeout = TimeSpan.FromSeconds(30) });
+        using var fetcher = LoopbackNetwork.Fetcher(new FetcherOptions { Settings = settings, ConnectTimeout = TimeSpan.FromSeconds(30) });
         return await fetcher.FetchAsync(new(url), default);
     }
 

@@ -121,7 +121,7 @@ public class OddServerTests
     private static async Task<FetchResponse> FetchAsync(string bytes)
     {
         using var server = new RawServer(_ => bytes);
-        using var fetcher = new HttpFetcher(
+        using var fetcher = LoopbackNetwork.Fetcher(
             new FetcherOptions
             {
                 Settings = new() { AllowedNetworks = ["loopback"] },

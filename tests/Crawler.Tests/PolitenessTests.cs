@@ -89,7 +89,7 @@ public class PolitenessTests
     {
         using var server = new RawServer(_ => RawServer.Response("A: b"));
         using var queue = new LocalQueue();
-        using var fetcher = new HttpFetcher(Loopback);
+        using var fetcher = LoopbackNetwork.Fetcher(Loopback);
         using var slots = new FetchSlots(new(Parallelism: 1), TimeProvider.System);
         var (plan, stop) = (queue.Plan(new([]) { IgnoreRobots = true }, server.Url()), TestContext.Current.CancellationToken);
         queue.Seed(plan, server.Url());
@@ -124,7 +124,7 @@ public class PolitenessTests
     {
         using var server = new RawServer(_ => RawServer.Response("Retry-After: 3000", status: 429));
         using var queue = new LocalQueue();
-        using var fetcher = new HttpFetcher(Loopback);
+        using var fetcher = LoopbackNetwork.Fetcher(Loopback);
         for (var crawl = 0; crawl < 2; crawl++)
         {
             var plan = queue.Plan(new([]), server.Url());

@@ -46,7 +46,7 @@ public class WaitingTests
         var (time, waits, others) = (new FakeTimeProvider(), new TaskCompletionSource(), new List<SocketLimit.Request>());
         var sockets = new SocketLimit(descriptorsMax: 0, () => waits.TrySetResult());
         using var server = new RawServer(_ => RawServer.Response("A: b"));
-        using var fetcher = new HttpFetcher(Patient, time, Network.Within(sockets));
+        using var fetcher = LoopbackNetwork.Fetcher(Patient, time, sockets);
         Assert.Equal(200, (await fetcher.FetchAsync(new(server.Url()), Limit)).Status);
         while (others.Count < SocketLimit.RequestsMin)
         {
@@ -68,7 +68,7 @@ public class WaitingTests
         using var queue = new LocalQueue(static () => 1000);
         var html = string.Concat(Enumerable.Range(0, Links).Select(static i => $"<a href={i}>"));
         using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", html));
-        using var fetcher = new HttpFetcher(Patient);
+        using var fetcher = LoopbackNetwork.Fetcher(Patient);
         var plan = queue.Plan(new([]) { IgnoreRobots = true }, server.Url());
         var budget = new CrawlBudget();
         using BodyPermit permit = new(budget, Limit),
@@ -178,7 +178,7 @@ public class WaitingTests
     public async Task A_body_waits_for_a_seat_and_meanwhile_needs_its_worker()
     {
         using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", "<p>"));
-        using var fetcher = new HttpFetcher(Patient);
+        using var fetcher = LoopbackNetwork.Fetcher(Patient);
         using var bodies = new SemaphoreSlim(0);
         var visit = new RunningVisit(default, 0, bodies, static () => { });
         using var permit = new BodyPermit(new(), Limit) { Visit = visit };
@@ -213,7 +213,7 @@ public class WaitingTests
         using var queue = new LocalQueue(() => now);
         var times = new List<(char Crawl, ulong At)>();
         using var server = new RawServer(_ => RawServer.Response("A: b"));
-        using var fetcher = new HttpFetcher(Patient);
+        using var fetcher = LoopbackNetwork.Fetcher(Patient);
         var rules = new CrawlRequest([]) { IgnoreRobots = true, Delay = TimeSpan.FromSeconds(1) };
         var plans = "ab".ToDictionary(
             name => name,
