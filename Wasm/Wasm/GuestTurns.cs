@@ -30,10 +30,10 @@ public sealed class GuestTurns(int count)
     private bool _isTicking;
 
     /// <summary>Waits for a turn, or until the store is stopped.</summary>
-    internal void Enter(ITurnTaker store, bool isBusy)
+    internal void Enter(IPreemptible store, bool isBusy)
     {
         var line = _lines[isBusy ? 1 : 0];
-        LinkedListNode<(ITurnTaker Store, ManualResetEventSlim Turn)> place;
+        LinkedListNode<(IPreemptible Store, ManualResetEventSlim Turn)> place;
         lock (_lock)
         {
             Release(store);
@@ -62,7 +62,7 @@ public sealed class GuestTurns(int count)
         }
     }
 
-    internal void Leave(ITurnTaker store)
+    internal void Leave(IPreemptible store)
     {
         lock (_lock)
         {
@@ -71,7 +71,7 @@ public sealed class GuestTurns(int count)
     }
 
     /// <summary>Called where a guest allocates. It rests if the garbage of these guests keeps stopping the process.</summary>
-    internal void Pace(ITurnTaker store)
+    internal void Pace(IPreemptible store)
     {
         if (GC.GetAllocatedBytesForCurrentThread() - s_allocated is not (>= GarbageStepBytes and var bytes))
         {
@@ -91,7 +91,7 @@ public sealed class GuestTurns(int count)
         }
     }
 
-    private void Release(ITurnTaker store)
+    private void Release(IPreemptible store)
     {
         foreach (var line in _lines)
         {
@@ -137,8 +137,8 @@ public sealed class GuestTurns(int count)
     private sealed class Line
     {
         /// <summary>With the tick at which each turn began.</summary>
-        public Dictionary<ITurnTaker, long> Running { get; } = [];
+        public Dictionary<IPreemptible, long> Running { get; } = [];
 
-        public LinkedList<(ITurnTaker Store, ManualResetEventSlim Turn)> Waiting { get; } = [];
+        public LinkedList<(IPreemptible Store, ManualResetEventSlim Turn)> Waiting { get; } = [];
     }
 }

@@ -11,7 +11,7 @@ namespace Wetware.Wasm;
 /// A group of instances that can be linked, with common limits. One thread at a time can run guests of a store. Any thread can call <see
 /// cref="Interrupt"/>.
 /// </summary>
-public sealed unsafe class Store : IDisposable, ITurnTaker
+public sealed unsafe class Store : IDisposable, IPreemptible
 {
     private const int ResultSlots = 16;
 
@@ -179,7 +179,7 @@ public sealed unsafe class Store : IDisposable, ITurnTaker
         _depth++;
     }
 
-    void ITurnTaker.SetPreempted(bool isPreempted)
+    void IPreemptible.SetPreempted(bool isPreempted)
     {
         if (_isPreempted != isPreempted)
         {

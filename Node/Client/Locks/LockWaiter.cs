@@ -3,7 +3,7 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
-/// <summary>Takes a ticket of a lock, and waits until it is its turn. A ticket that is lost meanwhile is replaced by a new one.</summary>
+/// <summary>Takes a ticket of a lock, and waits until the lock is granted to it. A ticket that is lost meanwhile is replaced by a new one.</summary>
 internal sealed class LockWaiter(TicketStore store, TimeProvider time)
 {
     /// <summary>Returns the keeper of a ticket that holds the lock; null if the wait is over first.</summary>
@@ -22,7 +22,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
             try
             {
                 keeper = new TicketKeeper(store, await adding.WaitAsync(cancellationToken).ConfigureAwait(false), sent, time);
-                isHeld = await AwaitTurnAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false) && keeper.IsAlive;
+                isHeld = await AwaitGrantAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false) && keeper.IsAlive;
                 if (isHeld || keeper.IsAlive)
                 {
                     return isHeld ? keeper : null;
@@ -59,7 +59,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         var keeper = new TicketKeeper(store, ticket, sent, time);
         try
         {
-            var isHeld = await AwaitTurnAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false);
+            var isHeld = await AwaitGrantAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false);
             return keeper.IsAlive ? (await store.RenewAsync(keeper.Ticket, cancellationToken).ConfigureAwait(false), isHeld) : default;
         }
         finally
@@ -84,7 +84,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>Returns false if the wait is over or the ticket is lost.</summary>
-    private async Task<bool> AwaitTurnAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
+    private async Task<bool> AwaitGrantAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
     {
         // The timeout does not apply to the list, so that a free lock is acquired without any wait.
         using var alive = CancellationTokenSource.CreateLinkedTokenSource(keeper.Ended, cancellationToken);
@@ -104,7 +104,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
                 }
 
                 var before = tickets.Where(other => other.Value.Token < own.Token).ToDictionary(StringComparer.Ordinal);
-                if (IsTurn(own, before) || await AwaitRemovalsAsync(own, before, from, waiting.Token).ConfigureAwait(false))
+                if (IsGranted(own, before) || await AwaitRemovalsAsync(own, before, from, waiting.Token).ConfigureAwait(false))
                 {
                     return true;
                 }
@@ -129,15 +129,15 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         var watched = own.Permits == 1 ? before.MaxBy(static other => other.Value.Token).Key : store.Prefix;
         await foreach (var (key, ticket) in store.WatchAsync(watched, from, stop).ConfigureAwait(false))
         {
-            if (ticket is null && before.Remove(key) && (own.Permits == 1 || IsTurn(own, before)))
+            if (ticket is null && before.Remove(key) && (own.Permits == 1 || IsGranted(own, before)))
             {
-                return IsTurn(own, before);
+                return IsGranted(own, before);
             }
         }
 
         return false;
     }
 
-    private static bool IsTurn(Ticket own, Dictionary<string, Ticket> before) =>
+    private static bool IsGranted(Ticket own, Dictionary<string, Ticket> before) =>
         before.Count < own.Permits && Ticket.HoldersOf(before.Values.Append(own)).Count > before.Count;
 }

@@ -1,10 +1,10 @@
 namespace Wetware.Wasm;
 
 /// <summary>What <see cref="GuestTurns"/> needs of a store.</summary>
-internal interface ITurnTaker
+internal interface IPreemptible
 {
     CancellationToken Stopping { get; }
 
-    /// <summary>Tells the guest whether it has lost its turn. Called under the lock of the turns.</summary>
+    /// <summary>Tells the guest whether it has lost its time slice. Called under the lock of the scheduler.</summary>
     void SetPreempted(bool isPreempted);
 }
