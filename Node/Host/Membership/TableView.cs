@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Routing;
@@ -12,8 +13,8 @@ namespace Wetware.Host.Membership;
 internal sealed class TableView(RoutingSnapshot first)
 {
     private readonly Lock _gate = new();
+    private readonly ChangeSignal _changed = new();
     private RoutingSnapshot _snapshot = first;
-    private TaskCompletionSource _next = New();
 
     /// <summary>The latest snapshot.</summary>
     public RoutingSnapshot Snapshot
@@ -31,16 +32,7 @@ internal sealed class TableView(RoutingSnapshot first)
     /// Completes when a snapshot with changes is published. To miss no change, read this property first, then the snapshot, then await, and
     /// repeat.
     /// </summary>
-    public Task Changed
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _next.Task;
-            }
-        }
-    }
+    public Task Changed => _changed.Next;
 
     /// <summary>Whether this node is the only known member.</summary>
     public bool IsAlone => Snapshot.Count <= 1;
@@ -82,19 +74,14 @@ internal sealed class TableView(RoutingSnapshot first)
     /// <summary>Makes a snapshot the newest.</summary>
     public void Publish(in RoutingSnapshot snapshot)
     {
-        TaskCompletionSource? told = null;
         lock (_gate)
         {
             if (!snapshot.IsSameAs(in _snapshot))
             {
-                (told, _next) = (_next, New());
+                _changed.Raise();
             }
 
             _snapshot = snapshot;
         }
-
-        told?.SetResult();
     }
-
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
