@@ -56,9 +56,6 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Grows while the peer sends or reads a backlog. It cannot answer before it has received a long message completely.</summary>
-    internal long Progress => ReceiveCount + _core.Transport.DrainCount;
-
     /// <summary>Ends the connection when the peer is silent; null if it may be silent forever.</summary>
     internal SilenceWatch? Silence { get; }
 
@@ -248,7 +245,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         _core.Flush();
         lock (_core.Gate)
         {
-            return new(Progress, SendQueueBytes, _core.Tables.Closed is null && _core.Tables.Questions.Count > 0);
+            return new(_core.Received, SendQueueBytes, _core.Tables.Closed is null && _core.Tables.Questions.Count > 0);
         }
     }
 

@@ -81,6 +81,7 @@ public sealed record RpcOptions
     /// <summary>
     /// How long the peer may send nothing while calls of this side wait for it. Then the connection ends, and the calls fail as
     /// disconnected. A call may take longer: while a call waits, the connection asks the peer whether it is there. Null for no limit.
+    /// Set it on both sides: a side that has it also sends keep-alives while a long message arrives.
     /// </summary>
     public TimeSpan? SilenceMax { get; init; }
 

@@ -1,7 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
 using Wetware.Rpc.Link;
-using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Tests;
 
@@ -49,38 +46,6 @@ public class SilenceTests
         Assert.False(pair.Client.Closed.IsCompleted);
         await server.AnswerAsync([1]);
         _ = await request;
-    }
-
-    [Fact]
-    public async Task A_peer_lives_while_it_reads_a_long_message()
-    {
-        const int BufferBytes = 32 << 10;
-        using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = BufferBytes };
-        var accepting = listener.AcceptAsync();
-        await Task.Run(() => socket.Connect(listener.EndPoint));
-        await using var peer = new NetworkStream(await accepting, ownsSocket: true);
-        peer.Socket.ReceiveBufferSize = 8 * BufferBytes;
-        await using var connection = RpcConnection.Start(Transports.FromSocket(socket), s_watched);
-        using var bench = connection.Bootstrap<Bench.Rpc.Generated.Bench.Client>();
-        using var answer = bench.Echo(new byte[32 << 20]);
-
-        var piece = new byte[64 * BufferBytes];
-        for (var looks = 0; looks < 3 * SilenceWatch.LooksMax; looks++)
-        {
-            // Each piece is larger than both buffers, so the sender must continue after it has found the socket full.
-            await Eventually.TrueAsync(() => !socket.Poll(0, SelectMode.SelectWrite));
-            await peer.ReadExactlyAsync(piece).AsTask().WaitAsync(s_patience);
-            connection.Silence!.Look();
-        }
-
-        Assert.False(connection.Closed.IsCompleted);
-        await Eventually.TrueAsync(() =>
-        {
-            connection.Silence!.Look();
-            return connection.Closed.IsCompleted;
-        });
-        Assert.Equal(CloseKind.Silent, (await connection.Closed).Kind);
     }
 
     [Fact]

@@ -66,8 +66,8 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Completes when the connection has ended.</summary>
     public Task<CloseReason> Closed => _connection.Closed;
 
-    /// <inheritdoc cref="RpcConnection.Progress"/>
-    public long Progress => _connection.Progress;
+    /// <inheritdoc cref="RpcConnection.ReceiveCount"/>
+    public long ReceiveCount => _connection.ReceiveCount;
 
     /// <summary>Connects to a node and logs in.</summary>
     /// <param name="dialer">The identity and the options of the connection.</param>

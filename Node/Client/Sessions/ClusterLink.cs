@@ -26,7 +26,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>How long a check may wait behind other calls while the node answers these.</summary>
     private static readonly TimeSpan s_busyMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a node may neither send nor read while a check waits. A frozen one must not block its clients.</summary>
+    /// <summary>How long a node may send nothing while a check waits. A frozen one must not block its clients.</summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -225,13 +225,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId? leads, Task answer, CancellationTokenSource check)
     {
         // Only the pauses and searches count as silence, because this process can be stopped too, as by its garbage collector.
-        var (progress, silence) = (remote.Progress, TimeSpan.Zero);
+        var (received, silence) = (remote.ReceiveCount, TimeSpan.Zero);
         while (await Task.WhenAny(answer, Task.Delay(s_successorPause, _stop.Token)).ConfigureAwait(false) != answer)
         {
             _stop.Token.ThrowIfCancellationRequested();
-            if (remote.Progress != progress)
+            if (remote.ReceiveCount != received)
             {
-                (progress, silence) = (remote.Progress, TimeSpan.Zero);
+                (received, silence) = (remote.ReceiveCount, TimeSpan.Zero);
             }
             else if ((silence += s_successorPause) >= s_silenceMax)
             {

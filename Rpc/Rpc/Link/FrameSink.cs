@@ -26,6 +26,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
     {
         // If a frame had partly arrived, it is this one. From here on, its message is charged.
         (core.PartialBytes, core.HasSpoken) = (0, true);
+        core.Connection.Silence?.FrameReceived();
         try
         {
             var message = RpcMessage.FromFrame(frame);
@@ -67,6 +68,11 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         {
             core.PartialBytes = partialBytes;
             core.EndIfFull();
+        }
+
+        if (partialBytes > 0)
+        {
+            core.Connection.Silence?.PartReceived();
         }
 
         core.LoopEnds();

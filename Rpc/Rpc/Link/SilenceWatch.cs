@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Wetware.Core;
 
 namespace Wetware.Rpc.Link;
@@ -17,6 +18,9 @@ internal sealed class SilenceWatch : IDisposable
     private readonly Timer _timer;
     private Signs _last;
     private int _silent;
+
+    // When the incomplete frame began or the peer last heard of it; 0 between frames. Only the receiver uses it.
+    private long _receivingSince;
 
     /// <param name="silence">How long the peer may be silent.</param>
     /// <param name="look">Returns the current signs of activity.</param>
@@ -39,7 +43,7 @@ internal sealed class SilenceWatch : IDisposable
     {
         var now = _look();
         // A peer cannot answer before it has received a long message completely.
-        var isAlive = now.Progress != _last.Progress || now.BytesToSend < _last.BytesToSend;
+        var isAlive = now.Received != _last.Received || now.BytesToSend < _last.BytesToSend;
         _last = now;
         _silent = isAlive || !now.IsAwaited ? 0 : _silent + 1;
         if (_silent == 1)
@@ -52,9 +56,29 @@ internal sealed class SilenceWatch : IDisposable
         }
     }
 
+    /// <summary>
+    /// Sends the question now and then while a long frame arrives. The peer's own question waits behind that frame, in buffers that it
+    /// cannot see, so it would take this side for frozen.
+    /// </summary>
+    public void PartReceived()
+    {
+        var now = Stopwatch.GetTimestamp();
+        if (_receivingSince == 0)
+        {
+            _receivingSince = now;
+        }
+        else if (Stopwatch.GetElapsedTime(_receivingSince, now).TotalMilliseconds >= Limits.KeepAliveMilliseconds)
+        {
+            _receivingSince = now;
+            _ask();
+        }
+    }
+
+    public void FrameReceived() => _receivingSince = 0;
+
     /// <summary>Signs of life.</summary>
-    /// <param name="Progress">See <see cref="RpcConnection.Progress"/>.</param>
+    /// <param name="Received">How often bytes have arrived.</param>
     /// <param name="BytesToSend">The number of bytes that the peer has not yet received.</param>
     /// <param name="IsAwaited">Whether calls wait for the peer.</param>
-    internal readonly record struct Signs(long Progress, long BytesToSend, bool IsAwaited);
+    internal readonly record struct Signs(long Received, long BytesToSend, bool IsAwaited);
 }

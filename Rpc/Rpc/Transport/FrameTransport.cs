@@ -13,9 +13,6 @@ public abstract class FrameTransport
     /// <summary>Completes when the loops have stopped.</summary>
     internal Task Stopped => _stopped.Task;
 
-    /// <summary>How often a full socket has accepted more bytes. It grows while the peer reads a long message.</summary>
-    internal virtual long DrainCount => 0;
-
     /// <summary>Starts the loops.</summary>
     internal abstract void Start(ITransportSink sink);
 

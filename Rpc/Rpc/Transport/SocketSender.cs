@@ -16,12 +16,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
     private bool _isHandedOver;
     private bool _isSending;
     private bool _isQueued;
-    private bool _wasFull;
     private long _burstStarted;
-    private long _drainCount;
-
-    /// <inheritdoc cref="FrameTransport.DrainCount"/>
-    public long DrainCount => Volatile.Read(ref _drainCount);
 
     /// <summary>Sends the waiting messages, or leaves them to the thread that is sending.</summary>
     public void Flush()
@@ -86,7 +81,6 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
             {
                 if (!stream.TryFlush())
                 {
-                    _wasFull = true;
                     return false;
                 }
 
@@ -103,14 +97,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
                 var written = stream.Send(_batch.Buffers);
                 if (written < 0)
                 {
-                    _wasFull = true;
                     return false;
-                }
-
-                if (_wasFull)
-                {
-                    _wasFull = false;
-                    Interlocked.Increment(ref _drainCount);
                 }
 
                 _batch.Written(written, sink);

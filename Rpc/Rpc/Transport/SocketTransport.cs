@@ -19,8 +19,6 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 
     public override string Peer { get; } = stream.Socket.RemoteEndPoint?.ToString() is { Length: > 0 } name ? name : "a Unix socket";
 
-    internal override long DrainCount => _sender?.DrainCount ?? 0;
-
     internal override void Start(ITransportSink sink)
     {
         Invariant.Check(_sink is null);
