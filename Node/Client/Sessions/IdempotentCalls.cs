@@ -53,7 +53,7 @@ internal static class IdempotentCalls
         RpcException failure,
         CancellationToken cancellationToken
     ) =>
-        failure.Type == RpcErrorType.Disconnected ? await source.RenewAsync(services, cancellationToken).ConfigureAwait(false)
+        failure.Type == RpcErrorType.Disconnected ? await RenewAsync(source, services, failure, cancellationToken).ConfigureAwait(false)
         : failure.Type == RpcErrorType.Unimplemented && ReleaseOf(services) != Protocol.Release.Current
             ? throw new RpcException(
                 failure.Type,
@@ -89,6 +89,18 @@ internal static class IdempotentCalls
 
     /// <summary>The build of the node that serves a session.</summary>
     public static Protocol.Release ReleaseOf(GrantedServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
+
+    /// <summary>A call that waits for the next node can end with its client. That is its reason then, and not the loss of the last node.</summary>
+    private static async Task<bool> RenewAsync(
+        ISessionSource source,
+        GrantedServices services,
+        RpcException lost,
+        CancellationToken stop
+    ) =>
+        await source.RenewAsync(services, stop).ConfigureAwait(false)
+        || (
+            source.Owner?.EndReason is { } reason && reason != lost.Message ? throw new RpcException(lost.Type, reason, inner: lost) : false
+        );
 
     /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
     private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)

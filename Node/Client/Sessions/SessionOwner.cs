@@ -13,6 +13,9 @@ internal sealed class SessionOwner
     /// <summary>Cancelled when the node has stopped for good, or the client is disposed.</summary>
     public CancellationToken Ended => _ended.Token;
 
+    /// <summary>Why it has ended; null before.</summary>
+    public string? EndReason => _endReason;
+
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
     public Action<WetwareException>? Log { get; set; }
 

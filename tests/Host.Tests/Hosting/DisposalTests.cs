@@ -93,5 +93,30 @@ public sealed class DisposalTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Calls_that_wait_for_a_node_name_the_disposal_and_not_its_loss()
+    {
+        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
+        var session = client.Session;
+        await session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit);
+        await node.DisposeAsync();
+        await client.Closed.WaitAsync(s_patience, Limit);
+        Task[] waits =
+        [
+            session.Keys.GetAsync("k", Limit),
+            session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit),
+            DrainAsync(session.Keys.WatchAsync(cancellationToken: Limit)),
+            DrainAsync(session.QueryAsync(Query.All, Limit)),
+        ];
+
+        await client.DisposeAsync();
+        await Assert.AllAsync(waits, static async wait =>
+        {
+            var failure = await Record.ExceptionAsync(() => wait.WaitAsync(s_patience, Limit));
+            Assert.True(failure?.Message.Contains("the client is disposed", StringComparison.Ordinal), $"{failure}");
+        });
+    }
+
     private static async Task DrainAsync<T>(IAsyncEnumerable<T> items) => await items.CountAsync(Limit);
 }

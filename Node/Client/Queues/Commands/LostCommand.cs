@@ -25,7 +25,7 @@ internal static class LostCommand
         try
         {
             return !await source.RenewAsync(services, stop).ConfigureAwait(false)
-                    ? throw new WetwareException(FailureReason.OutcomeUnknown, lost.Message, lost)
+                    ? throw new WetwareException(FailureReason.OutcomeUnknown, source.Owner?.EndReason ?? lost.Message, lost)
                 : wasLost && source.HasEnded ? Outcome.Dropped(lost.Message)
                 : Outcome.Unknown(lost.Message);
         }

@@ -174,6 +174,15 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
+    /// <summary>The end of the node or client is no outage. The consumer fails with it.</summary>
+    public void ReportOutage(WetwareException failure)
+    {
+        if (_owner?.EndReason is null)
+        {
+            Report(failure);
+        }
+    }
+
     /// <summary>Reports an error after which the consumer goes on.</summary>
     public void Report(WetwareException failure)
     {

@@ -73,7 +73,7 @@ internal static class QueueProcessor
                     }
                     catch (WetwareException failure) when (IsOutage(failure))
                     {
-                        pool.Report(failure);
+                        pool.ReportOutage(failure);
                         await retry.DelayAsync(pool.Stopping).ConfigureAwait(false);
                     }
                 }
