@@ -75,7 +75,7 @@ internal static class ConsensusStore
         {
             throw new StorageException(
                 $"log {failure.Message}; restore the identity.pem and the namespace with which it was written, or choose "
-                    + "another folder with --data",
+                    + "another folder (--data, or DataFolder)",
                 failure
             );
         }

@@ -111,7 +111,7 @@ internal sealed class DataFolder : IDisposable
         catch (IOException failure) when (StorageFault.IsHeld(failure))
         {
             throw new StorageException(
-                $"data folder {full}: another process uses it; stop that process or choose another folder with --data",
+                $"data folder {full}: another process uses it; stop that process or choose another folder (--data, or DataFolder)",
                 failure
             );
         }
