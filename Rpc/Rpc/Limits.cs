@@ -74,7 +74,7 @@ public static class Limits
     /// <summary>Milliseconds without an event after which a poller without sockets ends. It outlasts the pauses of a handshake.</summary>
     internal const int PollerIdleMilliseconds = 2_000;
 
-    /// <summary>Milliseconds between keep-alives while one frame arrives. A client looks for another leader after a second without.</summary>
+    /// <summary>Milliseconds between keep-alives while one frame arrives. After a second, a client looks for another leader.</summary>
     internal const int KeepAliveMilliseconds = 500;
 
     /// <summary>Calls in flight from which new ones form bursts. Fewer are written one by one, for the lowest latency.</summary>

@@ -3,7 +3,7 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
-/// <summary>Takes a ticket of a lock, and waits until the lock is granted to it. A ticket that is lost meanwhile is replaced by a new one.</summary>
+/// <summary>Takes a ticket of a lock, and waits until the lock is granted. A ticket that is lost meanwhile is replaced.</summary>
 internal sealed class LockWaiter(TicketStore store, TimeProvider time)
 {
     /// <summary>Returns the keeper of a ticket that holds the lock; null if the wait is over first.</summary>

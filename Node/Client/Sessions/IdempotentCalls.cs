@@ -90,7 +90,7 @@ internal static class IdempotentCalls
     /// <summary>The build of the node that serves a session.</summary>
     public static Protocol.Release ReleaseOf(GrantedServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
 
-    /// <summary>A call that waits for the next node can end with its client. That is its reason then, and not the loss of the last node.</summary>
+    /// <summary>Waits for the next node. If the client is disposed first, the call fails with that reason, not with the lost node.</summary>
     private static async Task<bool> RenewAsync(
         ISessionSource source,
         GrantedServices services,

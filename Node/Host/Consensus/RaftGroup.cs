@@ -304,7 +304,7 @@ internal sealed class RaftGroup
     /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
     public void Supersede(string reason) => _superseded = reason;
 
-    /// <summary>The failure of a read that this replica does not serve. Unlike a wrong digest, a fork is never repaired by the node.</summary>
+    /// <summary>The failure of a read that this replica does not serve. The node repairs a wrong digest, but no fork.</summary>
     public WetwareException Refuse(string reason) =>
         new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal.Length > 0 };
 
