@@ -4,6 +4,9 @@ using Wetware.Core;
 namespace Wetware.Capnp.Tests;
 
 /// <summary>Build, write, read and reset allocate nothing in steady state: plain, packed, from a stream, and in several segments.</summary>
+/// <remarks>It runs alone, because other tests would take its segments from the pool.</remarks>
+[CollectionDefinition(nameof(AllocationTests), DisableParallelization = true)]
+[Collection(nameof(AllocationTests))]
 public class AllocationTests
 {
     [Theory]
