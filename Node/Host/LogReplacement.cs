@@ -43,7 +43,7 @@ internal sealed class LogReplacement(
     private GroupId[] _needed = [];
 
     /// <summary>Names a replica that has diverged.</summary>
-    public DivergenceMarker Marker { get; } = new(folder.LogFolder, logger);
+    public DivergenceMarker Marker { get; } = new(folder, logger);
 
     /// <summary>Whether another log can be set aside.</summary>
     public bool HasRoom => folder.DamagedLogs.Length < KeptMax;
@@ -133,8 +133,7 @@ internal sealed class LogReplacement(
     /// <summary>Asks a node whether each placement group of this one has a majority of other voters that are up.</summary>
     private async Task<bool> IsSpareAsync(Multiaddr node, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_listing);
+        using var limit = cancellationToken.WithTimeout(s_listing);
         try
         {
             var groups = await pool.AskAsync(node, remote => new WetwareSession(remote.Session).Groups.ListAsync(limit.Token), limit.Token)
@@ -156,8 +155,7 @@ internal sealed class LogReplacement(
     /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
     private async Task<(ulong Term, Multiaddr Node)> FindLedTermAsync(CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(options.DialTimeout);
+        using var limit = cancellationToken.WithTimeout(options.DialTimeout);
         var asked = membership.Known.Distinct().Shuffle().Take(AskedMax).Select(address => AskAsync(address, limit.Token));
         return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().MaxBy(static found => found.Term);
     }

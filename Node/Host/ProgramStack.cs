@@ -67,5 +67,6 @@ internal sealed class ProgramStack : IAsyncDisposable
         await _pinKeeper.DisposeAsync().ConfigureAwait(false);
         await _nameKeeper.DisposeAsync().ConfigureAwait(false);
         await Processes.DisposeAsync().ConfigureAwait(false);
+        Blocks.Close();
     }
 }

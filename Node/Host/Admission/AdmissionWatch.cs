@@ -102,8 +102,11 @@ internal sealed class AdmissionWatch(
         }
     }
 
+    /// <summary>Not a part of <see cref="ReadAsync"/>, which can outlast the node.</summary>
     private void Save()
     {
+        policy.Save();
+
         // Statements are never removed, so their number tells whether there are new ones.
         var known = admission.Authorities.Statements;
         Invariant.Check(known.Count >= _saved);

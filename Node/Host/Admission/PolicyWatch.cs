@@ -82,9 +82,12 @@ internal sealed class PolicyWatch
         {
             AdoptLatest();
         }
+    }
 
-        // The policy applies even if the disk fails. Then the next check saves it.
-        if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+    /// <summary>Saves the cluster's policy if it has changed. It applies even if the disk fails, and the next call tries again.</summary>
+    public void Save()
+    {
+        if (_file is null && _rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
         {
             _folder.SavePolicy(current);
             _saved = current;

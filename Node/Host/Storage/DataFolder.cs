@@ -27,6 +27,8 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>The folders that this process created, the deepest first.</summary>
     private readonly IReadOnlyList<string> _created;
+    private readonly Lock _changes = new();
+    private bool _isReleased;
     private bool _forgetsNew;
     private bool _forgetsLog;
 
@@ -212,8 +214,11 @@ internal sealed class DataFolder : IDisposable
     {
         try
         {
-            PrivateFile.Write(ProbeFile, new byte[1]);
-            File.Delete(ProbeFile);
+            Change(() =>
+            {
+                PrivateFile.Write(ProbeFile, new byte[1]);
+                File.Delete(ProbeFile);
+            });
             foreach (var file in Directory.GetFiles(LogFolder).Where(static file => Path.GetFileName(file) != LockName))
             {
                 File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete).Dispose();
@@ -247,7 +252,7 @@ internal sealed class DataFolder : IDisposable
     {
         try
         {
-            PrivateFile.Write(AloneFile, now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
+            Change(() => PrivateFile.Write(AloneFile, now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
         {
@@ -267,7 +272,7 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>Saves the peers for the next start.</summary>
-    public void SavePeers(ReadOnlySpan<byte> peers) => PrivateFile.Write(PeersFile, peers.ToArray());
+    public void SavePeers(byte[] peers) => Change(() => PrivateFile.Write(PeersFile, peers));
 
     /// <summary>Loads the revocations that this node knew. They are signed, so the caller must check them.</summary>
     /// <exception cref="StorageException">The file cannot be read. Without it, the node could accept a revoked peer.</exception>
@@ -287,11 +292,13 @@ internal sealed class DataFolder : IDisposable
     public string? LoadPolicy() => File.Exists(PolicyFile) ? File.ReadAllText(PolicyFile) : null;
 
     /// <summary>Saves the cluster's policy for the next start.</summary>
-    public void SavePolicy(string text) => PrivateFile.Write(PolicyFile, text);
+    public void SavePolicy(string text) => Change(() => PrivateFile.Write(PolicyFile, text));
 
     /// <summary>Saves all known revocations for the next start, durably.</summary>
     public void SaveRevocations(IEnumerable<ReadOnlyMemory<byte>> revocations) =>
-        PrivateFile.Write(RevocationsFile, string.Join('\n', revocations.Select(static one => Convert.ToBase64String(one.Span))));
+        Change(() =>
+            PrivateFile.Write(RevocationsFile, string.Join('\n', revocations.Select(static one => Convert.ToBase64String(one.Span))))
+        );
 
     /// <summary>Makes <see cref="Dispose"/> remove the log. Only for a log that contains nothing of a client.</summary>
     public void ForgetLog() => _forgetsLog = true;
@@ -305,8 +312,28 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Exempts a file from <see cref="ForgetNew"/>.</summary>
     public void Keep(string file) => _before.Add(file);
 
+    /// <summary>Changes files of the folder. <see cref="Dispose"/> waits for it. Safe for concurrent use.</summary>
+    /// <exception cref="IOException">The folder is disposed, so it may belong to another node.</exception>
+    public void Change(Action change)
+    {
+        lock (_changes)
+        {
+            if (_isReleased)
+            {
+                throw new IOException("the node has stopped");
+            }
+
+            change();
+        }
+    }
+
     public void Dispose()
     {
+        lock (_changes)
+        {
+            _isReleased = true;
+        }
+
         if (_forgetsLog)
         {
             Remove([LogFolder, AloneFile], isWhole: true);

@@ -1,3 +1,8 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Digests;
 using Wetware.Host.Storage;
 
 namespace Wetware.Host.Tests.Folders;
@@ -100,6 +105,26 @@ public sealed class DataFolderTests : IDisposable
         Assert.Equal(TimeSpan.FromHours(5), behind);
         Assert.True(data.NextSequence(now.AddDays(1), out behind) > second);
         Assert.Equal(TimeSpan.Zero, behind);
+    }
+
+    [Fact]
+    public void Work_that_outlasts_its_node_does_not_write_to_the_folder()
+    {
+        var data = DataFolder.Open(_folder);
+        Directory.CreateDirectory(data.LogFolder);
+        var blocks = new BlockFolder(Path.Combine(_folder, "blobs"), 1 << 20);
+        blocks.Close();
+        data.Dispose();
+        var before = Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories);
+
+        Assert.Throws<IOException>(() => data.SavePolicy(""));
+        Assert.Throws<IOException>(() => data.SavePeers([]));
+        Assert.Throws<IOException>(() => data.SaveRevocations([]));
+        data.SaveAlone(DateTimeOffset.UnixEpoch);
+        Assert.False(data.CanWrite(needsRoom: false));
+        Assert.False(new DivergenceMarker(data, NullLogger.Instance).Write(new GroupId(1)));
+        Assert.Equal(FailureReason.Unavailable, Assert.Throws<WetwareException>(() => blocks.Write(Cid.Of([1]), [1])).Reason);
+        Assert.Equal(before, Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories));
     }
 
     [Fact]

@@ -24,6 +24,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
     private readonly Dictionary<Cid, HashSet<Cid>> _held = [];
     private long _bytes;
     private bool _isOpen;
+    private bool _isClosed;
 
     public long BytesMax => bytesMax;
 
@@ -103,6 +104,15 @@ internal sealed class BlockFolder(string path, long bytesMax)
             Tree(root).Where(cid => !_claims.ContainsKey(cid)).ToList().ForEach(Delete);
         });
 
+    /// <summary>Waits for the operation in progress, and refuses later ones, because calls can outlast their node.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+        }
+    }
+
     public WetwareException Full() =>
         new(FailureReason.Exhausted, $"the node has no room for the blob within blob-bytes-max = {bytesMax}; remove others, or raise it");
 
@@ -134,6 +144,11 @@ internal sealed class BlockFolder(string path, long bytesMax)
     {
         lock (_lock)
         {
+            if (_isClosed)
+            {
+                throw new WetwareException(FailureReason.Unavailable, "the node has stopped");
+            }
+
             try
             {
                 if (!_isOpen)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Host.Storage;
 
 namespace Wetware.Host.Services.Digests;
 
@@ -8,11 +9,11 @@ namespace Wetware.Host.Services.Digests;
 /// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. It goes aside together
 /// with the log.
 /// </summary>
-/// <param name="logFolder">The folder of the log.</param>
+/// <param name="folder">The data folder.</param>
 /// <param name="logger">Learns if the file cannot be changed.</param>
-internal sealed class DivergenceMarker(string logFolder, ILogger logger)
+internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
 {
-    private readonly string _path = Path.Combine(logFolder, "diverged");
+    private readonly string _path = Path.Combine(folder.LogFolder, "diverged");
 
     /// <summary>The marked group; null if there is none.</summary>
     public GroupId? Read() => File.Exists(_path) && ulong.TryParse(File.ReadAllText(_path), out var group) ? new GroupId(group) : null;
@@ -25,11 +26,11 @@ internal sealed class DivergenceMarker(string logFolder, ILogger logger)
         {
             if (group is { } marked)
             {
-                PrivateFile.Write(_path, $"{marked.Value}");
+                folder.Change(() => PrivateFile.Write(_path, $"{marked.Value}"));
             }
             else
             {
-                File.Delete(_path);
+                folder.Change(() => File.Delete(_path));
             }
 
             return true;
