@@ -11,20 +11,17 @@ namespace Wetware.Core;
 /// </summary>
 internal static class ByteArrays
 {
-    /// <summary>The part of the memory of this process that the kept arrays can take, and its limits in bytes.</summary>
-    private const int MemoryShare = 32;
-    private const long KeptBytesLeast = 4L << 20;
-    private const long KeptBytesMost = 64L << 20;
+    /// <summary>The most bytes that are kept in large arrays. Further ones are left to the garbage collector.</summary>
+    public const long KeptBytesMax = 64L << 20;
+
+    /// <summary>The same while the heap is near its limit.</summary>
+    public const long TightBytesMax = 4L << 20;
 
     /// <summary>Sizes between two powers of two. An array is at most a quarter larger than requested.</summary>
     private const int StepsPerDoubling = 4;
 
     private static readonly ConcurrentDictionary<int, ConcurrentQueue<byte[]>> s_kept = [];
     private static long s_keptBytes;
-
-    /// <summary>The most bytes that are kept in large arrays.</summary>
-    public static long KeptBytesMax { get; } =
-        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare, KeptBytesLeast, KeptBytesMost);
 
     /// <summary>The bytes of the large arrays that are kept now.</summary>
     public static long KeptBytes => Volatile.Read(ref s_keptBytes);
@@ -57,7 +54,8 @@ internal static class ByteArrays
         }
 
         Invariant.Check(array.Length == SizeFor(array.Length));
-        if (Interlocked.Add(ref s_keptBytes, array.Length) <= KeptBytesMax)
+        var kept = Interlocked.Add(ref s_keptBytes, array.Length);
+        if (kept <= TightBytesMax || (!HeapRoom.IsTight && kept <= KeptBytesMax))
         {
             s_kept.GetOrAdd(array.Length, static _ => new()).Enqueue(array);
         }

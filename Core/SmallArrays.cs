@@ -18,11 +18,10 @@ internal static class SmallArrays
     /// <summary>Kept arrays of one size. A busy connection has about as many calls open.</summary>
     private const int CountMax = 4096;
 
-    /// <summary>The part of the memory of this process that the kept arrays of one size can take, and its limit in bytes.</summary>
-    private const int MemoryShare = 256;
-    private const long KeptBytesMost = 8L << 20;
+    /// <summary>Bytes of the kept arrays of one size, and the same while the heap is near its limit.</summary>
+    private const int KeptBytesMax = 8 << 20;
+    private const int TightBytesMax = 512 << 10;
 
-    private static readonly long s_keptBytesMax = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare, KeptBytesMost);
     private static readonly Shelf[] s_shelves = [.. Enumerable.Range(0, Sizes).Select(static size => new Shelf(BytesMin << size))];
 
     [ThreadStatic]
@@ -81,7 +80,6 @@ internal static class SmallArrays
     /// <summary>The shared arrays of one size.</summary>
     private sealed class Shelf(int bytes)
     {
-        private readonly long _countMax = Math.Min(CountMax, s_keptBytesMax / bytes);
         private readonly ConcurrentQueue<byte[]> _arrays = [];
         private int _count;
 
@@ -97,7 +95,8 @@ internal static class SmallArrays
 
         public void Put(byte[] array)
         {
-            if (Interlocked.Increment(ref _count) <= _countMax)
+            var count = Interlocked.Increment(ref _count);
+            if (count <= CountMax && (count * bytes <= TightBytesMax || (!HeapRoom.IsTight && count * bytes <= KeptBytesMax)))
             {
                 _arrays.Enqueue(array);
             }

@@ -12,14 +12,14 @@ internal sealed class ObjectPool<T>(int countMax)
 {
     private const int OwnMax = 32;
 
-    /// <summary>Memory of this process in bytes for which one object is kept: a small process keeps few.</summary>
-    private const int MemoryPerObject = 256 * 1024;
+    /// <summary>Shared objects that are kept while the heap is near its limit.</summary>
+    private const int TightCountMax = 512;
 
     [ThreadStatic]
     private static Own? t_own;
 
     private readonly Lock _gate = new();
-    private readonly int _countMax = (int)Math.Min(countMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryPerObject);
+    private readonly int _countMax = countMax;
     private Slot[] _shared = new Slot[Math.Min(OwnMax, countMax)];
     private int _count;
 
@@ -68,7 +68,7 @@ internal sealed class ObjectPool<T>(int countMax)
     {
         lock (_gate)
         {
-            if (_shared.Length < _countMax && _shared.Length - _count < OwnMax)
+            if (_shared.Length < _countMax && _shared.Length - _count < OwnMax && (_shared.Length < TightCountMax || !HeapRoom.IsTight))
             {
                 Array.Resize(ref _shared, Math.Min(_countMax, _shared.Length * 2));
             }

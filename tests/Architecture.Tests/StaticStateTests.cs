@@ -17,6 +17,7 @@ public class StaticStateTests
             "Continuations",
             "Frame",
             "FramedMessage",
+            "HeapRoom",
             "IncomingCall",
             "OutgoingCall",
             "PageBuffers",
