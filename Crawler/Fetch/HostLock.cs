@@ -10,8 +10,8 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
-    /// <summary>How long a lane rests if it is not known when the lock is free, such as while another crawl is next.</summary>
-    public const uint LookMilliseconds = 100;
+    /// <summary>The delay of a retry after another crawl has won the race for the lock.</summary>
+    public const uint RetryMilliseconds = 100;
 
     /// <summary>How late a crawl may come for its reservation.</summary>
     public const uint GraceMilliseconds = 1000;
@@ -28,7 +28,7 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
 
     /// <summary>
     /// Takes the lock of a host. Returns null if it has, or else how the lease ends. The next crawl waits for the end of a request in
-    /// progress, as it would for a server, because the rest of its lane follows from that.
+    /// progress, as it would for a server, because the rest of its lane follows from that. Others wait until it is no longer next.
     /// </summary>
     /// <param name="leased">The URL.</param>
     /// <param name="delay">The delay of its lane.</param>
@@ -56,15 +56,18 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
             }
         }
 
-        var rest =
-            taken is { Value.IsEmpty: true } ended && ended.Expires > now
-                ? (uint)Math.Min(ended.Expires - now, CrawlLimits.SharedDelayMillisecondsMax)
-                : LookMilliseconds;
+        var isResting = taken is { Value.IsEmpty: true } && taken.Value.Expires > now;
+        var rest = isResting ? (uint)Math.Min(taken!.Value.Expires - now, CrawlLimits.SharedDelayMillisecondsMax) : RetryMilliseconds;
         if (isNext && visit is not null && taken is { Value.IsEmpty: false } held && held.Expires > now)
         {
             var reserve = QueueCommand.Transact(QueueOperation.Put(nextKey, _name, RenewMilliseconds + GraceMilliseconds));
             await store.ExecuteAsync(reserve, cancellationToken).ConfigureAwait(false);
-            await WaitAsync(visit, held, cancellationToken).ConfigureAwait(false);
+            await WaitAsync(visit, held, now, cancellationToken).ConfigureAwait(false);
+            rest = 0;
+        }
+        else if (!isNext && visit is not null && !isResting)
+        {
+            await WaitAsync(visit, next!.Value, now, cancellationToken).ConfigureAwait(false);
             rest = 0;
         }
 
@@ -110,10 +113,11 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
         }
     }
 
-    /// <summary>Waits until a lock has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
-    private async Task WaitAsync(RunningVisit visit, KeyValue held, CancellationToken cancellationToken)
+    /// <summary>Waits until a key has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
+    private async Task WaitAsync(RunningVisit visit, KeyValue held, ulong now, CancellationToken cancellationToken)
     {
-        using var deadline = new FetchDeadline(TimeSpan.FromMilliseconds(RenewMilliseconds), time, cancellationToken);
+        var longest = TimeSpan.FromMilliseconds((long)Math.Min(held.Expires - now, RenewMilliseconds));
+        using var deadline = new FetchDeadline(longest, time, cancellationToken);
         visit.BeginRequest(deadline);
         await store.WhenChangedAsync([held], deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         visit.EndRequest();

@@ -19,7 +19,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     public const string InUseKey = "ww/crawls/turns/programs";
 
     /// <summary>How long a request must find the lock's reservation vacant before it takes it, so that a crawl can find it too.</summary>
-    private const uint VacantMillisecondsMin = 3 * HostLock.LookMilliseconds;
+    private const uint VacantMillisecondsMin = 3 * HostLock.RetryMilliseconds;
 
     private readonly byte[] _name = Guid.NewGuid().ToByteArray();
     private readonly byte[] _lock = HostLock.KeyOf(url, "");
@@ -129,7 +129,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             .ConfigureAwait(false);
 
         // This replica is behind, and does not know which key is in the way.
-        return isTaken ? null : busy with { Milliseconds = HostLock.LookMilliseconds };
+        return isTaken ? null : busy with { Milliseconds = HostLock.RetryMilliseconds };
 
         KeyValue? Find(byte[] key) => live.FindIndex(one => one.Key.Span.SequenceEqual(key)) is >= 0 and var at ? live[at] : null;
     }

@@ -291,6 +291,27 @@ public class WaitingTests
     }
 
     [Fact]
+    public async Task A_third_crawl_writes_nothing_until_the_next_one_has_taken_the_lock()
+    {
+        using var queue = new LocalQueue(static () => 1000);
+        using var bodies = new SemaphoreSlim(0);
+        var url = Samples.Url("http://a.example/");
+        var (plan, visit) = (queue.Plan(new([]), url), new RunningVisit(default, 0, bodies, static () => { }));
+        var (turns, turn) = (new HostLock(plan, new(plan), queue, new FakeTimeProvider()), plan.UrlOf(default, new(url, 0, "")));
+        var (key, next) = (HostLock.KeyOf(url, ""), HostLock.KeyOf(url, HostLock.Next));
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(key, "first"u8.ToArray(), 6000)));
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(next, "second"u8.ToArray(), 3000)));
+
+        var taking = turns.TakeAsync(turn, delay: 0, now: 1000, visit, Limit);
+        Assert.Equal((false, true), (taking.IsCompleted, visit.IsWaiting));
+        Assert.Equal("second"u8, Assert.Single(queue.Ask(QueueQuery.Get(next)).Keys).Value.Span);
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(key, "second"u8.ToArray(), 6000), QueueOperation.Delete(next)));
+
+        Assert.Equal((0u, false), ((await taking)!.Command.Operations[0].NewPace!.RestMilliseconds, visit.IsWaiting));
+        Assert.Empty(queue.Ask(QueueQuery.Get(next)).Keys);
+    }
+
+    [Fact]
     public async Task Requests_of_programs_wake_one_by_one_as_slots_become_free_and_give_up_at_their_deadline()
     {
         var time = new FakeTimeProvider();
@@ -323,7 +344,7 @@ public class WaitingTests
         var second = new HostPermit(queue, url, delay: null, time).TakeAsync(waiters, Limit);
         await queue.Waits.Reader.ReadAsync(Limit);
         Assert.Empty(queue.Ask(next).Keys);
-        time.Advance(TimeSpan.FromMilliseconds(3 * HostLock.LookMilliseconds));
+        time.Advance(TimeSpan.FromMilliseconds(3 * HostLock.RetryMilliseconds));
         await queue.Waits.Reader.ReadAsync(Limit);
         Assert.Single(queue.Ask(next).Keys);
 
