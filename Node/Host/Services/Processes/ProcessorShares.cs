@@ -80,7 +80,7 @@ internal sealed class ProcessorShares(int reserved)
                 thread.Confine(Of(thread.Account));
             }
 
-            known = old.Count > 0 ? FreeHeirs(known) : known;
+            known = old.Count > 0 ? FreeHeirs(known, [.. old.Values, .. plan.Values, All[..1]]) : known;
         } while (GoesOn());
     }
 
@@ -100,13 +100,20 @@ internal sealed class ProcessorShares(int reserved)
         return busy.Zip(ranges ?? [], (load, range) => (load.Key, All[range])).ToDictionary();
     }
 
-    /// <summary>A new thread inherits the processors of its starter, and a program can make the pool start one.</summary>
-    private HashSet<int> FreeHeirs(HashSet<int> known)
+    /// <summary>
+    /// A new thread inherits the processors of its starter, and a program can make the pool start one. A thread with other processors than
+    /// those of a program belongs to the host, and keeps them.
+    /// </summary>
+    private HashSet<int> FreeHeirs(HashSet<int> known, int[][] confined)
     {
         var all = LinuxThreads.List(Environment.ProcessId);
         foreach (var id in all.Where(id => !known.Contains(id) && !_threads.ContainsKey(id)))
         {
-            LinuxThreads.Confine(id, All);
+            var processors = LinuxThreads.Processors(id);
+            if (Array.Exists(confined, given => processors.SequenceEqual(given.Order())))
+            {
+                LinuxThreads.Confine(id, All);
+            }
         }
 
         return all;
