@@ -58,6 +58,7 @@ internal static class StartCommand
         options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);
         var logs = logging.Factory;
+        _ = Rpc.CleanupFailures.WatchAsync(failure => Host.Log.CleanupFailed(logs.CreateLogger("Wetware"), failure), cancellationToken);
         using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
         await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
         using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));

@@ -242,7 +242,6 @@ internal sealed class NodeRun : IAsyncDisposable
         _tasks.Add(acceptor.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
         _tasks.Add(_consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
-        _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
         _tasks.Add(_heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
         var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
@@ -413,8 +412,7 @@ internal sealed class NodeRun : IAsyncDisposable
 
     private async Task ShutDownAsync(Exception? failure, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_options.StopTimeout);
+        using var limit = cancellationToken.WithTimeout(_options.StopTimeout);
         _readings?.Dispose();
         await _services.DrainAsync(limit.Token).ConfigureAwait(false);
         if (_consensus is not null)

@@ -83,7 +83,11 @@ internal sealed class HostedNode : HostedConnection
 
     private async Task StopHostAtEndAsync()
     {
+        // Failed cleanups belong to no node, so the host logs them.
+        using var ended = new CancellationTokenSource();
+        _ = Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), ended.Token);
         await _supervisor.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.CancelAsync().ConfigureAwait(false);
         if (_supervisor.Completion.Exception?.InnerException is { } failure)
         {
             Log.Failed(_logger, failure);
