@@ -1,6 +1,7 @@
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Cli.Programs;
 
@@ -62,8 +63,7 @@ internal sealed class DirectNodes(WetwareClient client, IReadOnlyList<string> gr
 
     private async Task<Connected?> ConnectAsync(PeerId peer)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(s_dialMax);
+        using var limit = _stop.Token.WithTimeout(s_dialMax);
         var reason = "its address is not known";
         foreach (var (address, _) in client.Learned.Where(node => node.Peer == peer))
         {

@@ -19,7 +19,7 @@ internal sealed class FetchSlots : IDisposable
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _bodies;
     private readonly ChangeSignal _changes = new();
-    private readonly RateLimiter _hostWaits;
+    private readonly TokenBucketLimiter _hostWaits;
     private Task _changed = Task.CompletedTask;
     private Task _hostDue = Task.CompletedTask;
     private long _sweptAt;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Founding;
@@ -162,8 +163,7 @@ internal sealed class ClusterEntry(
                 continue;
             }
 
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            limit.CancelAfter(options.DialTimeout);
+            using var limit = stop.WithTimeout(options.DialTimeout);
             try
             {
                 await CopyAdmissionAsync(round, limit.Token).ConfigureAwait(false);

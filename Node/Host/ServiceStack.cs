@@ -220,7 +220,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 (policies, session) => new MemberScope(admin.Value, policies, session.Rights)
             ),
             new ProcessesService(new(() => programs.Value.Processes), () => programs.Value.Bytecode),
-            LazyService.Of(ServiceNames.PubSub, static () => new ConditionalWeakTable<RightsLife, RateLimiter>(), NewRouterServer),
+            LazyService.Of(ServiceNames.PubSub, static () => new ConditionalWeakTable<RightsLife, TokenBucketLimiter>(), NewRouterServer),
             LazyService.Of(
                 ServiceNames.Channels,
                 () => new ChannelHub(_options.Budget.Channels),
@@ -243,7 +243,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     }
 
     /// <summary>In a closed cluster, the sessions of an account share its life, and so one limit. In an open one, accounts cost nothing.</summary>
-    private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, RateLimiter> limiters, SessionOpening session)
+    private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, TokenBucketLimiter> limiters, SessionOpening session)
     {
         var rate = _options.PublishesPerSecondMax;
         return new(_topics.Value, limiters.GetValue(session.Rights.Life, _ => new(rate, burst: rate, TimeProvider.System)), session.Rights);

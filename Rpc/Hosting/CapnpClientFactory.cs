@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 
 namespace Wetware.Hosting;
@@ -54,8 +55,7 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
 
     private async Task<RpcConnection> ConnectAsync()
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(options.ConnectTimeout);
+        using var limit = _stop.Token.WithTimeout(options.ConnectTimeout);
         try
         {
             return _connections.Start(await options.Connect(address, limit.Token).ConfigureAwait(false), options.Connection);

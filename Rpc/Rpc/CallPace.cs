@@ -21,7 +21,7 @@ public sealed class CallPace
     /// <summary>The connection notices its end after this time at the latest, and answers checks.</summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(0.5);
 
-    private readonly RateLimiter _rate;
+    private readonly TokenBucketLimiter _rate;
     private int _failed;
 
     // Only the receiver uses these.
@@ -35,7 +35,7 @@ public sealed class CallPace
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(callsPerSecond);
         ArgumentNullException.ThrowIfNull(time);
-        _rate = new RateLimiter(callsPerSecond, burst: callsPerSecond, time);
+        _rate = new TokenBucketLimiter(callsPerSecond, burst: callsPerSecond, time);
     }
 
     /// <summary>A pace for a further connection of the same peer. Both share one rate. Each has its own free calls.</summary>

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host;
 using Wetware.Host.Sessions;
 
@@ -114,8 +115,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
 
     private static async Task<T> WithinAsync<T>(TimeSpan timeout, Func<CancellationToken, Task<T>> ask, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(timeout);
+        using var limit = stop.WithTimeout(timeout);
         try
         {
             return await ask(limit.Token);
@@ -139,8 +139,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         _streams.Take(call.Account, 1);
         try
         {
-            using var life = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            life.CancelAfter(TimeSpan.FromTicks(Math.Clamp(call.Valid.Ticks, 0, HttpLimits.StreamTimeMax.Ticks)));
+            using var life = stop.WithTimeout(TimeSpan.FromTicks(Math.Clamp(call.Valid.Ticks, 0, HttpLimits.StreamTimeMax.Ticks)));
             var response = call.Context.Response;
             response.ContentType = EventStream;
             // Without it, nginx holds events back.

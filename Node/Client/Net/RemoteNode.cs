@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -82,8 +83,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(dialer.Timeout);
+        using var limit = cancellationToken.WithTimeout(dialer.Timeout);
         try
         {
             var secured = await dialer.OpenAsync(address, expected, limit.Token).ConfigureAwait(false);

@@ -166,8 +166,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             }
 
             await pause.ConfigureAwait(false);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            limit.CancelAfter(s_busyMax);
+            using var limit = _stop.Token.WithTimeout(s_busyMax);
             try
             {
                 var answer = remote.AskAsync(limit.Token);
@@ -335,8 +334,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         try
         {
             await Task.Delay(delay, cancellationToken).ConfigureAwait(false);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(timeout);
+            using var limit = cancellationToken.WithTimeout(timeout);
             found = await (_dialer with { Timeout = timeout }).DialAsync(node.Address, node.Peer, limit.Token).ConfigureAwait(false);
             if (Remote.Directions.Supersedes(found.Directions))
             {

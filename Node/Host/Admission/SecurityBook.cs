@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Admission;
@@ -67,8 +68,7 @@ internal sealed class SecurityBook(
             return;
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_timeout);
+        using var limit = cancellationToken.WithTimeout(s_timeout);
         try
         {
             var put = QueueCommand.Transact(QueueOperation.Put(s_key, Encoding.UTF8.GetBytes(own.ToText())));

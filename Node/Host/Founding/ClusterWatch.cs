@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Membership;
@@ -84,8 +85,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     /// <returns>False if none has done so in this time.</returns>
     public async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(listening);
+        using var limit = stop.WithTimeout(listening);
         while (true)
         {
             var changed = table.Changed;

@@ -2,6 +2,7 @@ using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
 using Wetware.Protocol.Routing;
@@ -29,8 +30,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
     /// <exception cref="WetwareException">There is such a process.</exception>
     public async Task RequireNoneAsync(IEnumerable<Multiaddr> known, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience);
         var members = known.ToLookup(static address => address.Peer);
         var places = new HashSet<Multiaddr>(members[self]);
         var asked = members
@@ -48,8 +48,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
         }
 
         // On a busy machine, the first handshakes of a process can use up the time of the first step.
-        using var second = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        second.CancelAfter(s_patience);
+        using var second = cancellationToken.WithTimeout(s_patience);
         foreach (var address in places)
         {
             await RequireNobodyAsync(address, second.Token).ConfigureAwait(false);

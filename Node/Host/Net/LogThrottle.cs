@@ -11,7 +11,7 @@ namespace Wetware.Host.Net;
 /// <param name="clock">The clock for the time between lines.</param>
 internal sealed class LogThrottle(int linesAtOnce, int secondsEach, TimeProvider clock)
 {
-    private readonly RateLimiter _seconds = new(tokensPerSecond: 1, burst: (long)linesAtOnce * secondsEach, clock);
+    private readonly TokenBucketLimiter _seconds = new(tokensPerSecond: 1, burst: (long)linesAtOnce * secondsEach, clock);
     private int _leftOut;
 
     /// <summary>Asks for a line.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Threading.RateLimiting;
 using Wetware.Core;
 
 namespace Wetware.Host.Net;
@@ -49,7 +50,7 @@ internal sealed class Tarpit(TimeProvider clock)
     /// <exception cref="OperationCanceledException">The token was cancelled. The connection has left the line.</exception>
     public async Task WaitAsync(IPAddress address, CancellationToken cancellationToken)
     {
-        SemaphoreSlim line;
+        RateLimiter line;
         lock (_gate)
         {
             if (!_records.TryGetValue(address, out var record) || record.Until <= clock.GetElapsedTime(_start))
@@ -60,15 +61,8 @@ internal sealed class Tarpit(TimeProvider clock)
             line = record.Line;
         }
 
-        await line.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await Task.Delay(Spacing, clock, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            line.Release();
-        }
+        using var permit = await line.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(Spacing, clock, cancellationToken).ConfigureAwait(false);
     }
 
     private Record? RecordOf(IPAddress address, TimeSpan now)
@@ -88,14 +82,14 @@ internal sealed class Tarpit(TimeProvider clock)
         }
 
         Invariant.Check(_records.Count <= AddressesMax);
-        return _records.Count < AddressesMax ? _records[address] = new Record(now, new SemaphoreSlim(1)) : null;
+        return _records.Count < AddressesMax ? _records[address] = new Record(now) : null;
     }
 
-    private sealed class Record(TimeSpan now, SemaphoreSlim line)
+    private sealed class Record(TimeSpan now)
     {
         public TokenBucket Failures = new(FailuresPerSecond, FailuresAtOnce, now);
 
-        public SemaphoreSlim Line => line;
+        public RateLimiter Line => field ??= Permits.Of(1);
 
         public TimeSpan Until { get; set; }
     }

@@ -160,8 +160,7 @@ internal sealed class StateRepair(
 
     private static async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_ledFirst);
+        using var limit = cancellationToken.WithTimeout(s_ledFirst);
         if (await PeerStatus.AskAsync(member, limit.Token).ConfigureAwait(false) is not [{ IsReady: true }, ..])
         {
             throw new IOException("it has no leader");
@@ -189,8 +188,7 @@ internal sealed class StateRepair(
 
     private async Task<bool> CanHelpAsync(RemoteNode member, NodeId self, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_ledFirst);
+        using var limit = stop.WithTimeout(s_ledFirst);
         using var answer = member.Consensus.Status(all: true, limit.Token);
         var groups = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
         return groups is [{ IsReady: true }, ..]

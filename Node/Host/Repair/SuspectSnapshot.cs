@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
@@ -139,8 +140,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     /// <exception cref="InvalidDataException">It cannot be used.</exception>
     public async Task<LogIndex> ReplaceAsync(RemoteNode member, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience);
         using var answer = member.Consensus.Fetch(
             group.Id.Value,
             self.Value,

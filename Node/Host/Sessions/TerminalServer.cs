@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -71,8 +72,7 @@ internal sealed class TerminalServer(
 
     private static async Task<PeerId> AskAsync(Signer.Client signer, byte[] challenge, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_signTimeout);
+        using var limit = cancellationToken.WithTimeout(s_signTimeout);
         using var answer = signer.Sign(challenge, limit.Token);
         var results = await answer.ConfigureAwait(false);
         return AuthEnvelope.TryVerify(results.Envelope.Span, challenge, out var account, out var fault)

@@ -54,7 +54,7 @@ public sealed class BlobOwnerTests
         using var stop = new CancellationTokenSource();
         var searches = Enumerable.Range(0, 200).Select(_ => BlobClient.BlockAsync(greedy, cid, cid, stop.Token)).ToArray();
 
-        var other = new BlockExchange(folder, new SilentHosts()) { Permits = exchange.Permits };
+        var other = new BlockExchange(folder, new SilentHosts()) { Searches = exchange.Searches };
         await Assert.ThrowsAnyAsync<WetwareException>(() => other.GetAsync(cid, cid, TestContext.Current.CancellationToken));
         Assert.InRange(silent.Asked, 0, searches.Length / 2);
         await stop.CancelAsync();

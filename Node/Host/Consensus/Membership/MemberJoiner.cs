@@ -213,8 +213,7 @@ internal sealed class MemberJoiner(
                 continue;
             }
 
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(s_leaderless);
+            using var limit = cancellationToken.WithTimeout(s_leaderless);
             while (IsMember && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
             {
                 await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -299,8 +298,7 @@ internal sealed class MemberJoiner(
                 Log.Unpinned(logger, address.ToString(), remote.Peer.ToString());
             }
 
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(dialer.Timeout);
+            using var limit = cancellationToken.WithTimeout(dialer.Timeout);
             try
             {
                 await learn(remote, limit.Token).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Net;
 using Wetware.Protocol;
 
@@ -104,8 +105,7 @@ internal sealed class ReachabilityProbe(
 
     private async Task<string?> AskAsync(PeerId peer, IReadOnlyList<Multiaddr> at, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_patience);
+        using var limit = stop.WithTimeout(s_patience);
         try
         {
             var remote = await pool.GetAsync(peer, at).WaitAsync(limit.Token).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
 
@@ -82,8 +83,7 @@ internal sealed class SingleVoterGuard(
         if (!isOld && IsReachable && IsAlone && lastAlone() > s_recent)
         {
             Log.ListensForLeader(logger, s_listening.TotalSeconds);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            limit.CancelAfter(s_listening);
+            using var limit = stop.WithTimeout(s_listening);
             while (IsAlone && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
             {
                 await group.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -103,8 +103,7 @@ internal sealed class SingleVoterGuard(
 
     private async Task<bool> IsContinuedAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_patience);
+        using var limit = stop.WithTimeout(s_patience);
         var asked = known.Distinct().Take(AskedMax).Select(address => ContinuesAsync(address, limit.Token)).ToArray();
         await foreach (var answer in Task.WhenEach(asked).ConfigureAwait(false))
         {

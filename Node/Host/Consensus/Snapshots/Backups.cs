@@ -14,7 +14,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <param name="clock">The clock for that rate.</param>
 internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan timeout, long bytesPerSecond, TimeProvider clock)
 {
-    private readonly RateLimiter _bytes = new(bytesPerSecond, SnapshotRate.BurstOf(bytesPerSecond), clock);
+    private readonly TokenBucketLimiter _bytes = new(bytesPerSecond, SnapshotRate.BurstOf(bytesPerSecond), clock);
     private int _open;
     private int _openParts;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Core.Threading;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -61,8 +62,7 @@ public static class BootFinder
         CancellationToken cancellationToken
     )
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        using var limit = cancellationToken.WithTimeout(timeout);
         try
         {
             await loop.MeetAsync(limit.Token).ConfigureAwait(false);

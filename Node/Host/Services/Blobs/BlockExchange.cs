@@ -1,8 +1,11 @@
 using System.Security.Cryptography;
+using System.Threading.RateLimiting;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Membership;
+using Wetware.Host.Net;
 using Wetware.Protocol.Blobs;
 
 namespace Wetware.Host.Services.Blobs;
@@ -11,7 +14,7 @@ namespace Wetware.Host.Services.Blobs;
 internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 {
     /// <summary>Limits the searches on other nodes.</summary>
-    public SemaphoreSlim Permits { get; init; } = new(Limits.ReadsMax);
+    public RateLimiter Searches { get; init; } = Permits.Of(Limits.ReadsMax);
 
     /// <summary>
     /// The nodes in the order in which they are to hold a blob (rendezvous hashing). A change of members moves few blobs.
@@ -52,37 +55,29 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 
     private async Task<byte[]?> FetchAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
-        await Permits.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        using var permit = await Searches.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
+        var peers = Array.FindAll(Rank(root), peer => peer != hosts.Self);
+        RandomNumberGenerator.Shuffle(peers.AsSpan(0, Math.Min(peers.Length, Limits.Sources)));
+        foreach (var peer in peers)
         {
-            var peers = Array.FindAll(Rank(root), peer => peer != hosts.Self);
-            RandomNumberGenerator.Shuffle(peers.AsSpan(0, Math.Min(peers.Length, Limits.Sources)));
-            foreach (var peer in peers)
+            if (
+                await AskAsync(peer, cid, cancellationToken).ConfigureAwait(false) is
+                { Length: <= Protocol.Blobs.Limits.BlockBytesMax } block
+            )
             {
-                if (
-                    await AskAsync(peer, cid, cancellationToken).ConfigureAwait(false) is
-                    { Length: <= Protocol.Blobs.Limits.BlockBytesMax } block
-                )
-                {
-                    // A node without room, or with a full disk, still passes the block on.
-                    Task cached = folder.WithPermitAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
-                    await cached.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                    return block;
-                }
+                // A node without room, or with a full disk, still passes the block on.
+                Task cached = folder.WithPermitAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
+                await cached.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return block;
             }
+        }
 
-            return null;
-        }
-        finally
-        {
-            Permits.Release();
-        }
+        return null;
     }
 
     private async Task<byte[]?> AskAsync(PeerId peer, Cid cid, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(Limits.AskSeconds));
+        using var limit = cancellationToken.WithTimeout(TimeSpan.FromSeconds(Limits.AskSeconds));
         try
         {
             var remote = await hosts.ConnectAsync(peer).WaitAsync(limit.Token).ConfigureAwait(false);

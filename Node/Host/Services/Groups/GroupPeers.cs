@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Net;
 using Wetware.Protocol;
@@ -44,8 +45,7 @@ internal sealed class GroupPeers(
     )
     {
         Invariant.Check(member != Self);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(timeout);
+        using var limit = stop.WithTimeout(timeout);
         try
         {
             var (peer, addresses) = find(member) ?? throw new WetwareException("its address is unknown");

@@ -46,7 +46,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     // Each request to an unknown group reads the directory.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
     private readonly ReadCoalescer<List<GroupPlace>> _places = new(() => directory.ReadAsync());
-    private readonly RateLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, TimeProvider.System);
+    private readonly TokenBucketLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, TimeProvider.System);
     private readonly FairSemaphore<GroupId> _waitingBytes = new(WaitingBytesMax, holdersPerKey: int.MaxValue);
 
     /// <summary>The first group. It must have been added.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Transport;
@@ -172,8 +173,7 @@ internal sealed class MemberHandler(
 
     private static CancellationTokenSource Limited(CancellationToken cancellationToken)
     {
-        var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience);
+        var limit = cancellationToken.WithTimeout(s_patience);
         return limit;
     }
 

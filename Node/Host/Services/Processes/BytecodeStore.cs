@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
@@ -10,13 +12,10 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>
 /// A cache of bytecode by content id. When it is full, the least recently used entry is removed. Safe for concurrent use.
 /// </summary>
-// A semaphore without a wait handle has no resources to release.
-#pragma warning disable CA1001
 internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null, ProcessorShares? shares = null)
-#pragma warning restore CA1001
 {
     // A small call can ask for a large program, so few are read at a time.
-    private readonly SemaphoreSlim _fetches = new(Limits.CompilationsMax);
+    private readonly RateLimiter _fetches = Permits.Of(Limits.CompilationsMax);
 
     private readonly Lock _lock = new();
     private readonly long _bytesMax = options.BytecodeBytesMax;
@@ -60,22 +59,15 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             );
         }
 
-        await _fetches.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        using var permit = await _fetches.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
+        if (!TryGet(cid, readsBlobs, out bytecode))
         {
-            if (!TryGet(cid, readsBlobs, out bytecode))
-            {
-                bytecode = await ReadBlob(cid, Math.Min(_bytesMax, ModuleLimits.Default.ModuleBytesMax), cancellationToken)
-                    .ConfigureAwait(false);
-                Put(cid, bytecode, isBlob: true);
-            }
+            bytecode = await ReadBlob(cid, Math.Min(_bytesMax, ModuleLimits.Default.ModuleBytesMax), cancellationToken)
+                .ConfigureAwait(false);
+            Put(cid, bytecode, isBlob: true);
+        }
 
-            return bytecode;
-        }
-        finally
-        {
-            _fetches.Release();
-        }
+        return bytecode;
     }
 
     private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode, bool isBlob)

@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Processes;
 
@@ -22,8 +23,7 @@ internal sealed class ProgramLeases : IAsyncDisposable
         }
 
         using var source = new LeaseSource(queue, s_options);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(wait);
+        using var patience = stop.WithTimeout(wait);
         var leased = new Queue<Lease>();
         do
         {

@@ -8,7 +8,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.PubSub;
 
 /// <summary>The topics of the cluster by name, for one session.</summary>
-internal sealed class RouterServer(TopicHub hub, RateLimiter limiter, SessionRights rights) : Router.IServer
+internal sealed class RouterServer(TopicHub hub, TokenBucketLimiter limiter, SessionRights rights) : Router.IServer
 {
     public ValueTask JoinAsync(CallContext<Router.JoinParams.Reader, Router.JoinResults.Builder> call)
     {

@@ -7,7 +7,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.PubSub;
 
 /// <summary>A topic, as a capability.</summary>
-internal sealed class TopicServer(TopicHub hub, RateLimiter limiter, string name, SessionRights rights) : Topic.IServer
+internal sealed class TopicServer(TopicHub hub, TokenBucketLimiter limiter, string name, SessionRights rights) : Topic.IServer
 {
     public async ValueTask PublishAsync(CallContext<Topic.PublishParams.Reader, StreamResult.Builder> call)
     {

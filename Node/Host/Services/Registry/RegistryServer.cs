@@ -1,6 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Membership;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
@@ -119,8 +120,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
     /// <summary>Returns the list of a node; null if it does not answer.</summary>
     private async Task<NodeProviders?> AskAsync(PeerId peer, string service, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience);
         try
         {
             if (peer == hosts.Self)

@@ -1,20 +1,19 @@
+using System.Threading.RateLimiting;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Net;
 
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>The limits that all relayed connections of a node share. Safe for concurrent use.</summary>
 /// <param name="clock">The clock for the rate limit.</param>
 /// <param name="accountCircuitsMax">The most connections of one account.</param>
-// A semaphore without a wait handle has no resources to release.
-#pragma warning disable CA1001
 internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
-#pragma warning restore CA1001
 {
-    private readonly SemaphoreSlim _line = new(1);
+    private readonly RateLimiter _line = Permits.Of(1);
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, int> _accounts = [];
-    private readonly RateLimiter _bytes = new(Limits.BytesPerSecondMax, burst: Limits.BytesPerSecondMax, clock);
+    private readonly TokenBucketLimiter _bytes = new(Limits.BytesPerSecondMax, burst: Limits.BytesPerSecondMax, clock);
     private int _circuits;
 
     /// <summary>Adds a connection, if the limits allow it. The last places are for nodes of the cluster.</summary>
@@ -63,16 +62,10 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     /// <summary>Returns when this many bytes can be sent. Bytes that are canceled while they wait in the line delay no others.</summary>
     public async Task PassAsync(int bytes, CancellationToken cancellationToken)
     {
-        await _line.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            // The first in the line cannot be canceled, so the debt is one piece at most.
-            await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
-        }
-        finally
-        {
-            _line.Release();
-        }
+        using var permit = await _line.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
+
+        // The first in the line cannot be canceled, so the debt is one piece at most.
+        await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Conservation: each connection counts for one account.</summary>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -59,8 +60,7 @@ internal sealed class RelayServer(
 
     private async Task<Stream> OpenAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        using var limit = cancellationToken.WithTimeout(timeout);
         try
         {
             return (Stream?)await reservations.OpenAsync(peer, limit.Token).ConfigureAwait(false)
@@ -77,8 +77,7 @@ internal sealed class RelayServer(
         var why = "it has neither a reservation here nor an address that can be dialed";
         foreach (var endPoint in addresses.Select(Endpoints.ToEndPoint).Where(static one => one is IPEndPoint or DnsEndPoint))
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(timeout);
+            using var limit = cancellationToken.WithTimeout(timeout);
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {

@@ -56,8 +56,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     private async Task<RemoteNode> ReserveAsync(Multiaddr relay, RelayService doors, CancellationToken stop)
     {
         var remote = await pool.MeetAsync(relay).WaitAsync(stop).ConfigureAwait(false);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(timeout);
+        using var limit = stop.WithTimeout(timeout);
         using var door = new Relay.Client(doors.Open(remote.Peer));
         var request = Circuit.RelayOf(remote.Session).ReserveRequest();
         request.Params.SetDoor(door);

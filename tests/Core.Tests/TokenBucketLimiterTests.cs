@@ -3,12 +3,12 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Core.Tests;
 
-public sealed class RateLimiterTests
+public sealed class TokenBucketLimiterTests
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly RateLimiter _limiter;
+    private readonly TokenBucketLimiter _limiter;
 
-    public RateLimiterTests() => _limiter = new(tokensPerSecond: 40, burst: 10, _clock);
+    public TokenBucketLimiterTests() => _limiter = new(tokensPerSecond: 40, burst: 10, _clock);
 
     [Fact]
     public void A_burst_passes_at_once_and_the_rest_evenly()
@@ -44,5 +44,5 @@ public sealed class RateLimiterTests
 
     [Fact]
     public void A_wait_is_rounded_up_to_a_millisecond() =>
-        Assert.Equal(TimeSpan.FromMilliseconds(1), new RateLimiter(1_000_000, burst: 1, _clock).Reserve(2, TimeSpan.MaxValue));
+        Assert.Equal(TimeSpan.FromMilliseconds(1), new TokenBucketLimiter(1_000_000, burst: 1, _clock).Reserve(2, TimeSpan.MaxValue));
 }

@@ -4,7 +4,7 @@ namespace Wetware.Core.Threading;
 /// <param name="tokensPerSecond">The rate.</param>
 /// <param name="burst">The tokens that are available at once after a pause.</param>
 /// <param name="clock">Refills the bucket and times the waits.</param>
-internal sealed class RateLimiter(long tokensPerSecond, long burst, TimeProvider clock)
+internal sealed class TokenBucketLimiter(long tokensPerSecond, long burst, TimeProvider clock)
 {
     private readonly Lock _lock = new();
     private readonly long _start = clock.GetTimestamp();
