@@ -5,7 +5,8 @@ namespace Wetware.Host.Services.Processes;
 
 /// <summary>
 /// Samples which programs want to run, and confines busy accounts to their processors. Each node has its own, as if it were
-/// alone in its process. It runs only while there are programs. Safe for concurrent use.
+/// alone in its process. It runs only while there are programs, and changes only their threads: the runtime gives each new thread all
+/// processors, whichever thread starts it. Safe for concurrent use.
 /// </summary>
 /// <param name="reserved">The number of processors that the node wants for itself.</param>
 internal sealed class ProcessorShares(int reserved)
@@ -61,26 +62,22 @@ internal sealed class ProcessorShares(int reserved)
 
     private async Task SampleAsync()
     {
-        var (loads, known) = (new Dictionary<PeerId, double>(), new HashSet<int>());
+        var loads = new Dictionary<PeerId, double>();
         do
         {
             await Task.Delay(Limits.SampleMilliseconds * (1 + (_threads.Count / ThreadsPerPause))).ConfigureAwait(false);
-            var (threads, old) = (_threads.Values, _plan);
+            var threads = _threads.Values;
             var runnable = threads.Where(static thread => thread.SampleRunnable()).CountBy(static thread => thread.Account).ToDictionary();
             loads = loads
                 .Keys.Union(runnable.Keys)
                 .Select(account => (account, Math.Max(runnable.GetValueOrDefault(account), loads.GetValueOrDefault(account) * Decay)))
                 .Where(static load => load.Item2 > 0.5)
                 .ToDictionary();
-            var plan = Plan(loads);
-            known = old.Count == 0 && plan.Count > 0 ? LinuxThreads.List(Environment.ProcessId) : known;
-            _plan = plan;
+            _plan = Plan(loads);
             foreach (var thread in threads)
             {
                 thread.Confine(Of(thread.Account));
             }
-
-            known = old.Count > 0 ? FreeHeirs(known, [.. old.Values, .. plan.Values, All[..1]]) : known;
         } while (GoesOn());
     }
 
@@ -98,24 +95,5 @@ internal sealed class ProcessorShares(int reserved)
         var processors = Math.Max(1, Math.Min(All.Length, Environment.ProcessorCount));
         var ranges = ProcessorPlan.Divide([.. busy.Select(static load => (int)Math.Round(load.Value))], processors, reserved);
         return busy.Zip(ranges ?? [], (load, range) => (load.Key, All[range])).ToDictionary();
-    }
-
-    /// <summary>
-    /// A new thread inherits the processors of its starter, and a program can make the pool start one. A thread with other processors than
-    /// those of a program belongs to the host, and keeps them.
-    /// </summary>
-    private HashSet<int> FreeHeirs(HashSet<int> known, int[][] confined)
-    {
-        var all = LinuxThreads.List(Environment.ProcessId);
-        foreach (var id in all.Where(id => !known.Contains(id) && !_threads.ContainsKey(id)))
-        {
-            var processors = LinuxThreads.Processors(id);
-            if (Array.Exists(confined, given => processors.SequenceEqual(given.Order())))
-            {
-                LinuxThreads.Confine(id, All);
-            }
-        }
-
-        return all;
     }
 }

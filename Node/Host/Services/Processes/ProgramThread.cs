@@ -48,9 +48,8 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
     {
         lock (_lock)
         {
-            // A child that starts meanwhile can inherit the old processors, and another node of the process can take a new thread for an
-            // heir. So a busy one is confined again.
-            if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && (Child > 0 || processors is not null))))
+            // A child that starts meanwhile can inherit the old processors, so a busy one is confined again.
+            if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && Child > 0)))
             {
                 _processors = processors;
                 foreach (var each in Ids)
