@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Relays;
 internal sealed class RelayServer(
     Func<PeerId, IReadOnlyList<Multiaddr>> find,
     TimeSpan timeout,
-    RelayBudget budget,
+    Lazy<RelayBudget> budget,
     Reservations reservations,
     PeerId account
 ) : Relay.IServer, IDisposable
@@ -28,7 +28,7 @@ internal sealed class RelayServer(
         }
 
         using var back = call.Params.Back.AddRef();
-        if (budget.Enter(account, isNode: find(account).Count > 0) is { } refusal)
+        if (budget.Value.Enter(account, isNode: find(account).Count > 0) is { } refusal)
         {
             throw new RpcException(RpcErrorType.Overloaded, refusal);
         }
@@ -40,11 +40,11 @@ internal sealed class RelayServer(
         }
         catch
         {
-            budget.Leave(account);
+            budget.Value.Leave(account);
             throw;
         }
 
-        var circuit = new RelayedCircuit(stream, back.AddRef(), budget, account);
+        var circuit = new RelayedCircuit(stream, back.AddRef(), budget.Value, account);
         using var forth = Relay.Bytes.Client.Serve(circuit);
         call.Results.SetForth(forth);
         circuit.Start();

@@ -20,7 +20,7 @@ internal sealed class RelayService(
     int accountCircuitsMax = Limits.AccountCircuitsMax
 ) : IWetwareService
 {
-    private readonly RelayBudget _budget = new(TimeProvider.System, accountCircuitsMax);
+    private readonly Lazy<RelayBudget> _budget = new(() => new(TimeProvider.System, accountCircuitsMax));
 
     public string Name => Circuit.ServiceName;
 
