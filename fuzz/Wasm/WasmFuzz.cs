@@ -26,6 +26,7 @@ internal static class WasmFuzz
             seed,
             modules,
             mutants,
+            WasiSuite.Command(),
         };
         command.SetAction(parsed => Run(seed.Of(parsed), parsed.GetValue(modules), parsed.GetValue(mutants)));
         return command;
