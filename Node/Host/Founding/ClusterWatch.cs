@@ -77,7 +77,10 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
                 await Task.WhenAny(changed, news).WaitAsync(stop).ConfigureAwait(false);
             }
 
-            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            // A new member announces its data at once. If it died as a voter with an empty record, the others would think its data lost.
+            var pulse = Pulse.NextAsync(s_interval, stop);
+            await (own.Id == 0 ? Task.WhenAny(changed, pulse).Unwrap() : pulse).ConfigureAwait(false);
+            stop.ThrowIfCancellationRequested();
         }
     }
 
