@@ -55,7 +55,7 @@ internal static class ByteArrays
 
         Invariant.Check(array.Length == SizeFor(array.Length));
         var kept = Interlocked.Add(ref s_keptBytes, array.Length);
-        if (kept <= TightBytesMax || (!HeapRoom.IsTight && kept <= KeptBytesMax))
+        if (kept <= TightBytesMax || (!HeapRoom.Process.IsTight && kept <= KeptBytesMax))
         {
             s_kept.GetOrAdd(array.Length, static _ => new()).Enqueue(array);
         }

@@ -1,40 +1,62 @@
+using System.Runtime.InteropServices;
+
 namespace Wetware.Core;
 
 /// <summary>
-/// Tells the pools whether the heap has room for unused memory. They have no share of it: near its limit, they keep only a minimum. Safe
-/// for concurrent use.
+/// Tells the pools whether the heap has room for unused memory. They have no share of it: near its limit, they keep only a minimum. It
+/// measures after each full collection. Safe for concurrent use.
 /// </summary>
-internal static class HeapRoom
+internal sealed class HeapRoom
 {
     /// <summary>Free bytes below which the heap is tight. It is twice what all pools can keep.</summary>
-    private const long FreeBytesMin = 256L << 20;
+    public const long FreeBytesMin = 256L << 20;
 
-    private static readonly long s_limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-    private static int s_collections = -1;
-    private static bool s_isTight;
+    private readonly Func<long> _freeBytes;
+    private readonly Action _trim;
+    private volatile bool _isTight;
 
-    /// <summary>Whether the heap is near its limit. Measured again after each full collection.</summary>
-    public static bool IsTight
+    /// <param name="freeBytes">Returns by how much the heap can grow.</param>
+    /// <param name="trim">Called on the finalizer's thread when the heap has become tight.</param>
+    public HeapRoom(Func<long> freeBytes, Action trim)
     {
-        get
-        {
-            var collections = GC.CollectionCount(GC.MaxGeneration);
-            if (collections != s_collections)
-            {
-                Measure(collections);
-            }
+        (_freeBytes, _trim, _isTight) = (freeBytes, trim, freeBytes() < FreeBytesMin);
 
-            return s_isTight;
+        // An object that revives itself would keep a collectible assembly loaded.
+        _ = typeof(HeapRoom).IsCollectible ? null : new CollectionWatch(new WeakGCHandle<HeapRoom>(this));
+    }
+
+    /// <summary>That of this process.</summary>
+    public static HeapRoom Process { get; } = Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    /// <summary>Whether the heap is near its limit.</summary>
+    public bool IsTight => _isTight;
+
+    private static HeapRoom Of(long limit) => new(() => limit - GC.GetTotalMemory(forceFullCollection: false), ByteArrays.Clear);
+
+    private void Measure()
+    {
+        var wasTight = _isTight;
+        _isTight = _freeBytes() < FreeBytesMin;
+        if (_isTight && !wasTight)
+        {
+            _trim();
         }
     }
 
-    private static void Measure(int collections)
+    /// <summary>Garbage that revives itself. It soon is in the oldest generation, so that only full collections finalize it.</summary>
+    private sealed class CollectionWatch(WeakGCHandle<HeapRoom> room)
     {
-        var wasTight = s_isTight;
-        (s_collections, s_isTight) = (collections, s_limit - GC.GetTotalMemory(forceFullCollection: false) < FreeBytesMin);
-        if (s_isTight && !wasTight)
+        ~CollectionWatch()
         {
-            ByteArrays.Clear();
+            if (room.TryGetTarget(out var alive))
+            {
+                alive.Measure();
+                GC.ReRegisterForFinalize(this);
+            }
+            else
+            {
+                room.Dispose();
+            }
         }
     }
 }

@@ -96,7 +96,7 @@ internal static class SmallArrays
         public void Put(byte[] array)
         {
             var count = Interlocked.Increment(ref _count);
-            if (count <= CountMax && (count * bytes <= TightBytesMax || (!HeapRoom.IsTight && count * bytes <= KeptBytesMax)))
+            if (count <= CountMax && (count * bytes <= TightBytesMax || (!HeapRoom.Process.IsTight && count * bytes <= KeptBytesMax)))
             {
                 _arrays.Enqueue(array);
             }

@@ -68,7 +68,11 @@ internal sealed class ObjectPool<T>(int countMax)
     {
         lock (_gate)
         {
-            if (_shared.Length < _countMax && _shared.Length - _count < OwnMax && (_shared.Length < TightCountMax || !HeapRoom.IsTight))
+            if (
+                _shared.Length < _countMax
+                && _shared.Length - _count < OwnMax
+                && (_shared.Length < TightCountMax || !HeapRoom.Process.IsTight)
+            )
             {
                 Array.Resize(ref _shared, Math.Min(_countMax, _shared.Length * 2));
             }

@@ -87,6 +87,7 @@ public class StaticStateTests
                 or "SharedMemoryQuota"
                 or "ReceiveThreads"
                 or "GuestStacks"
+                or "HeapRoom"
                 or "MappingBudget"
                 or nameof(StrongBox<>) + "`1";
 
