@@ -22,7 +22,8 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     /// <summary>The end of the second key.</summary>
     public const string Next = "/next";
 
-    private const uint RenewMilliseconds = LifeMilliseconds / 3;
+    /// <summary>The interval of renewals.</summary>
+    public const uint RenewMilliseconds = LifeMilliseconds / 3;
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
@@ -62,12 +63,12 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
         {
             var reserve = QueueCommand.Transact(QueueOperation.Put(nextKey, _name, RenewMilliseconds + GraceMilliseconds));
             await store.ExecuteAsync(reserve, cancellationToken).ConfigureAwait(false);
-            await WaitAsync(visit, held, now, cancellationToken).ConfigureAwait(false);
+            await visit.WaitForChangeAsync(store, held, now, time, cancellationToken).ConfigureAwait(false);
             rest = 0;
         }
         else if (!isNext && visit is not null && !isResting)
         {
-            await WaitAsync(visit, next!.Value, now, cancellationToken).ConfigureAwait(false);
+            await visit.WaitForChangeAsync(store, next!.Value, now, time, cancellationToken).ConfigureAwait(false);
             rest = 0;
         }
 
@@ -111,17 +112,6 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
             Task renewal = store.ExecuteAsync(hold, cancellationToken).AsTask();
             await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
-
-    /// <summary>Waits until a key has ended, or is renewed. A worker that needs the slot of the visit can end the wait.</summary>
-    private async Task WaitAsync(RunningVisit visit, KeyValue held, ulong now, CancellationToken cancellationToken)
-    {
-        var longest = TimeSpan.FromMilliseconds((long)Math.Min(held.Expires - now, RenewMilliseconds));
-        using var deadline = new FetchDeadline(longest, time, cancellationToken);
-        visit.BeginRequest(deadline);
-        await store.WhenChangedAsync([held], deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        visit.EndRequest();
-        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private QueueOperation Hold(LeasedUrl leased, uint delay) =>

@@ -65,7 +65,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
     private SiteRules? Known(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin) is { } site && site.FreshUntil > Now ? site : null;
 
-    /// <summary>Returns null if a host had no turn for it.</summary>
+    /// <summary>Returns null if a host stays busy.</summary>
     private async Task<SiteRules?> ReadRobotsAsync(CanonicalUrl page, CancellationToken stop)
     {
         Invariant.Check(CanonicalUrl.TryResolve(page, "/robots.txt", out var url));

@@ -59,6 +59,25 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
         }
     }
 
+    /// <summary>
+    /// Waits until a key that another visit holds has changed or expired, and lends its worker meanwhile. It waits no longer than locks
+    /// take to be renewed, and a worker that needs its slot can end the wait.
+    /// </summary>
+    /// <param name="store">Has the key.</param>
+    /// <param name="held">The key, which expires after <paramref name="now"/>.</param>
+    /// <param name="now">The replicated clock.</param>
+    /// <param name="time">Times the wait.</param>
+    /// <param name="stop">Cancels the call.</param>
+    public async Task WaitForChangeAsync(ICrawlStore store, KeyValue held, ulong now, TimeProvider time, CancellationToken stop)
+    {
+        var longest = TimeSpan.FromMilliseconds((long)Math.Min(held.Expires - now, HostLock.RenewMilliseconds));
+        using var deadline = new FetchDeadline(longest, time, stop);
+        BeginRequest(deadline);
+        await store.WhenChangedAsync([held], deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        EndRequest();
+        stop.ThrowIfCancellationRequested();
+    }
+
     /// <summary>Waits until it may hold a whole body. It keeps this right until its outcome is stored.</summary>
     public async Task AcquireBodyAsync(CancellationToken cancellationToken)
     {

@@ -11,9 +11,6 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
 {
-    /// <summary>How long a host rests while another worker fetches its file.</summary>
-    private const uint ClaimedMilliseconds = 250;
-
     /// <summary>A host that cannot be reached at all gets fewer attempts, so that a mistyped start URL fails in seconds.</summary>
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
@@ -23,7 +20,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private const string Claim = "/claim";
     private const string More = "/more";
 
-    /// <summary>How long a host rests while a redirect of its file waits for a turn. Then its next URL asks for the file too.</summary>
+    /// <summary>How long a host rests while a redirect of its file waits for a lease. Then its next URL asks for the file too.</summary>
     private const uint AwayMilliseconds = 1000;
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
     private int _bytes;
@@ -39,7 +36,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             ? step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
             : null;
 
-    /// <summary>Returns the rules for a URL, or else how its turn ends.</summary>
+    /// <summary>Returns the rules for a URL, or else how its lease ends.</summary>
     /// <param name="leased">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
     /// <param name="permit">Pays for the memory of the file.</param>
@@ -82,7 +79,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         );
         if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.KeyChanged)
         {
-            return (null, step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, ClaimedMilliseconds)));
+            return (null, await YieldToClaimAsync(leased, now, permit.Visit, cancellationToken).ConfigureAwait(false));
         }
 
         var (visit, hops) = await FetchAsync(leased, permit, cancellationToken).ConfigureAwait(false);
@@ -93,6 +90,23 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
                 ? Move(leased, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release])
                 : Conclude(leased, visit, old, now, [release, .. CrawlStep.Rest(visit)])
         );
+    }
+
+    /// <summary>Waits for the worker that fetches the file, and ends the lease. If it has just finished, this is a retry.</summary>
+    private async Task<CrawlDecision> YieldToClaimAsync(LeasedUrl leased, ulong now, RunningVisit? visit, CancellationToken stop)
+    {
+        var rest = HostLock.RetryMilliseconds;
+        if (
+            visit is not null
+            && await store.GetAsync(KeyOf(leased.Task.Target, Claim), stop).ConfigureAwait(false) is { } claim
+            && claim.Expires > now
+        )
+        {
+            await visit.WaitForChangeAsync(store, claim, now, time, stop).ConfigureAwait(false);
+            rest = 0;
+        }
+
+        return step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, rest));
     }
 
     private byte[] KeyOf(CanonicalUrl page, string end) =>
@@ -210,7 +224,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     }
 
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>
-    /// <returns>The last response, or null if the last hop needs a turn of its own.</returns>
+    /// <returns>The last response, or null if the last hop needs a lease of its own.</returns>
     private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(
         LeasedUrl leased,
         BodyPermit permit,

@@ -312,6 +312,27 @@ public class WaitingTests
     }
 
     [Fact]
+    public async Task A_worker_waits_for_the_one_that_has_claimed_a_robots_file()
+    {
+        using var queue = new LocalQueue(static () => 1000);
+        using var bodies = new SemaphoreSlim(0);
+        var url = Samples.Url("http://a.example/");
+        var (plan, visit) = (queue.Plan(new([]), url), new RunningVisit(default, 0, bodies, static () => { }));
+        var claim = System.Text.Encoding.UTF8.GetBytes($"{plan.Keys}robots/http/{Frontier.LaneOf(url):x}/claim");
+        queue.Execute(QueueCommand.Transact(QueueOperation.Put(claim, default, 6000)));
+        using var permit = new BodyPermit(new(), Limit) { Visit = visit };
+        var leased = plan.UrlOf(new(new LeaseToken(1, 1), 1, Deadline: 9000, default), new(url, 0, ""));
+
+        var finding = new SharedRobots(plan, new(plan), queue, null!, new FakeTimeProvider())
+            .FindAsync(leased, 1000, permit, Limit)
+            .AsTask();
+        Assert.Equal((false, true), (finding.IsCompleted, visit.IsWaiting));
+        queue.Execute(QueueCommand.Transact(QueueOperation.Delete(claim)));
+
+        Assert.Equal((0u, false), ((await finding).Instead!.Command.Operations[0].NewPace!.RestMilliseconds, visit.IsWaiting));
+    }
+
+    [Fact]
     public async Task Requests_of_programs_wake_one_by_one_as_slots_become_free_and_give_up_at_their_deadline()
     {
         var time = new FakeTimeProvider();
