@@ -141,7 +141,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     void ILeaseHolder.OnOutlived() =>
-        Owner?.Log?.Invoke(
+        ConsumerErrors.Report(
+            callback: null,
+            Owner,
             new MessageException(this, FailureReason.Failed, "it is still leased long after its loop has ended; ack or dispose each lease")
         );
 
