@@ -23,8 +23,11 @@ internal static class Gauges
             One(node, node.IsUnreached() ? 1 : 0)
         ),
         Create("wetware.connection.active", "{connection}", "Accepted connections that are open.", node => One(node, node.Connections())),
-        Create("wetware.connection.memory", "By", "Memory that the peers of the node's connections take.", node =>
-            One(node, node.ConnectionBytes())
+        WetwareTelemetry.Meter.CreateObservableUpDownCounter(
+            "wetware.connection.memory",
+            static () => s_nodes.Sum(static node => node.ConnectionBytes()),
+            "By",
+            "Memory that the peers of all connections of the process take."
         ),
         Create("wetware.program.active", "{program}", "Programs that run on the node.", node => One(node, node.Programs())),
         Create("wetware.raft.leading", "{group}", "Raft groups that the node leads.", node =>
