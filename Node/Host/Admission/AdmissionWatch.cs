@@ -78,7 +78,8 @@ internal sealed class AdmissionWatch(
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
         {
-            // The consensus of this node is busy or has stopped, which it reports itself.
+            // The consensus of this node is busy or has stopped, which it reports itself. A late read may have brought news.
+            Save();
         }
         finally
         {
