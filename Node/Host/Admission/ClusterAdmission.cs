@@ -21,7 +21,7 @@ internal sealed class ClusterAdmission : IAdmission
     private readonly PeerId _self;
     private readonly string _ns;
     private readonly HashSet<PeerId> _listed = [];
-    private readonly ConcurrencyLimiter.Shared _permits;
+    private readonly AccountLimiter.Shared _permits;
     private readonly OpenRights _rights;
     private readonly TimeProvider _clock;
 
@@ -48,7 +48,7 @@ internal sealed class ClusterAdmission : IAdmission
         }
 
         Rules = new GrantRules(options, _listed);
-        _permits = new ConcurrencyLimiter.Shared(options.Budget);
+        _permits = new AccountLimiter.Shared(options.Budget);
         _rights = new OpenRights(Rules, _permits);
     }
 

@@ -10,7 +10,7 @@ namespace Wetware.Host.Admission;
 /// </summary>
 /// <param name="rules">Decides about the rights.</param>
 /// <param name="permits">The permits that all accounts share.</param>
-internal sealed class OpenRights(GrantRules rules, ConcurrencyLimiter.Shared permits)
+internal sealed class OpenRights(GrantRules rules, AccountLimiter.Shared permits)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, Entry> _entries = [];

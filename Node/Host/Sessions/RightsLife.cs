@@ -7,7 +7,7 @@ namespace Wetware.Host.Sessions;
 /// <param name="permits">The permits that the account shares with the others of its node.</param>
 // A source without a timer has no resources to release.
 #pragma warning disable CA1001
-internal sealed class RightsLife(ConcurrencyLimiter.Shared? permits = null)
+internal sealed class RightsLife(AccountLimiter.Shared? permits = null)
 #pragma warning restore CA1001
 {
     private readonly CancellationTokenSource _over = new();
@@ -15,7 +15,7 @@ internal sealed class RightsLife(ConcurrencyLimiter.Shared? permits = null)
     private volatile bool _isDisconnected;
 
     /// <summary>Shared by all sessions with these rights.</summary>
-    public ConcurrencyLimiter Limiter { get; } = new(permits);
+    public AccountLimiter Limiter { get; } = new(permits);
 
     /// <summary>Canceled at its end.</summary>
     public CancellationToken Over => _over.Token;

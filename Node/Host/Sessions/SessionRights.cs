@@ -26,7 +26,7 @@ internal sealed class SessionRights
         SessionGrant grant,
         string rule,
         MembershipCertificate? certificate = null,
-        ConcurrencyLimiter.Shared? permits = null
+        AccountLimiter.Shared? permits = null
     )
         : this(account, grant, SessionGrant.All, [], rule, certificate, new RightsLife(permits)) { }
 

@@ -44,7 +44,7 @@ internal sealed class BlobsServer(
         var root = call.Params.Root.Span.IsEmpty ? default : Check(call.Params.Root.Span, GrantText.Read);
         var cid = Check(call.Params.Cid.Span, GrantText.Read);
         // Other nodes ask without a root. They must not wait for searches that may wait for them.
-        using ConcurrencyLimiter.Permit? permit = root.IsNone
+        using AccountLimiter.Permit? permit = root.IsNone
             ? null
             : await rights.Life.Limiter.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
         var block = await exchange.GetAsync(cid, root, call.Cancellation).ConfigureAwait(false);

@@ -88,9 +88,7 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
         var isQuery = header.Kind == MachineRequestKind.Query;
         rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
         admission.Require(header.Kind == MachineRequestKind.Execute ? MemoryAlarms.Data : MemoryAlarms.None);
-        using var permit = isQuery
-            ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false)
-            : default(ConcurrencyLimiter.Permit?);
+        using var permit = isQuery ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : default(AccountLimiter.Permit?);
         try
         {
             if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)

@@ -240,15 +240,15 @@ internal sealed class QueueServer(
         return gate.Filter((await FinishAsync(request, recipient).ConfigureAwait(false)).Reply);
     }
 
-    private ValueTask<ConcurrencyLimiter.Permit> PermitAsync(GroupRequest request, CancellationToken stop) =>
+    private ValueTask<AccountLimiter.Permit> PermitAsync(GroupRequest request, CancellationToken stop) =>
         request.Kind == RequestKind.Query && request.Group != GroupInfo.First
             ? ProbedPermitAsync(request, stop)
             : PermitAsync(request.Bytes, stop);
 
-    private ValueTask<ConcurrencyLimiter.Permit> ProbedPermitAsync(GroupRequest request, CancellationToken stop) =>
+    private ValueTask<AccountLimiter.Permit> ProbedPermitAsync(GroupRequest request, CancellationToken stop) =>
         probes.TakePermitAsync(request.Group, () => PermitAsync(request.Bytes, stop), stop);
 
-    private ValueTask<ConcurrencyLimiter.Permit> PermitAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
+    private ValueTask<AccountLimiter.Permit> PermitAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
         IsForOneItem(query) ? rights.Life.Limiter.ForItemAsync(stop) : rights.Life.Limiter.ForListAsync(stop);
 
     private ValueTask<Outcome> SendAsync(GroupId group, CheckedCommand command, Recipient recipient, CancellationToken stop) =>

@@ -23,9 +23,9 @@ internal sealed class GroupProbes(IGroupQueues queues)
 
     /// <summary>Waits until the group answers, and then for a permit.</summary>
     /// <exception cref="WetwareException">There is no such group, or it has not answered in time.</exception>
-    public async ValueTask<ConcurrencyLimiter.Permit> TakePermitAsync(
+    public async ValueTask<AccountLimiter.Permit> TakePermitAsync(
         GroupId group,
-        Func<ValueTask<ConcurrencyLimiter.Permit>> take,
+        Func<ValueTask<AccountLimiter.Permit>> take,
         CancellationToken stop
     )
     {

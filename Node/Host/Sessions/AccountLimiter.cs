@@ -10,7 +10,7 @@ namespace Wetware.Host.Sessions;
 /// other accounts little. Safe for concurrent use.
 /// </summary>
 /// <param name="shared">The permits of all accounts of the node; null for an account outside one.</param>
-internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = null)
+internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
 {
     /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
     public const int ListsMax = 2;
@@ -55,12 +55,12 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
     /// <summary>Waits until a block can be searched. That can take seconds, so it takes no permit from single values.</summary>
     public ValueTask<Permit> ForBlockAsync(CancellationToken stop) => TakeAsync(_shared.Blocks, stop);
 
-    private ValueTask<Permit> TakeAsync(FairSemaphore<ConcurrencyLimiter> permits, CancellationToken stop) =>
+    private ValueTask<Permit> TakeAsync(FairSemaphore<AccountLimiter> permits, CancellationToken stop) =>
         stop.IsCancellationRequested ? ValueTask.FromCanceled<Permit>(stop)
         : permits.TryAcquire(this) ? new(new Permit(permits, this))
         : WaitAsync(permits, stop);
 
-    private async ValueTask<Permit> WaitAsync(FairSemaphore<ConcurrencyLimiter> permits, CancellationToken stop)
+    private async ValueTask<Permit> WaitAsync(FairSemaphore<AccountLimiter> permits, CancellationToken stop)
     {
         var (mine, total) = (Interlocked.Increment(ref _waiting), _shared.AddWaiting(1));
         try
@@ -90,20 +90,20 @@ internal sealed class ConcurrencyLimiter(ConcurrencyLimiter.Shared? shared = nul
 
         public long WaitingMax { get; } = Math.Min(WaitingBytesMax, budget.WaitingQueries) / WaitBytes;
 
-        public FairSemaphore<ConcurrencyLimiter> Lists { get; } = new(BusyAccountsMax * ListsMax, ListsMax);
+        public FairSemaphore<AccountLimiter> Lists { get; } = new(BusyAccountsMax * ListsMax, ListsMax);
 
-        public FairSemaphore<ConcurrencyLimiter> Items { get; } = new(BusyAccountsMax * ItemsMax, ItemsMax);
+        public FairSemaphore<AccountLimiter> Items { get; } = new(BusyAccountsMax * ItemsMax, ItemsMax);
 
-        public FairSemaphore<ConcurrencyLimiter> Orders { get; } = new(long.MaxValue, ItemsMax);
+        public FairSemaphore<AccountLimiter> Orders { get; } = new(long.MaxValue, ItemsMax);
 
-        public FairSemaphore<ConcurrencyLimiter> Blocks { get; } = new(long.MaxValue, BlocksMax);
+        public FairSemaphore<AccountLimiter> Blocks { get; } = new(long.MaxValue, BlocksMax);
 
         /// <summary>Changes the number of waiting calls, and returns it.</summary>
         public int AddWaiting(int count) => Interlocked.Add(ref _waiting, count);
     }
 
     /// <summary>A permit. Dispose it once, when the answer is in the results of its call.</summary>
-    public readonly struct Permit(FairSemaphore<ConcurrencyLimiter> permits, ConcurrencyLimiter account) : IDisposable
+    public readonly struct Permit(FairSemaphore<AccountLimiter> permits, AccountLimiter account) : IDisposable
     {
         public void Dispose() => permits.Release(account);
     }
