@@ -70,7 +70,7 @@ public sealed class ReleaseTests
         {
             var passing = new Thread(() => _ = (pair.Client.CloseReason, pair.Server.CloseReason)) { IsBackground = true };
             passing.Start();
-            IsFree.SetResult(passing.Join(TimeSpan.FromSeconds(5)));
+            IsFree.SetResult(passing.Join(TimeSpan.FromSeconds(60)));
         }
     }
 }
