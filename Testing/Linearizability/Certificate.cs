@@ -19,20 +19,13 @@ public static class Certificate
     )
     {
         var step = model.Step ?? throw new ArgumentException("a certificate needs a model with one outcome for each call", nameof(model));
-        var places = new Place[replies.Length];
-        for (var i = 0; i < replies.Length; i++)
-        {
-            ref readonly var reply = ref replies[i];
-            places[i] = new(reply.Index, model.IsReadOnly?.Invoke(reply.Operation.Input) == true, reply.Operation.Invoked, i);
-        }
-
-        Array.Sort(places);
+        var order = OrderOf(replies, model.IsReadOnly);
         var (latest, whole) = (long.MinValue, model.Initial);
         var partitions = new Dictionary<ValueTuple<object?>, TState>(new ValueComparer<ValueTuple<object?>>());
-        for (var i = 0; i < places.Length; i++)
+        for (var i = 0; i < order.Length; i++)
         {
-            var (operation, index) = replies[places[i].Position];
-            if (i > 0 && !places[i].IsRead && places[i - 1].Index == index)
+            var (operation, index) = replies[order[i]];
+            if (i > 0 && replies[order[i - 1]].Index == index && model.IsReadOnly?.Invoke(operation.Input) != true)
             {
                 return $"two operations claim log entry {index}";
             }
@@ -60,11 +53,51 @@ public static class Certificate
         return null;
     }
 
-    private readonly record struct Place(ulong Index, bool IsRead, long Invoked, int Position) : IComparable<Place>
+    /// <summary>The positions of the replies by index; at one index the write first, and then by invocation. Sorts plain numbers.</summary>
+    private static int[] OrderOf<TInput, TOutput>(ReadOnlySpan<Certified<TInput, TOutput>> replies, Func<TInput, bool>? isReadOnly)
     {
-        public int CompareTo(Place other) =>
-            Index != other.Index ? Index.CompareTo(other.Index)
-            : IsRead != other.IsRead ? IsRead.CompareTo(other.IsRead)
-            : Invoked.CompareTo(other.Invoked);
+        var (indexes, order) = (new ulong[replies.Length], new int[replies.Length]);
+        for (var i = 0; i < replies.Length; i++)
+        {
+            (indexes[i], order[i]) = (replies[i].Index, i);
+        }
+
+        SortAlmostSorted(indexes, order);
+        var ranks = new List<long>();
+        for (int start = 0, end; start < order.Length; start = end)
+        {
+            ranks.Clear();
+            for (end = start; end < order.Length && indexes[end] == indexes[start]; end++)
+            {
+                var operation = replies[order[end]].Operation;
+                ranks.Add(isReadOnly?.Invoke(operation.Input) == true ? Math.Max(operation.Invoked, long.MinValue + 1) : long.MinValue);
+            }
+
+            CollectionsMarshal.AsSpan(ranks).Sort(order.AsSpan(start..end));
+        }
+
+        return order;
+    }
+
+    /// <summary>Replies tend to be near their places, where an insertion sort takes linear time. It gives up if they are not.</summary>
+    private static void SortAlmostSorted(ulong[] keys, int[] items)
+    {
+        const long MovesPerItem = 16;
+        var movesLeft = MovesPerItem * keys.Length;
+        for (var i = 1; i < keys.Length && movesLeft >= 0; i++)
+        {
+            var (key, item, at) = (keys[i], items[i], i);
+            for (; at > 0 && keys[at - 1] > key; at--, movesLeft--)
+            {
+                (keys[at], items[at]) = (keys[at - 1], items[at - 1]);
+            }
+
+            (keys[at], items[at]) = (key, item);
+        }
+
+        if (movesLeft < 0)
+        {
+            Array.Sort(keys, items);
+        }
     }
 }

@@ -48,7 +48,7 @@ public static class Checker
             foreach (var partition in open)
             {
                 var steps = round == 0 ? Limits.QuickSteps(partition.Positions.Count) : long.MaxValue;
-                verdict = checker.Check(partition.Of(history), budget with { StepsMax = steps });
+                verdict = checker.Check(partition.View(history), budget with { StepsMax = steps });
                 cancellationToken.ThrowIfCancellationRequested();
                 if (verdict == Verdict.NotLinearizable)
                 {

@@ -45,10 +45,24 @@ internal sealed class Structure : IEqualityComparer<object?>
             _ => value,
         };
 
+    /// <summary>The number if a value is an <see cref="int"/> or a <see cref="long"/>, which compare as equal. Boxes nothing.</summary>
+    public static long? AsWhole<T>(T value) =>
+        value switch
+        {
+            int number => number,
+            long number => number,
+            _ => null,
+        };
+
     public bool AreEqual(object? left, object? right)
     {
+        if (AsWhole(left) is { } number)
+        {
+            return number == AsWhole(right);
+        }
+
         (left, right) = (Unwrap(left), Unwrap(right));
-        if (ReferenceEquals(left, right) || left is null or string or long or bool || right is null or string)
+        if (ReferenceEquals(left, right) || left is null or string or bool || right is null or string)
         {
             return Equals(left, right);
         }
@@ -68,8 +82,13 @@ internal sealed class Structure : IEqualityComparer<object?>
 
     public int Hash(object? value)
     {
+        if (AsWhole(value) is { } number)
+        {
+            return number.GetHashCode();
+        }
+
         value = Unwrap(value);
-        if (value is null or string or long or bool)
+        if (value is null or string or bool)
         {
             return value?.GetHashCode() ?? 0;
         }

@@ -186,5 +186,25 @@ public sealed class CheckerTests
         Assert.True(fault is null ? found is null : found!.Contains(fault, StringComparison.Ordinal), found);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(997)]
+    public void A_certificate_does_not_depend_on_the_order_of_its_replies(int stride)
+    {
+        const int Count = 3000;
+        var replies = new Certified<Register, object?>[Count];
+        for (var i = 0; i < Count; i++)
+        {
+            // Each write is followed by two reads at its index.
+            var (call, output) = i % 3 == 0 ? (Register.Write(i / 3), null) : (Register.Read(), (object?)(i / 3));
+            replies[i * stride % Count] = new(new(0, call, output, 2 * i, (2 * i) + 1), (ulong)(i / 3));
+        }
+
+        Assert.Null(Certificate.FindFault(Model.Register<int>(), replies));
+        replies[3 * stride % Count] = replies[3 * stride % Count] with { Index = 0 };
+        Assert.Equal("two operations claim log entry 0", Certificate.FindFault(Model.Register<int>(), replies));
+    }
+
     private sealed record Page(string[] Keys);
 }

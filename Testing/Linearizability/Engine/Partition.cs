@@ -21,6 +21,7 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
                 key => HashCode.Combine(values.Hash(key.Item1), values.Hash(key.Item2))
             )
         );
+        var last = default(Partition);
         for (var at = 0; at < history.Count; at++)
         {
             var operation = history[at];
@@ -32,7 +33,12 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
                 }
 
                 var key = keyOf(at);
-                (CollectionsMarshal.GetValueRefOrAddDefault(partitions, key, out _) ??= new(key, [])).Positions.Add(at);
+                if (last is null || last.Key.Object != key.Item1 || last.Key.Part != key.Item2)
+                {
+                    last = CollectionsMarshal.GetValueRefOrAddDefault(partitions, key, out _) ??= new(key, []);
+                }
+
+                last.Positions.Add(at);
             }
         }
 
@@ -41,4 +47,8 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
 
     public Operation<TInput, TOutput>[] Of<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history) =>
         [.. Positions.Select(at => history[at])];
+
+    /// <summary>The same without a copy, if it has all operations of an array.</summary>
+    public ReadOnlySpan<Operation<TInput, TOutput>> View<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history) =>
+        history is Operation<TInput, TOutput>[] all && all.Length == Positions.Count ? all : Of(history);
 }

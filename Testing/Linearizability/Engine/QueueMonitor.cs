@@ -12,6 +12,9 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
     where T : notnull
 {
     private readonly Dictionary<object, int> _ids = new(new Structure());
+
+    // Whole numbers have a table of their own, which boxes nothing.
+    private readonly Dictionary<long, int> _numberIds = [];
     private readonly List<Span> _spans = [];
     private readonly List<(long Invoked, long Returned)> _empties = [];
     private readonly List<long> _openDequeues = [];
@@ -21,6 +24,8 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
     {
         _ids.Clear();
         _ids.TrimExcess(Math.Max(64, 2 * history.Length));
+        _numberIds.Clear();
+        _numberIds.TrimExcess(Math.Max(64, 2 * history.Length));
         _spans.Clear();
         _empties.Clear();
         _openDequeues.Clear();
@@ -28,7 +33,7 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
         {
             if (operation.Input.Verb != Verb.Dequeue)
             {
-                if (operation.Input is not { Verb: Verb.Enqueue, Value: { } value } || !_ids.TryAdd(value, _spans.Count))
+                if (operation.Input is not { Verb: Verb.Enqueue, Value: { } value } || !TryAdd(value))
                 {
                     return null;
                 }
@@ -73,6 +78,9 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
             ];
     }
 
+    private bool TryAdd(T value) =>
+        Structure.AsWhole(value) is { } number ? _numberIds.TryAdd(number, _spans.Count) : _ids.TryAdd(value, _spans.Count);
+
     private bool Dequeue(in Operation<QueueCall<T>, object?> operation)
     {
         if (!operation.IsKnown)
@@ -87,7 +95,10 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
             return true;
         }
 
-        if (!_ids.TryGetValue(operation.Output, out var id) || _spans[id].Out != Schedule.Never || operation.End < _spans[id].In)
+        var isEnqueued = Structure.AsWhole(operation.Output) is { } number
+            ? _numberIds.TryGetValue(number, out var id)
+            : _ids.TryGetValue(operation.Output, out id);
+        if (!isEnqueued || _spans[id].Out != Schedule.Never || operation.End < _spans[id].In)
         {
             return false;
         }
@@ -129,17 +140,17 @@ internal sealed class QueueMonitor<T> : IMonitor<QueueCall<T>, object?>
     // Of the values that were certainly enqueued before y, none may be dequeued certainly after y.
     private static bool InOrder(Span[] byInEnd)
     {
-        var byIn = (Span[])byInEnd.Clone();
-        Array.Sort(Array.ConvertAll(byIn, span => span.In), byIn);
+        var (ins, outEnds) = (Array.ConvertAll(byInEnd, static span => span.In), Array.ConvertAll(byInEnd, static span => span.OutEnd));
+        Array.Sort(ins, outEnds);
         var (next, latestOut) = (0, long.MinValue);
-        foreach (var span in byIn)
+        for (var i = 0; i < ins.Length; i++)
         {
-            for (; next < byInEnd.Length && byInEnd[next].InEnd < span.In; next++)
+            for (; next < byInEnd.Length && byInEnd[next].InEnd < ins[i]; next++)
             {
                 latestOut = Math.Max(latestOut, byInEnd[next].Out);
             }
 
-            if (span.OutEnd < latestOut)
+            if (outEnds[i] < latestOut)
             {
                 return false;
             }
