@@ -448,7 +448,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     {
         if (i > 0)
         {
-            _loader.Start(_chain[i].Segment.File, _chain[i].Segment.Number, BytesOf(_chain[i]), _chain[i].Segment.Bytes);
+            // The buffers of small segments then also hold the later ones.
+            var largest = Math.Max(_chain[i].Segment.Bytes, _chain[1].Segment.Bytes);
+            _loader.Start(_chain[i].Segment.File, _chain[i].Segment.Number, BytesOf(_chain[i]), largest);
         }
     }
 
