@@ -1,7 +1,9 @@
 using System.Text;
+using System.Threading.RateLimiting;
 using Wetware.Core.Multiformats;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Net;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
@@ -15,15 +17,14 @@ namespace Wetware.Host.Services.Crawling;
 /// capabilities, and limits on time, memory and output. A failure affects only its page. Safe for concurrent use.
 /// </summary>
 internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Module)> stages, ItemSchema? schema, ProgramLimits limits)
-    : IItemProcessor,
-        IDisposable
+    : IItemProcessor
 {
     private const int ErrorBytesMax = 1 << 20;
     private const string LinkPrefix = "link: ";
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     // Limits the number of concurrent programs. Pages wait here.
-    private readonly SemaphoreSlim _permits = new(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
+    private readonly RateLimiter _permits = Permits.Of(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
     private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget { Limits = limits with { CountMax = null } });
 
     /// <summary>Whether the body of a text is converted to UTF-8 for the first program.</summary>
@@ -31,7 +32,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
-        await _permits.WaitAsync(cancellationToken).ConfigureAwait(false);
+        using var permit = await _permits.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
         try
         {
             return await PipeAsync(task, WantsUtf8 ? PageEnvelope.InUtf8(visit) : visit, cancellationToken).ConfigureAwait(false);
@@ -41,13 +42,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
             // The node already runs its maximum number of programs.
             return Fault(refused.Message);
         }
-        finally
-        {
-            _permits.Release();
-        }
     }
-
-    public void Dispose() => _permits.Dispose();
 
     private async Task<ItemExtract> PipeAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
