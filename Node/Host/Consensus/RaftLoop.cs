@@ -53,7 +53,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <inheritdoc cref="EventLoop{T}.IsStopping"/>
     public bool IsStopping => _loop.IsStopping;
 
-    /// <summary>Milliseconds since the loop was created. Deadlines use this clock.</summary>
+    /// <summary>Milliseconds since the loop was created, constant within a turn. Deadlines use this clock.</summary>
     public long Now => _loop.Now;
 
     /// <summary>The time at the start of the loop's clock: that of the first group if it is known, or else that of the system.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Core;
 
 namespace Wetware.Host.Loops;
@@ -16,13 +15,18 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     private readonly long _tickMs;
     private readonly int _callerTurnsMax;
     private readonly Thread _thread;
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly TimeProvider _clock;
+    private readonly long _created;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // A semaphore would spin before it sleeps, at every tick. That would be most of an idle node's cost.
     private readonly AutoResetEvent _leftTurns = new(false);
     private long _nextTick;
     private volatile bool _isStopping;
+
+    // The thread in a turn, or 0, and the time of that turn. A thread reads its own id here only during its own turn.
+    private int _turnThread;
+    private long _turnTime;
 
     /// <param name="name">The name of the loop and its thread.</param>
     /// <param name="body">Handles the events.</param>
@@ -31,8 +35,18 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <param name="callerTurnsMax">
     /// The number of turns that a posting thread can run; 0 leaves all of them to the loop's own thread.
     /// </param>
-    public EventLoop(string name, ILoopBody<T> body, TimeSpan tick, int offersMax = int.MaxValue, int callerTurnsMax = 0)
+    /// <param name="clock">The source of <see cref="Now"/>; null for that of the system.</param>
+    public EventLoop(
+        string name,
+        ILoopBody<T> body,
+        TimeSpan tick,
+        int offersMax = int.MaxValue,
+        int callerTurnsMax = 0,
+        TimeProvider? clock = null
+    )
     {
+        _clock = clock ?? TimeProvider.System;
+        _created = _clock.GetTimestamp();
         _body = body;
         _mailbox = new Mailbox<T>(offersMax);
         _tickMs = (long)tick.TotalMilliseconds;
@@ -44,8 +58,11 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <summary>Completes when the loop has ended. Fails if a turn has thrown.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>Milliseconds since the loop was created. Safe for concurrent use.</summary>
-    public long Now => _clock.ElapsedMilliseconds;
+    /// <summary>
+    /// Milliseconds since the loop was created. Inside a turn, it is the time at which the turn began. Otherwise, one event could give the
+    /// body a later time than the next event does. Safe for concurrent use.
+    /// </summary>
+    public long Now => _turnThread == Environment.CurrentManagedThreadId ? _turnTime : ReadClock();
 
     /// <summary>The number of waiting events. Safe for concurrent use.</summary>
     public int Waiting => _mailbox.Count;
@@ -110,7 +127,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         {
             _body.BeforeTurn(Thread.CurrentThread == _thread);
             var arrived = _mailbox.Take();
-            _body.Turn(arrived, IsTick());
+            Turn(arrived);
             arrived.Clear();
             return !_mailbox.TryEnd();
         }
@@ -124,6 +141,22 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     }
 
     void ILoop.LeaveTurns() => LeaveTurns();
+
+    private long ReadClock() => _clock.GetElapsedTime(_created).Ticks / TimeSpan.TicksPerMillisecond;
+
+    private void Turn(List<T> arrived)
+    {
+        _turnTime = ReadClock();
+        _turnThread = Environment.CurrentManagedThreadId;
+        try
+        {
+            _body.Turn(arrived, IsTick());
+        }
+        finally
+        {
+            _turnThread = 0;
+        }
+    }
 
     private void LeaveTurns() => _leftTurns.Set();
 

@@ -36,7 +36,7 @@ internal sealed class DueTimer : IDisposable
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
     private ulong _due;
 
-    /// <summary>The replicated clock at the start of this machine's one. It is too low from a restart until the first command.</summary>
+    /// <summary>The replicated clock at the start of the loop's clock. It is too low from a restart until the first command.</summary>
     private ulong _zero;
 
     /// <summary>The time for which the timer is set; 0 for none.</summary>
@@ -61,7 +61,7 @@ internal sealed class DueTimer : IDisposable
     public void Observe(QueueMachine machine)
     {
         var due = machine.NextDue;
-        Volatile.Write(ref _zero, machine.Clock - (ulong)Environment.TickCount64);
+        Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);
 
         // Only this thread writes _due. If the timer fires meanwhile, it reads the same deadline and takes care of it.
         if (due == _due && (due == 0 || Volatile.Read(ref _set) != 0))
@@ -89,7 +89,7 @@ internal sealed class DueTimer : IDisposable
         _timer.Change(TimeSpan.FromMilliseconds(wait), Timeout.InfiniteTimeSpan);
     }
 
-    private long Left(ulong due) => (long)(due - Volatile.Read(ref _zero) - (ulong)Environment.TickCount64);
+    private long Left(ulong due) => (long)(due - Volatile.Read(ref _zero) - (ulong)_loop.Now);
 
     private async Task TickAsync()
     {
