@@ -58,7 +58,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.3.3
+          image: wetware:0.4.0
           command:
             - sh
             - -ec
