@@ -1,7 +1,6 @@
 using AngleSharp.Dom;
 using AngleSharp.Html.Parser;
 using AngleSharp.Html.Parser.Tokens.Struct;
-using AngleSharp.Text;
 using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler.Scraping;
@@ -13,7 +12,7 @@ namespace Wetware.Crawler.Scraping;
 internal sealed class PageTree : IDisposable
 {
     private readonly List<Place> _places = [];
-    private readonly Document _document;
+    private readonly IDocument _document;
     private readonly CanonicalUrl _url;
     private readonly CancellationToken _stop;
     private readonly long _allocated = GC.GetAllocatedBytesForCurrentThread();
@@ -31,8 +30,11 @@ internal sealed class PageTree : IDisposable
             MaximumDepth = 2 * ScrapeLimits.DepthMax,
             OnCreated = (element, _) => CountElement(element),
             ShouldEmitAttribute = CountAttribute,
+            OnToken = (_, _) => CountToken(),
         };
-        _document = new HtmlParser(options).ParseDocument<Document, Element>(new TextSource(new StringTextSource(html)), Consume);
+
+        // The generic overload, which takes a middleware, drops every text node that is only white space.
+        _document = new HtmlParser(options).ParseDocument(html.AsMemory());
         Add(_document.DocumentElement, parent: -1, previous: -1, depth: 1);
     }
 
@@ -82,13 +84,6 @@ internal sealed class PageTree : IDisposable
     {
         Require((int)((GC.GetAllocatedBytesForCurrentThread() - _allocated) >> 20), ScrapeLimits.TreeMebibytesMax, "MiB as a tree");
         CheckTime();
-    }
-
-    private TokenConsumptionResult Consume(ref StructHtmlToken token, TokenConsumer next)
-    {
-        CountToken();
-        next(ref token);
-        return TokenConsumptionResult.Continue;
     }
 
     private bool CountAttribute(ref StructHtmlToken token, ReadOnlyMemory<char> _)

@@ -40,6 +40,14 @@ public class ScrapingTests
         Assert.Equal(values.Length == 0 ? null : values.Split('|')[0], (string?)item["first"]);
     }
 
+    [Theory]
+    [InlineData("<p><b>3</b> <i>500</i> g", "p", "3 500 g")]
+    [InlineData("<p><b>3</b>\n<i>500</i>", "p::text", "\n")]
+    [InlineData("<p><b>3</b>&nbsp;<i>500</i>", "p", "3 500")]
+    [InlineData("<pre><b>a</b> <i>b</i>\n\t<b>c</b></pre>", "pre::html", "<pre><b>a</b> <i>b</i>\n\t<b>c</b></pre>")]
+    public void White_space_between_tags_is_text(string page, string selector, string value) =>
+        Assert.Equal(value, (string?)Assert.Single(Items(page, new() { Fields = [new("a", selector)] }))["a"]);
+
     [Fact]
     public void Each_element_gives_an_item_with_fields_from_within() =>
         Assert.Equal(
