@@ -7,13 +7,13 @@ concurrency: { group: "ci-${{ github.ref }}", cancel-in-progress: true }
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
         with: { fetch-depth: 50 }
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish redis-server zsh
+      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
       - run: bash .ci/run
   platforms:
     strategy:

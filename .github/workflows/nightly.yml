@@ -4,20 +4,21 @@ on:
   workflow_dispatch:
 permissions: { contents: read }
 jobs:
-  fuzz:
+  areas:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        run: [raft soak --minutes 30, hostile --minutes 30, clients --faults 100, operator restore, mutants, mutants generated]
+        area: [tests, simulation, mutants, processes, hostile, upgrade, install, bench]
     steps:
       - uses: actions/checkout@v6
+        with: { fetch-depth: 0 }
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - run: dotnet build
-      - run: dotnet run -c Release --no-build --project fuzz -- ${{ matrix.run }}
-      - if: always() && matrix.run == 'mutants generated'
+      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish redis-server zsh
+      - run: bash .ci/nightly ${{ matrix.area }}
+      - if: always() && matrix.area == 'mutants'
         uses: actions/upload-artifact@v7
         with: { name: mutants, path: artifacts/mutants/*/report.txt }
   bench:

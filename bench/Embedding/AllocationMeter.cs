@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Wetware.Bench.Embedding;
 
 /// <summary>Measures the managed bytes of the whole process for each operation of a load.</summary>
@@ -8,8 +6,10 @@ internal static class AllocationMeter
     /// <summary>Bytes per operation below which it counts as free of allocations. The smallest object has 24.</summary>
     public const int Amortized = 16;
 
-    /// <summary>The time in which a gate must find a round with optimized code, and without a snapshot or a growing cache.</summary>
-    private static readonly TimeSpan s_gateTimeMax = TimeSpan.FromSeconds(45);
+    /// <summary>Rounds that fill pools and caches, and do not count.</summary>
+    private const int WarmUpRounds = 2;
+
+    private const int Rounds = 7;
 
     /// <summary>Runs some operations, and calls an action after each.</summary>
     public delegate Task CountedLoad(int count, Action done, CancellationToken stop);
@@ -17,19 +17,18 @@ internal static class AllocationMeter
     public static long Total => GC.GetTotalAllocatedBytes(precise: true);
 
     /// <summary>
-    /// Repeats a short round until one stays below a limit. An operation that allocates does so in each round, and other work only in some,
-    /// so a slow machine only needs more rounds.
+    /// Runs a fixed number of rounds. An operation that allocates does so in each round, and other work, such as a snapshot, only in a few.
     /// </summary>
-    /// <returns>The bytes per operation of the best round.</returns>
-    public static async Task<double> GateAsync(Func<Task<double>> round, int bytesMax)
+    /// <returns>The bytes per operation of the median round.</returns>
+    public static async Task<double> MedianAsync(Func<Task<double>> round)
     {
-        var least = double.MaxValue;
-        for (var clock = Stopwatch.StartNew(); least >= bytesMax && clock.Elapsed < s_gateTimeMax; )
+        var rounds = new List<double>(WarmUpRounds + Rounds);
+        while (rounds.Count < WarmUpRounds + Rounds)
         {
-            least = Math.Min(least, await round());
+            rounds.Add(await round());
         }
 
-        return least;
+        return rounds.Skip(WarmUpRounds).Order().ElementAt(Rounds / 2);
     }
 
     /// <summary>Measures the middle half of a load, without the start and the end of its callers.</summary>

@@ -9,9 +9,6 @@ internal sealed class AllocationRows
     /// <summary>Bytes that a method which returns a task or an object can take, besides its value.</summary>
     private const int PerCall = 256;
 
-    /// <summary>Rounds of a full run, after one that fills the pools.</summary>
-    private const int Rounds = 5;
-
     private readonly HostLoads _loads;
     private readonly bool _isSmoke;
 
@@ -21,7 +18,7 @@ internal sealed class AllocationRows
         var (few, many) = (isSmoke ? 16 : 256, (isSmoke ? 16 : 32) * HostLoads.InFlight);
 
         // Each round has a new consumer, which makes its slots on demand. It reaches its steady state only in a long round.
-        var (handled, looped) = ((isSmoke ? 2 : 8) * many, (isSmoke ? 1 : 8) * few);
+        var (handled, looped) = ((isSmoke ? 6 : 8) * many, (isSmoke ? 1 : 8) * few);
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =
         [
@@ -45,23 +42,6 @@ internal sealed class AllocationRows
         var (before, started) = (Total, Stopwatch.GetTimestamp());
         await Task.Delay(TimeSpan.FromSeconds(_isSmoke ? 0.1 : 2), stop);
         return (Total - before) / Stopwatch.GetElapsedTime(started).TotalSeconds;
-    }
-
-    /// <summary>Returns the bytes per operation: of the median round, or in a smoke run of the first that is within the limit.</summary>
-    public async Task<double> RunAsync(Row row, CancellationToken stop)
-    {
-        if (_isSmoke)
-        {
-            return await GateAsync(() => row.MeasureAsync(stop), row.BytesMax);
-        }
-
-        var rounds = new List<double>();
-        while (rounds.Count <= Rounds)
-        {
-            rounds.Add(await row.MeasureAsync(stop));
-        }
-
-        return rounds.Skip(1).Order().ElementAt(Rounds / 2);
     }
 
     private static async Task<double> MeasureWholeAsync(int count, Func<int, CancellationToken, Task> load, CancellationToken stop)

@@ -92,7 +92,7 @@ internal static class EmbedBench
         var isRight = true;
         foreach (var row in rows.All)
         {
-            var bytes = await rows.RunAsync(row, stop);
+            var bytes = await AllocationMeter.MedianAsync(() => row.MeasureAsync(stop));
             column.Add(bytes);
             if (bytes >= row.BytesMax)
             {

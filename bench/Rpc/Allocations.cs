@@ -1,4 +1,5 @@
 using System.Net;
+using Wetware.Bench.Embedding;
 using Wetware.Rpc;
 using Wetware.Rpc.Flow;
 
@@ -7,11 +8,7 @@ namespace Wetware.Bench.Rpc;
 /// <summary>Counts the managed bytes that a call allocates, in client and server together, after a warm-up. It must be zero.</summary>
 internal static class Allocations
 {
-    private const int WarmUp = 20_000;
-    private const int Calls = 100_000;
-
-    // If a window or a pool grows, that happens in some of these rounds. A call that allocates does so in all of them.
-    private const int Rounds = 4;
+    private const int Calls = 20_000;
 
     // The smallest object has 24 bytes. A lower average per call means that a window or a pool has grown.
     private const double BytesPerCallMax = 8;
@@ -46,17 +43,14 @@ internal static class Allocations
 
     private static async Task<double> MeasureAsync(string what, Func<int, Task> run)
     {
-        await run(WarmUp);
-        var least = double.MaxValue;
-        for (var round = 0; round < Rounds && least > BytesPerCallMax; round++)
+        var bytes = await AllocationMeter.MedianAsync(async () =>
         {
-            var before = GC.GetTotalAllocatedBytes(precise: true);
+            var before = AllocationMeter.Total;
             await run(Calls);
-            least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Calls);
-        }
-
-        Console.WriteLine($"{what}: {least:F2} managed bytes per call, both ends, in the least of up to {Rounds} rounds");
-        return least;
+            return (AllocationMeter.Total - before) / (double)Calls;
+        });
+        Console.WriteLine($"{what}: {bytes:F2} managed bytes per call, both ends, in the median round");
+        return bytes;
     }
 
     private static async Task StreamAsync(Generated.Bench.Client bench, int count)

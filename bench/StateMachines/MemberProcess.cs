@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Bench.Embedding;
+using Wetware.Raft.Log;
 using static System.FormattableString;
 
 namespace Wetware.Bench.StateMachines;
@@ -11,14 +12,14 @@ internal static class MemberProcess
     /// <summary>Asks whether the member leads all three.</summary>
     public const string Leads = "leads";
 
-    /// <summary>Asks for the bytes per command of <see cref="AllocationMeter.GateAsync"/>.</summary>
+    /// <summary>Asks for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.</summary>
     public const string Gate = "gate";
 
     /// <summary>With the callers and the milliseconds: asks for the rate, and the bytes per command.</summary>
     public const string Load = "load";
 
     private const int GateCallers = 64;
-    private const int GateCommands = 32 * GateCallers;
+    private const int GateCommands = 128 * GateCallers;
 
     public static async Task ServeAsync(IMember member)
     {
@@ -41,9 +42,12 @@ internal static class MemberProcess
         static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
     }
 
-    private static Task<double> GateAsync(IMember member)
+    private static async Task<double> GateAsync(IMember member)
     {
-        return AllocationMeter.GateAsync(() => AllocationMeter.MeasureAsync(GateCommands, RunAsync, default), AllocationMeter.Amortized);
+        // A node keeps each entry until the cache of its log is full.
+        const int FillBytes = 256;
+        await DriveAsync(member, GateCallers, static own => own * GateCallers * FillBytes < LogLimits.CacheBytesDefault, FillBytes);
+        return await AllocationMeter.MedianAsync(() => AllocationMeter.MeasureAsync(GateCommands, RunAsync, default));
 
         Task RunAsync(int count, Action done, CancellationToken _) => DriveAsync(member, GateCallers, own =>
             {
@@ -64,9 +68,9 @@ internal static class MemberProcess
     }
 
     /// <summary>Each caller executes commands while a function of their number says so. Returns the number of all.</summary>
-    private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn)
+    private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn, int commandBytes = 16)
     {
-        return (await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => CallAsync(member.NewCaller(new byte[16]))))).Sum();
+        return (await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => CallAsync(member.NewCaller(new byte[commandBytes]))))).Sum();
 
         async Task<long> CallAsync(Func<ValueTask> execute)
         {

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Diagnosers;
+using BenchmarkDotNet.Filters;
 using BenchmarkDotNet.Jobs;
+using BenchmarkDotNet.Loggers;
 using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
 using BenchmarkDotNet.Toolchains.InProcess.Emit;
@@ -13,6 +15,8 @@ namespace Wetware.Bench.Suites;
 /// <summary>The BenchmarkDotNet suites: one class for each path with a guarantee, with its allocated bytes.</summary>
 internal static class Suites
 {
+    private const int AllocationRounds = 3;
+
     private static readonly Type[] s_all =
     [
         typeof(FrameRoundTrip),
@@ -39,6 +43,7 @@ internal static class Suites
             Description = "Which benchmarks, as a pattern of their full names.",
             DefaultValueFactory = _ => "*",
         };
+        var allocations = new Option<bool>("--allocations") { Description = "Only checks the benchmarks that must not allocate." };
         var command = new Command(
             "suites",
             "BenchmarkDotNet: frames, RPC ping, routing table, propose to commit, queue, each with its bytes."
@@ -46,8 +51,13 @@ internal static class Suites
         {
             smoke,
             filter,
+            allocations,
         };
-        command.SetAction(parsed => Run(s_all, parsed.GetValue(smoke), parsed.GetValue(filter)!));
+        command.SetAction(parsed =>
+        {
+            var code = parsed.GetValue(allocations) ? 0 : Run(s_all, parsed.GetValue(smoke), parsed.GetValue(filter)!);
+            return code | CheckAllocations(parsed.GetValue(filter)!);
+        });
         return command;
     }
 
@@ -68,27 +78,38 @@ internal static class Suites
         var summaries = isSmoke
             ? BenchmarkRunner.Run(suites, config)
             : [.. BenchmarkSwitcher.FromTypes(suites).Run(["--filter", filter], config)];
-        var leaks = Leaks(summaries);
-        if (leaks.Length > 0)
-        {
-            // The runtime itself allocates now and then, on a busy machine more. What the benchmark allocates it allocates again.
-            var again = BenchmarkSwitcher.FromTypes(suites).Run(["--filter", .. leaks.Select(NameOf)], config);
-            leaks = Leaks(again);
-        }
-
-        foreach (var report in leaks)
-        {
-            var bytes = report.GcStats.GetBytesAllocatedPerOperation(report.BenchmarkCase);
-            Console.Error.WriteLine($"{NameOf(report)}: {bytes} B per operation, where none are allowed");
-        }
-
-        return leaks.Length > 0 || summaries.Any(Failed) ? 1 : 0;
+        return summaries.Any(Failed) ? 1 : 0;
     }
 
-    private static BenchmarkReport[] Leaks(IEnumerable<Summary> summaries) =>
-        [.. summaries.SelectMany(summary => summary.Reports).Where(Allocates)];
+    /// <summary>The runtime itself allocates now and then, so the median of several short rounds counts. Returns the exit code.</summary>
+    private static int CheckAllocations(string filter)
+    {
+        using var artifacts = new Start.TemporaryFolder();
+        var config = ManualConfig
+            .CreateEmpty()
+            .WithArtifactsPath(artifacts.Take())
+            .AddLogger(NullLogger.Instance)
+            .AddJob(s_smoke.WithIterationTime(TimeInterval.FromMilliseconds(50)).WithToolchain(InProcessEmitToolchain.Instance))
+            .AddDiagnoser(MemoryDiagnoser.Default)
+            .AddFilter(new GlobFilter([filter]), new SimpleFilter(MustNotAllocate))
+            .WithOptions(ConfigOptions.DisableOptimizationsValidator | ConfigOptions.DisableLogFile);
+        var runs = s_all.Select(suite => BenchmarkConverter.TypeToBenchmarks(suite, config)).Where(run => run.BenchmarksCases.Length > 0);
+        var summaries = Enumerable.Range(0, runs.Any() ? AllocationRounds : 0).SelectMany(_ => BenchmarkRunner.Run([.. runs])).ToArray();
+        var isRight = !summaries.Any(Failed);
+        foreach (var rounds in summaries.SelectMany(summary => summary.Reports).GroupBy(NameOf))
+        {
+            var bytes = rounds.Select(BytesOf).Order().ElementAt(AllocationRounds / 2);
+            Console.WriteLine($"{rounds.Key}: {bytes} B per operation in the median round; the limit is 0");
+            isRight &= bytes == 0;
+        }
 
-    private static string NameOf(BenchmarkReport report) => report.BenchmarkCase.Descriptor.GetFilterName();
+        return isRight ? 0 : 1;
+    }
+
+    private static string NameOf(BenchmarkReport report) =>
+        report.BenchmarkCase.Descriptor.DisplayInfo + report.BenchmarkCase.Parameters.DisplayInfo;
+
+    private static long? BytesOf(BenchmarkReport report) => report.GcStats.GetBytesAllocatedPerOperation(report.BenchmarkCase);
 
     /// <summary>BenchmarkDotNet looks for the project, which it builds for each job, from the current directory.</summary>
     private static void EnterProject()
@@ -104,7 +125,6 @@ internal static class Suites
 
     private static bool Failed(Summary summary) => summary.HasCriticalValidationErrors || summary.Reports.Any(report => !report.Success);
 
-    private static bool Allocates(BenchmarkReport report) =>
-        report.BenchmarkCase.Descriptor.WorkloadMethod.IsDefined(typeof(ZeroAllocationAttribute), inherit: false)
-        && report.GcStats.GetBytesAllocatedPerOperation(report.BenchmarkCase) > 0;
+    private static bool MustNotAllocate(BenchmarkCase benchmark) =>
+        benchmark.Descriptor.WorkloadMethod.IsDefined(typeof(ZeroAllocationAttribute), inherit: false);
 }

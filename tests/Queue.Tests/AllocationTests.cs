@@ -14,9 +14,10 @@ public class AllocationTests
     {
         // The history of changes and the chunks are small, so that they are in their steady state soon.
         using var machine = new QueueMachine(PayloadOptions.InMemory with { HistoryBytes = 0, ChunkBytes = 1 << 16 });
-        var (reply, least) = (new ArrayBufferWriter<byte>(1 << 16), long.MaxValue);
+        var reply = new ArrayBufferWriter<byte>(1 << 16);
+        var parts = new long[9];
         var put = Replica.Encode(QueueCommand.Transact(QueueOperation.Put("key"u8.ToArray(), new byte[valueBytes])));
-        for (var part = 0; part < 6; part++)
+        for (var part = 0; part < parts.Length; part++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < 2000; i++)
@@ -25,10 +26,10 @@ public class AllocationTests
                 machine.Apply(machine.Applied.Next, 2, put, reply);
             }
 
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            parts[part] = GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
-        Assert.Equal((0, 12_000UL), (least, machine.Revision));
+        Assert.Equal((0, 18_000UL), (parts.Order().ElementAt(parts.Length / 2), machine.Revision));
     }
 
     [Theory]
@@ -45,7 +46,7 @@ public class AllocationTests
         var session = inSession ? QueueCodec.DecodeReply(reply.WrittenMemory).Session : 0;
 
         // The offsets of each round are known in advance, so that nothing must be decoded during the measurement.
-        const int Rounds = 2000;
+        const int Rounds = 4500;
         var commands = new byte[Rounds * 3][];
         for (var round = 0; round < Rounds; round++)
         {
@@ -57,10 +58,9 @@ public class AllocationTests
             commands[(round * 3) + 2] = Replica.Encode(QueueCommand.Transact(QueueOperation.Ack(queue, token)), session, sequence + 2);
         }
 
-        // A collection of garbage, which another test can cause, empties the pool of buffers. So one of several parts must allocate
-        // nothing.
-        const int Parts = 4;
-        var least = long.MaxValue;
+        // A collection of garbage, which another test can cause, empties the pool of buffers. So the median of several parts counts.
+        const int Parts = 9;
+        var parts = new long[Parts];
         for (var part = 0; part < Parts; part++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
@@ -69,10 +69,10 @@ public class AllocationTests
                 Apply(commands[(part * commands.Length / Parts) + i]);
             }
 
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            parts[part] = GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
-        Assert.Equal(0, least);
+        Assert.Equal(0, parts.Order().ElementAt(Parts / 2));
         Assert.Equal((ulong)Rounds, machine.Stats(queue)!.Value.Acked);
 
         void Apply(byte[] command)

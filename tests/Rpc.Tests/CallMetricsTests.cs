@@ -61,17 +61,17 @@ public sealed class CallMetricsTests
     {
         await using var pair = await Pair.SocketAsync(new BenchServer(), new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0));
         using var bench = pair.Client.Bootstrap<Bench.Client>();
-        await LeastOf(bench, rounds: 2);
+        await MedianOf(bench, rounds: 2);
         // Less than the smallest object: the growth of pools and tables, divided by the number of calls.
-        Assert.True(await LeastOf(bench, rounds: 5) < 8);
+        Assert.True(await MedianOf(bench, rounds: 5) < 8);
         using var spans = new SpanCollector();
-        Assert.True(await LeastOf(bench, rounds: 1) > 100);
+        Assert.True(await MedianOf(bench, rounds: 1) > 100);
     }
 
-    private static async Task<double> LeastOf(Bench.Client bench, int rounds)
+    private static async Task<double> MedianOf(Bench.Client bench, int rounds)
     {
         const int Calls = 5_000;
-        var least = double.MaxValue;
+        var bytes = new double[rounds];
         for (var round = 0; round < rounds; round++)
         {
             var before = GC.GetTotalAllocatedBytes(precise: true);
@@ -81,9 +81,9 @@ public sealed class CallMetricsTests
                 _ = (await answer).X;
             }
 
-            least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Calls);
+            bytes[round] = (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Calls;
         }
 
-        return least;
+        return bytes.Order().ElementAt(rounds / 2);
     }
 }

@@ -72,9 +72,10 @@ public class RoutingTableTests
             .Select(n => Peers.Record(n, 1, (ulong)n, host: $"h{n}", meta: ["region=eu", $"n={n}"]))
             .ToArray();
         Renew(table, records, 1);
-        var (seq, least) = (2UL, long.MaxValue);
+        var seq = 2UL;
+        var rounds = new long[7];
         // The runtime itself allocates once when it recompiles a method.
-        for (var attempt = 0; attempt < 3; attempt++)
+        for (var round = 0; round < rounds.Length; round++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var end = seq + 48; seq < end; seq++)
@@ -82,10 +83,10 @@ public class RoutingTableTests
                 Renew(table, records, seq);
             }
 
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            rounds[round] = GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
-        Assert.Equal(0, least);
+        Assert.Equal(0, rounds.Order().ElementAt(rounds.Length / 2));
     }
 
     [Fact]
