@@ -61,15 +61,15 @@ internal sealed class GroupStack : IAsyncDisposable
         Handler = new GroupHandler(loop, consensus.StoredLog, Router, _directory, Backups);
         Upgrade = new ClusterUpgrade(first, consensus.Folder, peers, Router, _directory, logger);
         Digests = new DigestExchange(loop, peers, options.Release);
-        _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
+        _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, loop.Jobs);
         handler.WhyNeeded = Admin.WhyNeeded;
         _machines = new(() => new MachineStack(options, consensus, this, _directory, sites, logger));
         Router.Machines = new(() => Machines.Replicas);
         _controller = new(() => new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger));
         _former = new(() => new FormerMember(first, peers));
-        _following = new BackgroundJob("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
-        _placing = new BackgroundJob("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
-        _splitting = new BackgroundJob("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), logger);
+        _following = new BackgroundJob("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, loop.Jobs);
+        _placing = new BackgroundJob("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, loop.Jobs);
+        _splitting = new BackgroundJob("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), loop.Jobs);
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, first.Id) { Subject = () => Start(Change) });
         if (options.Machines.Count > 0)
         {
@@ -101,6 +101,8 @@ internal sealed class GroupStack : IAsyncDisposable
             _levels.Wake();
         }
     }
+
+    public JobSupervisor Jobs => _consensus.Loop.Jobs;
 
     public GroupRouter Router { get; }
 

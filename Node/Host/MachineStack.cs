@@ -35,7 +35,7 @@ internal sealed class MachineStack : IAsyncDisposable
         _local = NewDirectory(isLinear: false);
         Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, options.ProposalTimeout, logger);
         Locator = new MachineLocator(options.Machines, machines, _local, directory, router);
-        _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, logger);
+        _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, consensus.Loop.Jobs);
 
         MachineDirectory NewDirectory(bool isLinear) => new(groups.KeysOf(ServiceNames.Machines, isLinear));
 

@@ -41,11 +41,16 @@ internal sealed class ProgramStack : IAsyncDisposable
         Blocks = new BlockFolder(blobFolder, options.BlobBytesMax);
         Pins = new PinStore(groups.KeysOf(ServiceNames.Blobs), groups.KeysOf("pins"), Blocks.BytesMax);
         Exchange = new BlockExchange(Blocks, hosts);
-        Processes = new ProcessTable(limits, logger) { PeerMemory = peers, Server = server };
+        Processes = new ProcessTable(limits, logger)
+        {
+            PeerMemory = peers,
+            Server = server,
+            Jobs = groups.Jobs,
+        };
         Bytecode = new BytecodeStore(limits, logger, Processes.Shares) { ReadBlob = Exchange.ReadAllAsync };
         _names = new NameBook(groups.KeysOf(ServiceNames.Names));
-        _nameKeeper = new NameKeeper(_names, Processes, hosts, logger);
-        _pinKeeper = new PinKeeper(Pins, Blocks, Exchange, hosts, logger) { ProgramHeld = Bytecode.Prepare };
+        _nameKeeper = new NameKeeper(_names, Processes, hosts);
+        _pinKeeper = new PinKeeper(Pins, Blocks, Exchange, hosts, groups.Jobs) { ProgramHeld = Bytecode.Prepare };
     }
 
     public ProcessTable Processes { get; }

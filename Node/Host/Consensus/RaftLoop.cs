@@ -44,6 +44,13 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _clock = new ClockMonitor(clock, logger);
     }
 
+    /// <summary>Watches the background jobs of the node.</summary>
+    public JobSupervisor Jobs
+    {
+        get => field ??= new(_logger);
+        init;
+    }
+
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
     public Task Ended => _loop.Ended;
 

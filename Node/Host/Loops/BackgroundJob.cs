@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Logging;
-using Wetware.Core;
-
 namespace Wetware.Host.Loops;
 
 /// <summary>
@@ -10,8 +7,8 @@ namespace Wetware.Host.Loops;
 /// <param name="name">What it looks after, for the log.</param>
 /// <param name="interval">The longest pause between rounds. The shortest is a tenth of it.</param>
 /// <param name="round">Returns whether another round is needed.</param>
-/// <param name="logger">Learns the first of a series of failures.</param>
-internal sealed class BackgroundJob(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, ILogger logger)
+/// <param name="jobs">Learns of failures.</param>
+internal sealed class BackgroundJob(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, JobSupervisor jobs)
     : IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -28,18 +25,22 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
                 _wakes.Release();
             }
 
-            _running ??= Task.Run(RunAsync, CancellationToken.None);
+            _running ??= jobs.WatchAsync(name, Task.Run(RunAsync, CancellationToken.None), _stop.Token);
         }
     }
 
-    public async ValueTask DisposeAsync() => await _stop.CancelAsync().ConfigureAwait(false);
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        jobs.Clear(name);
+    }
 
     private async Task RunAsync()
     {
         // The rounds do not belong to the trace of the call that caused the first one.
         System.Diagnostics.Activity.Current = null;
         using var timer = new Timer(_ => Wake());
-        var hasFailed = false;
+        var failures = 0L;
         while (true)
         {
             await _wakes.WaitAsync(_stop.Token).ConfigureAwait(false);
@@ -50,16 +51,12 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
                     await round(_stop.Token).ConfigureAwait(false) ? interval : Timeout.InfiniteTimeSpan,
                     Timeout.InfiniteTimeSpan
                 );
-                hasFailed = false;
+                failures = 0;
+                jobs.Clear(name);
             }
             catch (Exception failure) when (!_stop.IsCancellationRequested)
             {
-                if (!hasFailed)
-                {
-                    Log.ChoreFailed(logger, name, failure.Message, failure is WetwareException ? null : failure);
-                }
-
-                hasFailed = true;
+                jobs.ReportRound(name, failure, ++failures);
                 timer.Change(interval, Timeout.InfiniteTimeSpan);
             }
         }

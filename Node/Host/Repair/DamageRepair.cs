@@ -47,7 +47,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     {
         (_loop, _log, _backups, _router, _logger) = (loop, log, backups, router, logger);
         _fetcher = new PayloadFetcher(router.Peers);
-        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, logger);
+        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, loop.Jobs);
         (Parts.Damaged, machines.Damaged, router.Repair) = (_ => _job.Wake(), _job.Wake, RepairForQueryAsync);
         if (Parts.DamagedFiles.Count > 0 || machines.HasFoundDamage)
         {

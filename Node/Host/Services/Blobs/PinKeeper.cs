@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Loops;
@@ -23,10 +22,10 @@ internal sealed class PinKeeper : IAsyncDisposable
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
     private readonly SemaphoreSlim _mutex = new(1);
 
-    public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
+    public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, JobSupervisor jobs)
     {
         (_book, _folder, _exchange, _hosts) = (book, folder, exchange, hosts);
-        _job = new BackgroundJob("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, logger);
+        _job = new BackgroundJob("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, jobs);
         if (folder.Exists)
         {
             _job.Wake();

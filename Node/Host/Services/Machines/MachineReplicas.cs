@@ -8,6 +8,7 @@ using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Services.Machines;
@@ -16,7 +17,8 @@ namespace Wetware.Host.Services.Machines;
 internal sealed class MachineReplicas(RaftLoop loop, WriteAheadLog log, MachinePublisher publisher, TimeSpan timeout, ILogger logger)
     : IMachineReplicas
 {
-    private readonly ConcurrentDictionary<GroupId, (MachineSlot Slot, Lazy<MachineReplica> Replica)> _groups = new();
+    private readonly ConcurrentDictionary<GroupId, (MachineSlot Slot, Lazy<MachineReplica> Replica, MachineConditions Conditions)> _groups =
+        new();
 
     /// <summary>Follows a replica of a placement group until it ends. Must be called on the loop.</summary>
     public void Add(ReplicaQueues replica, MachineSlot slot)
@@ -27,11 +29,17 @@ internal sealed class MachineReplicas(RaftLoop loop, WriteAheadLog log, MachineP
             replica.Ended.Register(upkeep.Dispose);
             return new MachineReplica(loop, replica, slot, upkeep, timeout);
         });
-        var entry = _groups[replica.Group.Id] = (slot, served);
+        var entry = _groups[replica.Group.Id] = (slot, served, new MachineConditions(replica.Group, slot));
         replica.Ended.Register(() => _groups.TryRemove(new(replica.Group.Id, entry)));
         slot.History = new MachineHistory(loop, log, replica.Group.Id, logger, replica.Ended);
         slot.Watch(core => served.Value.Upkeep.Observe(core));
     }
+
+    /// <summary>The conditions of all replicas. It waits for no machine.</summary>
+    public IEnumerable<HealthCondition> ReadConditions() => _groups.SelectMany(static one => one.Value.Conditions.Read());
+
+    /// <summary>Whether an entry or a snapshot has brought a machine to this node's replica of a group.</summary>
+    public bool HasMachine(GroupId group) => _groups.TryGetValue(group, out var one) && one.Slot.State is not null;
 
     public bool IsDown(GroupId group) => _groups.TryGetValue(group, out var one) && one.Slot.State is { Trouble.Length: > 0 };
 

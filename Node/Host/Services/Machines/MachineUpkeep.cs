@@ -51,8 +51,8 @@ internal sealed class MachineUpkeep : IDisposable
     public MachineUpkeep(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, MachinePublisher publisher, ILogger logger)
     {
         (_loop, _replica, _slot, _publisher, _logger) = (loop, replica, slot, publisher, logger);
-        _timing = new BackgroundJob($"the timers of machine '{slot.Name}'", s_interval, TimeAsync, logger);
-        _publishing = new BackgroundJob($"the messages of machine '{slot.Name}'", s_interval, PublishAsync, logger);
+        _timing = new BackgroundJob($"the timers of machine '{slot.Name}'", s_interval, TimeAsync, loop.Jobs);
+        _publishing = new BackgroundJob($"the messages of machine '{slot.Name}'", s_interval, PublishAsync, loop.Jobs);
         _alarm = TimeProvider.System.CreateTimer(_ => _timing.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Loops;
@@ -20,10 +19,15 @@ internal sealed class NameKeeper : IAsyncDisposable
     private bool _needsSweep;
     private bool _hasNames;
 
-    public NameKeeper(NameBook book, ProcessTable processes, IHosts hosts, ILogger logger)
+    public NameKeeper(NameBook book, ProcessTable processes, IHosts hosts)
     {
         (_book, _processes, _hosts) = (book, processes, hosts);
-        _job = new BackgroundJob("the names of processes", TimeSpan.FromMilliseconds(Limits.LeaseMilliseconds / 5), RoundAsync, logger);
+        _job = new BackgroundJob(
+            "the names of processes",
+            TimeSpan.FromMilliseconds(Limits.LeaseMilliseconds / 5),
+            RoundAsync,
+            processes.Jobs
+        );
     }
 
     public async Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken)

@@ -39,6 +39,9 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     /// <summary>Is charged for what the connections of programs hold.</summary>
     public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
+    /// <summary>Watches the background jobs of programs.</summary>
+    public JobSupervisor Jobs { get; init; } = new(logger);
+
     /// <summary>Divides the processors among the accounts that run or compile programs.</summary>
     public ProcessorShares Shares { get; } = new(options.ReservedProcessors);
 
@@ -86,7 +89,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
                 "the quotas of programs",
                 TimeSpan.FromMilliseconds(Limits.QuotaMilliseconds),
                 _ => Task.FromResult(EnforceQuotas()),
-                logger
+                Jobs
             );
             _watch.Wake();
         }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Storage;
@@ -20,10 +19,10 @@ internal sealed class LevelSync : IAsyncDisposable
     /// <summary>The level of the first machine. The status of its group shows it only after the turn of the loop.</summary>
     private volatile int _observed;
 
-    public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, ILogger logger)
+    public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, JobSupervisor jobs)
     {
         (_groups, _folder, _upgrade) = (groups, folder, upgrade);
-        _job = new BackgroundJob("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, logger);
+        _job = new BackgroundJob("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, jobs);
     }
 
     /// <summary>Called when a replica has started.</summary>

@@ -1,0 +1,46 @@
+namespace Wetware.Protocol.Health;
+
+/// <summary>The severity and the remedy of each kind of condition, unless its source knows better.</summary>
+internal static class ConditionDefaults
+{
+    public static (ConditionSeverity Severity, string Remedy) Of(ConditionKind kind) =>
+        kind switch
+        {
+            ConditionKind.NotRunning => (ConditionSeverity.Critical, "wait for its start, or read its log"),
+            ConditionKind.Stopping => (ConditionSeverity.Critical, "wait until it has stopped"),
+            ConditionKind.ConsensusStopped => (ConditionSeverity.Critical, "repair the disk; see docs/disks.md"),
+            ConditionKind.NoLeader => (ConditionSeverity.Error, "start a majority of the voters; see docs/recovery.md"),
+            ConditionKind.NotJoined => (ConditionSeverity.Warning, "check --join and 'ww member ls'"),
+            ConditionKind.CatchingUp => (ConditionSeverity.Error, "wait"),
+            ConditionKind.LogRepairing => (ConditionSeverity.Error, "keep the other members running"),
+            ConditionKind.ReplicaPending => (ConditionSeverity.Error, "wait; if it lasts, check 'ww group ls' and the free disk space"),
+            ConditionKind.DiskFull => (ConditionSeverity.Critical, "free disk space, or remove data; see docs/disks.md"),
+            ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/disks.md"),
+            ConditionKind.QuorumCannotStore => (ConditionSeverity.Error, "repair the disks of these members; see docs/disks.md"),
+            ConditionKind.MemoryFull => (ConditionSeverity.Critical, "remove data, or add memory; see docs/memory.md"),
+            ConditionKind.SnapshotFailed => (ConditionSeverity.Warning, "read the node's log, and check its disk"),
+            ConditionKind.StateDamaged => (ConditionSeverity.Warning, "see docs/damage.md"),
+            ConditionKind.DigestMismatch => (ConditionSeverity.Error, "see docs/recovery.md"),
+            ConditionKind.LogForked => (ConditionSeverity.Error, "see docs/recovery.md"),
+            ConditionKind.Superseded => (ConditionSeverity.Error, "keep the data folder, and join with an empty one"),
+            ConditionKind.OtherCluster => (ConditionSeverity.Warning, "see docs/recovery.md"),
+            ConditionKind.MajorityLost => (ConditionSeverity.Warning, "see 'ww recover --help'"),
+            ConditionKind.Unreachable => (ConditionSeverity.Warning, "start it with another '--advertise'"),
+            ConditionKind.MemberFailed => (ConditionSeverity.Warning, "run 'ww status' on that member"),
+            ConditionKind.DuplicateMember => (ConditionSeverity.Warning, "give each process its own data folder and key"),
+            ConditionKind.OpenAccess => (ConditionSeverity.Info, "set an authority or an allow list; see docs/security.md"),
+            ConditionKind.JobFailed => (ConditionSeverity.Error, "read the node's log; a restart starts the job again"),
+            ConditionKind.StopUnsafe => (ConditionSeverity.Error, "start the missing members or a spare, and wait until they are ready"),
+            ConditionKind.MachineStopped => (ConditionSeverity.Error, "deploy a build that can run the machine"),
+            ConditionKind.MachineHung => (ConditionSeverity.Error, "restart this copy; if it hangs again, deploy a fix"),
+            ConditionKind.MachineDiverged => (ConditionSeverity.Error, "make the machine deterministic; see docs/machines.md"),
+            ConditionKind.MachineBehind => (ConditionSeverity.Error, "wait"),
+            ConditionKind.MachineSaveFailed => (ConditionSeverity.Error, "deploy a build whose Save works"),
+            ConditionKind.MachineSnapshotInvalid => (ConditionSeverity.Error, "deploy a build whose Save and Load agree"),
+            ConditionKind.MachineUnreadableEntries => (ConditionSeverity.Warning, "if they were accepted, deploy a build that reads them"),
+            ConditionKind.MachineUnregistered => (ConditionSeverity.Warning, "register the machine, or remove it"),
+            ConditionKind.MachineOutdated => (ConditionSeverity.Error, "deploy a build with the current version"),
+            ConditionKind.MachineUpgradeHeld => (ConditionSeverity.Info, "run 'ww machine upgrade', or roll back"),
+            _ => (ConditionSeverity.Warning, "use the node's own release of 'ww'"),
+        };
+}

@@ -1,0 +1,113 @@
+namespace Wetware.Protocol.Health;
+
+/// <summary>What a <see cref="HealthCondition"/> reports. The numbers are sent to other nodes. Later releases add kinds.</summary>
+public enum ConditionKind
+{
+    /// <summary>A node of another release reports something that this one has no kind for.</summary>
+    Unknown = 0,
+
+    /// <summary>The node starts, restarts or has stopped.</summary>
+    NotRunning = 1,
+
+    /// <summary>The node is stopping, and hands its votes over.</summary>
+    Stopping = 2,
+
+    /// <summary>The log has failed, so the node takes part in no group.</summary>
+    ConsensusStopped = 3,
+
+    /// <summary>The replica knows no leader.</summary>
+    NoLeader = 4,
+
+    /// <summary>The node has asked its peers in vain for a leader that admits it.</summary>
+    NotJoined = 5,
+
+    /// <summary>The replica lacks committed entries.</summary>
+    CatchingUp = 6,
+
+    /// <summary>The replica has lost acknowledged entries, and does not vote until it has them again.</summary>
+    LogRepairing = 7,
+
+    /// <summary>The node lacks a replica or a vote that is planned for it.</summary>
+    ReplicaPending = 8,
+
+    /// <summary>The node's disk is full.</summary>
+    DiskFull = 9,
+
+    /// <summary>The node's disk does not finish a write.</summary>
+    DiskStalled = 10,
+
+    /// <summary>The disks of too many voters are full or hang.</summary>
+    QuorumCannotStore = 11,
+
+    /// <summary>The node has a memory alarm.</summary>
+    MemoryFull = 12,
+
+    /// <summary>The replica could not store its last snapshot, so its log grows.</summary>
+    SnapshotFailed = 13,
+
+    /// <summary>Stored data is damaged, and not repaired yet.</summary>
+    StateDamaged = 14,
+
+    /// <summary>Replicas have different states at the same index.</summary>
+    DigestMismatch = 15,
+
+    /// <summary>A replica has committed entries that its leader lacks.</summary>
+    LogForked = 16,
+
+    /// <summary>The replica serves nothing, because others continue its group.</summary>
+    Superseded = 17,
+
+    /// <summary>Another cluster has the same name.</summary>
+    OtherCluster = 18,
+
+    /// <summary>Too many voters have returned without their data.</summary>
+    MajorityLost = 19,
+
+    /// <summary>No member can connect to a node.</summary>
+    Unreachable = 20,
+
+    /// <summary>Another voter answers, but takes no messages.</summary>
+    MemberFailed = 21,
+
+    /// <summary>Two processes have the same identity.</summary>
+    DuplicateMember = 22,
+
+    /// <summary>Every machine that can reach the node can join.</summary>
+    OpenAccess = 23,
+
+    /// <summary>A background job has died, or keeps failing.</summary>
+    JobFailed = 24,
+
+    /// <summary>A group needs a member that is to stop.</summary>
+    StopUnsafe = 25,
+
+    /// <summary>The replica of a machine has failed, and applies no entries.</summary>
+    MachineStopped = 26,
+
+    /// <summary>The code of a machine does not return.</summary>
+    MachineHung = 27,
+
+    /// <summary>The replica of a machine computes other results than its peers.</summary>
+    MachineDiverged = 28,
+
+    /// <summary>The replica of a machine is loading its snapshot, or replaying entries.</summary>
+    MachineBehind = 29,
+
+    /// <summary>The replica of a machine cannot save its state.</summary>
+    MachineSaveFailed = 30,
+
+    /// <summary>A snapshot of a machine does not load to the state that was saved.</summary>
+    MachineSnapshotInvalid = 31,
+
+    /// <summary>A replay has met commands that this build cannot read.</summary>
+    MachineUnreadableEntries = 32,
+
+    /// <summary>The node stores a machine whose code it lacks.</summary>
+    MachineUnregistered = 33,
+
+    /// <summary>The node's build of a machine is older than the version of its group.</summary>
+    MachineOutdated = 34,
+
+    /// <summary>All replicas have a newer version, and the switch waits for an order.</summary>
+    MachineUpgradeHeld = 35,
+}
