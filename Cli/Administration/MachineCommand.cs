@@ -4,14 +4,23 @@ using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary><c>ww machine</c>: shows the replicated state machines of applications.</summary>
+/// <summary><c>ww machine</c>: shows and changes the replicated state machines of applications.</summary>
 internal static class MachineCommand
 {
-    public static Command Create() => new("machine", "Show the replicated state machines that applications have registered.") { List() };
+    public static Command Create() =>
+        new("machine", "Show, upgrade, rename and remove the replicated state machines of applications.")
+        {
+            List(),
+            MachineChanges.Upgrade(),
+            MachineChanges.Rename(),
+            MachineChanges.Remove(),
+            MachineChanges.Accept(),
+        };
 
     /// <summary>The lines of the list, with a header.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<MachineInfo> machines)
@@ -35,6 +44,11 @@ internal static class MachineCommand
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
 
+    private static bool IsDown(MachineReplicaInfo replica) =>
+        replica
+            is { Condition: ConditionKind.MachineUnregistered }
+                or { Severity: >= ConditionSeverity.Error, Condition: not ConditionKind.MachineBehind };
+
     private static Command List()
     {
         var json = SharedOptions.Json();
@@ -57,10 +71,7 @@ internal static class MachineCommand
                 Console.WriteLine(line);
             }
 
-            if (
-                machines.FirstOrDefault(static one => one.Version > 0 && one.Replicas.All(static replica => replica.Trouble.Length > 0)) is
-                { } down
-            )
+            if (machines.FirstOrDefault(static one => one.Version > 0 && one.Replicas.All(IsDown)) is { } down)
             {
                 throw new WetwareException(
                     FailureReason.Unavailable,

@@ -111,7 +111,7 @@ internal sealed class ConsensusStack : IDisposable
                 .. from one in Loop.Groups.All
                 where one.Mismatch.State != DigestState.Agreed && (one != Group || one.Mismatch.State != DigestState.Diverged)
                 select one == Group ? one.Mismatch.Finding : $"group {one.Id}: {one.Mismatch.Finding}",
-                .. Queues.Machines.Select(static machine => machine.Hosted.State?.Trouble ?? ""),
+                .. Queues.Machines.Select(static machine => machine.Hosted.State?.Fault?.Message ?? ""),
                 Unreached,
                 Damage(),
                 Queues.Memory.Trouble,

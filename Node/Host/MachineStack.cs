@@ -31,25 +31,37 @@ internal sealed class MachineStack : IAsyncDisposable
     {
         var (router, machines) = (groups.Router, NewDirectory(isLinear: true));
         var publisher = new MachinePublisher(router, new GroupSenders(router, new Outboxes(router, logger)), groups.Homes);
-        var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites);
+        var peers = new MachinePeers(router);
+        var versions = new VersionSwitch(machines, directory, peers);
+        var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites, versions);
         _local = NewDirectory(isLinear: false);
-        Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, options.ProposalTimeout, logger);
-        Locator = new MachineLocator(options.Machines, machines, _local, directory, router);
+        Replicas = new MachineReplicas(consensus.Loop, consensus.StoredLog, publisher, peers, options.ProposalTimeout, logger);
+        Locator = new MachineLocator(options.Machines, machines, _local, directory, router, peers);
+        Admin = new MachineAdmin(machines, directory, router, versions, Locator, options.ProposalTimeout);
         _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, consensus.Loop.Jobs);
 
         MachineDirectory NewDirectory(bool isLinear) => new(groups.KeysOf(ServiceNames.Machines, isLinear));
 
         async Task<bool> PlaceAsync(CancellationToken stop) =>
-            (options.Machines.Count > 0 || (await _local.ListHostsAsync().ConfigureAwait(false)).Count > 0)
-            && await placement.RunRoundAsync(stop).ConfigureAwait(false);
+            (
+                options.Machines.Count > 0
+                || (await _local.ListHostsAsync().ConfigureAwait(false)).Count > 0
+                || (await _local.ListPendingAsync().ConfigureAwait(false)).Count > 0
+            ) && await placement.RunRoundAsync(stop).ConfigureAwait(false);
     }
 
     public MachineReplicas Replicas { get; }
 
     public MachineLocator Locator { get; }
 
+    public MachineAdmin Admin { get; }
+
     /// <summary>Called when the directory of groups has changed, which every change of the hosts of machines does too.</summary>
-    public void Wake() => _placing.Wake();
+    public void Wake()
+    {
+        Locator.Forget();
+        _placing.Wake();
+    }
 
     /// <summary>For the group of each machine, the members that can have a replica. As current as this node's last read.</summary>
     public Task<Dictionary<GroupId, IReadOnlySet<NodeId>>> FindEligibleAsync() => _local.FindEligibleAsync();

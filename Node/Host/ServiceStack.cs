@@ -236,6 +236,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             new LazyService(ServiceNames.Machines, session => new MachineServer(
                 groups.Router,
                 groups.Machines.Locator,
+                groups.Machines.Admin,
                 groups.Admission,
                 session.Rights
             )),

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Sessions;
@@ -9,26 +11,38 @@ using Wetware.Queue.Sessions;
 namespace Wetware.Queue.Applications;
 
 /// <summary>
-/// A replica of a state machine of the application, with what is replicated beside it: version, clock, command sessions, timers and
-/// published messages. It does no I/O, so that nodes and simulators drive the same code. Not safe for concurrent use.
+/// A replica of a state machine of the application, with what is replicated beside it: version, clock, command sessions, idempotency keys,
+/// timers and published messages. It does no I/O, so that nodes and simulators drive the same code. Not safe for concurrent use.
 /// </summary>
-/// <param name="registration">The machine, as this build has it.</param>
-public sealed class MachineCore(MachineRegistration registration)
+public sealed class MachineCore
 {
-    /// <summary>The first byte of a snapshot.</summary>
-    private const byte Format = 1;
+    /// <summary>The first byte of a snapshot below cluster level 4.</summary>
+    private const byte FirstFormat = 1;
 
-    /// <summary>Characters of a reason that reach the client.</summary>
-    private const int ReasonCharsMax = 1_024;
+    /// <summary>The first byte of a snapshot that also has the checksum, the digest and the idempotency keys.</summary>
+    private const byte SecondFormat = 2;
 
     /// <summary>Bytes of results from which on a request applies no further command, so that a session can keep its reply.</summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
-    private readonly IReplicatedMachine _machine = registration.Create();
+    private readonly MachineRegistration _registration;
+    private readonly IReplicatedMachine _machine;
+    private readonly CommandExecutor _executor;
     private readonly MachineEffects _effects = new();
     private readonly SessionTable _sessions = new();
+    private readonly IdempotencyTable _keys = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
-    private ArrayBufferWriter<byte> _result = new();
+    private Divergence? _leaderMismatch;
+
+    /// <summary>Makes a replica with the initial state.</summary>
+    /// <param name="registration">The machine, as this build has it.</param>
+    public MachineCore(MachineRegistration registration)
+    {
+        ArgumentNullException.ThrowIfNull(registration);
+        _registration = registration;
+        _machine = registration.Create();
+        _executor = new(_machine, _effects, _keys);
+    }
 
     /// <summary>The instance of the application's class.</summary>
     public IReplicatedMachine Machine => _machine;
@@ -46,7 +60,7 @@ public sealed class MachineCore(MachineRegistration registration)
     public ulong Commands => _effects.Commands;
 
     /// <summary>The approximate memory of its timers, published messages and stored replies. The application's state is not included.</summary>
-    public long BytesHeld => _effects.BytesHeld + _sessions.Bytes;
+    public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes;
 
     /// <summary>When the next timer is due, in Unix milliseconds; 0 if there is none. The first entry from then on fires it.</summary>
     public ulong NextDue => _effects.NextDue;
@@ -58,28 +72,37 @@ public sealed class MachineCore(MachineRegistration registration)
     public (LogIndex Index, ulong Value)? LastDigest { get; private set; }
 
     /// <summary>How this replica differed from another one at their last comparison; empty if it did not. Not replicated.</summary>
-    public string Mismatch { get; private set; } = "";
+    public string Mismatch => Divergence?.Finding ?? "";
+
+    /// <summary>The comparison of checksums; null until the first entry of cluster level 4.</summary>
+    internal ReplicaComparison? Comparison { get; private set; }
+
+    /// <summary>Null while no difference is known. Not replicated.</summary>
+    internal Divergence? Divergence => Comparison is null ? _leaderMismatch : Comparison.Divergence;
+
+    /// <inheritdoc cref="MachineEffects.Checksum"/>
+    internal ulong Checksum => _effects.Checksum;
+
+    /// <inheritdoc cref="MachineEffects.Unreadable"/>
+    internal UnreadableEntries? Unreadable => _effects.Unreadable;
 
     /// <summary>Makes a replica from a snapshot.</summary>
-    /// <exception cref="MachineStoppedException">This build cannot load it.</exception>
+    /// <exception cref="MachineStoppedException">This build cannot load it, or the loaded state has another digest than the saved one.</exception>
     public static MachineCore Load(MachineRegistration registration, Stream snapshot)
     {
         ArgumentNullException.ThrowIfNull(registration);
+        MachineCore core;
         try
         {
-            using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
-            var core = input.ReadByte() == Format ? new MachineCore(registration) : throw new InvalidDataException("its format is unknown");
-            core._effects.Commands = input.ReadUInt64();
-            core._effects.Load(input);
-            core.RequireVersion((ulong)core.Version);
-            MachineSessions.Load(core._sessions, input);
-            core._machine.Load(snapshot, core.Version);
-            return core;
+            core = new(registration);
         }
-        catch (Exception failure) when (failure is not MachineStoppedException)
+        catch (Exception failure)
         {
-            throw new MachineStoppedException($"machine '{registration.Name}' cannot load its snapshot: {Describe(failure)}", failure);
+            throw CannotLoad(registration, MachineText.Describe(failure), failure);
         }
+
+        core.Restore(snapshot);
+        return core;
     }
 
     /// <summary>Applies a committed entry. Timers whose time has come fire first.</summary>
@@ -93,6 +116,7 @@ public sealed class MachineCore(MachineRegistration registration)
         Invariant.Check(index > Applied);
         _effects.Begin(index, time);
         _sessions.Expire(Clock);
+        _keys.Expire(Clock);
         try
         {
             for (var left = MachineLimits.TimersPerEntryMax; left > 0 && _effects.TakeDue() is { } timer; left--)
@@ -100,54 +124,33 @@ public sealed class MachineCore(MachineRegistration registration)
                 _machine.OnTimer(_effects, timer);
             }
 
-            return MachineRequest.IsIn(entry)
+            var reply = MachineRequest.IsIn(entry)
                 ? Dispatch(MachineRequest.Read(entry), entry[MachineRequest.Bytes..])
                 : Reply(MachineStatus.Malformed);
+            Comparison?.Add(index, Checksum);
+            return reply;
         }
         catch (Exception failure) when (failure is not MachineStoppedException)
         {
-            throw new MachineStoppedException($"machine '{registration.Name}' has stopped at entry {index}: {Describe(failure)}", failure);
+            throw new MachineStoppedException(
+                $"machine '{_registration.Name}' has stopped at entry {index}: {MachineText.Describe(failure)}",
+                failure
+            );
         }
     }
 
     /// <summary>Answers a query of a client from the current state.</summary>
     /// <returns>A <see cref="MachineStatus"/>, and the answer.</returns>
-    public byte[] Query(ReadOnlySpan<byte> query)
-    {
-        try
-        {
-            _machine.Query(query, NewResult());
-            return Version == 0 ? [(byte)MachineStatus.NotStarted]
-                : _result.WrittenCount > MachineLimits.AnswerBytesMax ? [(byte)MachineStatus.TooLarge]
-                : [(byte)MachineStatus.Ok, .. _result.WrittenSpan];
-        }
-        catch (Exception failure)
-        {
-            return [(byte)MachineStatus.Rejected, .. Reason(Describe(failure))];
-        }
-    }
+    public byte[] Query(ReadOnlySpan<byte> query) => _executor.Query(query);
 
     /// <summary>Captures the state for a snapshot.</summary>
     /// <param name="isCopy">Whether entries can be applied while it is written. Otherwise, no other member may be used until then.</param>
     /// <returns>What writes the snapshot, on any thread. It throws what the machine throws.</returns>
     public Action<Stream> Capture(out bool isCopy)
     {
-        var own = new MemoryStream();
-        using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
-        {
-            output.Write(Format);
-            output.Write(Commands);
-            _effects.Save(output);
-            MachineSessions.Save(_sessions, output);
-        }
-
-        var (version, copy) = (Version, _machine.Capture(Version));
-        isCopy = copy is not null;
-        return snapshot =>
-        {
-            own.WriteTo(snapshot);
-            (copy ?? (output => _machine.Save(output, version)))(snapshot);
-        };
+        var snapshot = Capture();
+        isCopy = snapshot.IsCopy;
+        return snapshot.Write;
     }
 
     /// <summary>Computes a hash of the replicated state; null if the machine has no digest.</summary>
@@ -159,19 +162,121 @@ public sealed class MachineCore(MachineRegistration registration)
             )
             : null;
 
-    /// <summary>One short line. The message can quote a client's text, and goes to logs and terminals.</summary>
-    private static string Describe(Exception failure) =>
-        string.Concat(
-            $"{failure.GetType().Name}: {failure.Message}".Take(ReasonCharsMax).Select(static one => char.IsControl(one) ? ' ' : one)
-        );
+    /// <summary>Captures the state for a snapshot. It throws what the machine throws.</summary>
+    internal MachineSnapshot Capture()
+    {
+        var own = new MemoryStream();
+        var digest = _machine.Digest();
+        using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
+        {
+            output.Write(Comparison is null ? FirstFormat : SecondFormat);
+            output.Write(Commands);
+            _effects.Save(output);
+            MachineSessions.Save(_sessions, output);
+            if (Comparison is not null)
+            {
+                output.Write(Checksum);
+                output.Write(digest.HasValue);
+                output.Write(digest ?? 0);
+            }
+        }
 
-    private static byte[] Reason(string reason) => Encoding.UTF8.GetBytes(reason, 0, Math.Min(reason.Length, ReasonCharsMax));
+        var version = Version;
+        var keys = Comparison is null ? null : _keys.Capture();
+        var copy = _machine.Capture(version);
+        return new(Write, IsCopy: copy is not null, digest);
+
+        void Write(Stream snapshot)
+        {
+            own.WriteTo(snapshot);
+            using (var output = new BinaryWriter(snapshot, Encoding.UTF8, leaveOpen: true))
+            {
+                keys?.Invoke(output);
+            }
+
+            (copy ?? (output => _machine.Save(output, version)))(snapshot);
+        }
+    }
+
+    /// <summary>Reads a snapshot into a new replica.</summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="digest">The digest of the saved state, for a format that does not have it.</param>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    internal void Restore(Stream snapshot, ulong? digest = null)
+    {
+        Invariant.Check(Applied == LogIndex.Zero);
+        try
+        {
+            digest = RestoreOwn(snapshot) ?? digest;
+            _machine.Load(snapshot, Version);
+            if (digest is { } saved && _machine.Digest() is { } loaded && loaded != saved)
+            {
+                throw CannotLoad(
+                    _registration,
+                    $"the state at entry {Applied} was saved with digest {saved:x16}, and has {loaded:x16} after Load. "
+                        + "Save must flush all of it, Load must read all of it, and Digest must be the same in every process and build"
+                );
+            }
+        }
+        catch (Exception failure) when (failure is not MachineStoppedException)
+        {
+            throw CannotLoad(_registration, MachineText.Describe(failure), failure);
+        }
+    }
+
+    private static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
+        new($"machine '{registration.Name}' cannot load its snapshot: {why}", inner) { Kind = ConditionKind.MachineSnapshotInvalid };
+
+    /// <summary>Reads what precedes the application's state, and returns its digest if the snapshot has one.</summary>
+    private ulong? RestoreOwn(Stream snapshot)
+    {
+        using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
+        var format = input.ReadByte();
+        if (format is not (FirstFormat or SecondFormat))
+        {
+            throw new InvalidDataException("its format is unknown");
+        }
+
+        _effects.Commands = input.ReadUInt64();
+        _effects.Load(input);
+        RequireVersion((ulong)Version);
+        MachineSessions.Load(_sessions, input);
+        if (format == FirstFormat)
+        {
+            return null;
+        }
+
+        _effects.Checksum = input.ReadUInt64();
+        Comparison = new();
+        Comparison.Add(Applied, Checksum);
+        var hasDigest = input.ReadBoolean();
+        var digest = input.ReadUInt64();
+        _keys.Load(input);
+        return hasDigest ? digest : null;
+    }
+
+    /// <summary>Checksums start at the same entry on all replicas: the first that only a cluster at level 4 writes.</summary>
+    private ReplicaComparison StartComparison()
+    {
+        if (Comparison is null)
+        {
+            _effects.Checksum = 0;
+            Comparison = new();
+        }
+
+        return Comparison;
+    }
 
     private ReadOnlySpan<byte> Dispatch(MachineRequest request, ReadOnlySpan<byte> body)
     {
+        if (request is { Kind: MachineRequestKind.Admitted } or { Kind: MachineRequestKind.Switch, Account: >= ClusterLevel.Fourth })
+        {
+            _ = StartComparison();
+        }
+
         switch (request.Kind)
         {
-            case MachineRequestKind.Execute:
+            case MachineRequestKind.Execute or MachineRequestKind.Admitted:
                 return Execute(request, body);
             case MachineRequestKind.OpenSession:
                 _ = Reply(MachineStatus.Ok);
@@ -191,7 +296,18 @@ public sealed class MachineCore(MachineRegistration registration)
             case MachineRequestKind.Compare:
                 Compare(new LogIndex(request.Session), request.Number);
                 break;
-            case not (MachineRequestKind.Tick or MachineRequestKind.Switch):
+            case MachineRequestKind.Checkpoint:
+                StartComparison().Begin(Applied, request.Number, Checksum, _machine.Digest());
+                break;
+            case MachineRequestKind.Report:
+                Comparison?.TakeReport(new(request.Session), new(request.Number), body);
+                break;
+            case MachineRequestKind.Accept:
+                Comparison = null;
+                _effects.Unreadable = null;
+                _ = StartComparison();
+                break;
+            case not (MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Rename):
                 return Reply(MachineStatus.Malformed);
         }
 
@@ -218,61 +334,32 @@ public sealed class MachineCore(MachineRegistration registration)
         }
 
         // A refusal is kept too. Otherwise, a late copy of the request could take effect after its caller was told that it had none.
-        var status = Admit(commands);
+        var status =
+            !CommandTag.IsWellFormed(request.Kind, commands) ? MachineStatus.Malformed
+            : Version == 0 ? MachineStatus.NotStarted
+            : _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax ? MachineStatus.OutboxFull
+            : MachineStatus.Ok;
         _ = Reply(status);
         while (
             status == MachineStatus.Ok
             && _reply.WrittenCount < ResultsBytesEnough
             && _effects.BytesWaiting < MachineLimits.UnpublishedBytesMax
-            && MachineRequest.TryReadItem(ref commands, out var command, out _)
+            && CommandTag.TryRead(request.Kind, ref commands, out var tag, out var command)
         )
         {
-            ApplyCommand(command);
+            _executor.Execute(tag, command, _reply);
         }
 
         _sessions.Keep(session, request.Number, _reply.WrittenSpan);
         return _reply.WrittenSpan;
     }
 
-    private MachineStatus Admit(ReadOnlySpan<byte> commands)
-    {
-        do
-        {
-            if (!MachineRequest.TryReadItem(ref commands, out var command, out _) || command.Length > MachineLimits.CommandBytesMax)
-            {
-                return MachineStatus.Malformed;
-            }
-        } while (!commands.IsEmpty);
-
-        return Version == 0 ? MachineStatus.NotStarted
-            : _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax ? MachineStatus.OutboxFull
-            : MachineStatus.Ok;
-    }
-
-    private void ApplyCommand(ReadOnlySpan<byte> command)
-    {
-        _effects.Rejection = null;
-        _effects.Commands++;
-        _machine.Apply(_effects, command, NewResult());
-        if (_effects.Rejection is { } reason)
-        {
-            MachineRequest.WriteItem(_reply, Reason(reason), MachineStatus.Rejected);
-        }
-        else if (_result.WrittenCount > MachineLimits.ReplyBytesMax)
-        {
-            MachineRequest.WriteItem(_reply, default, MachineStatus.TooLarge);
-        }
-        else
-        {
-            MachineRequest.WriteItem(_reply, _result.WrittenSpan);
-        }
-    }
-
     private void Compare(LogIndex index, ulong theirs)
     {
         if (LastDigest is var (at, own) && at == index)
         {
-            Mismatch = own == theirs ? "" : $"digest mismatch: the leader has {theirs:x16} at index {index}, where this node has {own:x16}";
+            var finding = $"digest mismatch: the leader has {theirs:x16} at index {index}, where this node has {own:x16}";
+            _leaderMismatch = own == theirs ? null : new(IsOutvoted: false, index, finding);
         }
 
         LastDigest = Digest() is { } digest ? (Applied, digest) : null;
@@ -280,21 +367,16 @@ public sealed class MachineCore(MachineRegistration registration)
 
     private void RequireVersion(ulong version)
     {
-        if (version > (ulong)registration.Version)
+        if (version > (ulong)_registration.Version)
         {
             throw new MachineStoppedException(
-                $"machine '{registration.Name}' has stopped at entry {Applied}: its group has version {version}, "
-                    + $"and this build has version {registration.Version}"
-            );
+                $"machine '{_registration.Name}' has stopped at entry {Applied}: its group has version {version}, "
+                    + $"and this build has version {_registration.Version}"
+            )
+            {
+                Kind = ConditionKind.MachineOutdated,
+            };
         }
-    }
-
-    private ArrayBufferWriter<byte> NewResult()
-    {
-        // One large answer does not keep its memory.
-        _result = _result.Capacity > 2 * MachineLimits.ReplyBytesMax ? new() : _result;
-        _result.ResetWrittenCount();
-        return _result;
     }
 
     private ReadOnlySpan<byte> Reply(MachineStatus status)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Machines;
@@ -26,6 +27,8 @@ internal sealed class MachineEffects : MachineContext
     private LogIndex _index;
     private int _version;
     private long _timerBytes;
+    private int _commandVersion = 1;
+    private bool _isValidated;
 
     public override LogIndex Index => _index;
 
@@ -37,6 +40,14 @@ internal sealed class MachineEffects : MachineContext
     public override DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
 
     public override int Version => _version;
+
+    public override int CommandVersion => _commandVersion;
+
+    /// <summary>A hash of all results, timers and messages so far. It is a sum, so the order in which timers are set does not matter.</summary>
+    public ulong Checksum { get; set; }
+
+    /// <summary>Null if there are none. Not replicated.</summary>
+    public UnreadableEntries? Unreadable { get; set; }
 
     /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
     public ulong Clock { get; private set; }
@@ -57,10 +68,26 @@ internal sealed class MachineEffects : MachineContext
     public long BytesHeld => _timerBytes + BytesWaiting;
 
     /// <summary>Why the current command is rejected; null if it is not.</summary>
-    public string? Rejection { get; set; }
+    public string? Rejection { get; private set; }
+
+    internal override bool IsValidated => _isValidated;
 
     public void Begin(LogIndex index, ulong time) =>
         (_index, Clock) = (index, Math.Max(Clock, time <= QueueLimits.TimeMillisecondsMax ? time : 0));
+
+    public void BeginCommand(in CommandTag tag)
+    {
+        Rejection = null;
+        Commands++;
+        _commandVersion = tag.Version;
+        _isValidated = tag.IsValidated;
+    }
+
+    public void EndCommand(MachineStatus status, ReadOnlySpan<byte> reply)
+    {
+        Checksum += StateHash.Mix(Commands, StateHash.Of(reply) + (ulong)status);
+        _commandVersion = 1;
+    }
 
     public void Switch(int version) => _version = version;
 
@@ -76,6 +103,7 @@ internal sealed class MachineEffects : MachineContext
     {
         var wasSet = _timers.Remove(name, out var due) && _schedule.Remove((due, name));
         _timerBytes -= wasSet ? Cost(name) : 0;
+        Checksum += wasSet ? StateHash.Mix(HashOf(name), _index.Value) : 0;
         return wasSet;
     }
 
@@ -91,6 +119,7 @@ internal sealed class MachineEffects : MachineContext
             throw new ArgumentException("the name of a queue has no control characters, and does not start with 'ww/'", nameof(queue));
         }
 
+        Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(payload));
         Add(queue, payload.ToArray());
     }
 
@@ -142,6 +171,14 @@ internal sealed class MachineEffects : MachineContext
         }
     }
 
+    internal override void RejectUnreadable()
+    {
+        base.RejectUnreadable();
+        Unreadable = Unreadable?.With(_index) ?? UnreadableEntries.Of(_index);
+    }
+
+    private static ulong HashOf(string name) => StateHash.Of(MemoryMarshal.AsBytes(name.AsSpan()));
+
     private static long Cost(string timer) => TimerBytes + (sizeof(char) * timer.Length);
 
     private static long Cost(in PublishedMessage message) => MessageBytes + message.Queue.Length + message.Payload.Length;
@@ -159,6 +196,7 @@ internal sealed class MachineEffects : MachineContext
         _timers.Add(name, due);
         _schedule.Add((due, name));
         _timerBytes += Cost(name);
+        Checksum += StateHash.Mix(HashOf(name), due);
     }
 
     private void Add(string queue, byte[] payload)

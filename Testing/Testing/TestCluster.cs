@@ -47,7 +47,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private IEnumerable<WetwareNode> Running => _nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
 
-    /// <summary>Starts a cluster, and waits until all nodes are ready and a majority of them can outlive the others.</summary>
+    /// <summary>Starts a cluster, and waits until all nodes and machines are ready and a majority can outlive the others.</summary>
     /// <param name="nodes">From 1 to 7.</param>
     /// <param name="configure">Changes the options of the node with the given index.</param>
     /// <param name="logs">Receives the logs of all nodes.</param>
@@ -153,13 +153,13 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>
     /// Moves the replicated clock forward, so that delays, leases, retention and times to live end without waiting. The clock keeps running
     /// afterwards. A lease that someone holds is lost if the jump passes its end, and is renewed otherwise. Elections, gossip and timeouts
-    /// stay in real time.
+    /// stay in real time. The timers of state machines that became due have fired on return.
     /// </summary>
     /// <exception cref="WetwareException">The cluster has no quorum.</exception>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
+        var leader = await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
         var clocks = await Task.WhenAll(Running.Select(static node => RaiseClockAsync(node, 0))).ConfigureAwait(false);
         var later = clocks.Max() + (ulong)Math.Ceiling(time.TotalMilliseconds);
         // All nodes, because another one may lead by the time of the command that replicates the clock.
@@ -175,6 +175,11 @@ public sealed class TestCluster : IAsyncDisposable
                 // The jump has ended the client's command session during a change of the leader. A second tick does no harm.
                 await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick.In(group), cancellationToken).ConfigureAwait(false);
             }
+        }
+
+        foreach (var node in Running.Where(node => _network.IsOpen(IndexOf(leader), IndexOf(node))))
+        {
+            await ClusterMachines.FireTimersAsync(node, later, s_patience, cancellationToken).ConfigureAwait(false);
         }
 
         var holders = Running.Select(static node => node.Session.Queues.Commands.Held!).Append(ClientOptions.Held!);
@@ -267,6 +272,7 @@ public sealed class TestCluster : IAsyncDisposable
             }
         }
 
+        await ClusterMachines.WaitUntilPlacedAsync(_nodes, s_patience, cancellationToken).ConfigureAwait(false);
         ClientOptions = ClientOptions with
         {
             Namespace = _options[0].Namespace,

@@ -1,3 +1,4 @@
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.AspNetCore.Display;
@@ -10,6 +11,7 @@ internal static class MachineDisplay
         new
         {
             machine = machine.Name,
+            formerName = machine.FormerName,
             placementGroup = machine.Group.Value,
             version = machine.Version,
             commands = Commands(machine),
@@ -23,7 +25,7 @@ internal static class MachineDisplay
                 applied = replica.Applied.Value,
                 commands = replica.Commands,
                 snapshotBytes = replica.Bytes,
-                trouble = replica.Trouble.Length > 0 ? replica.Trouble : null,
+                trouble = replica.Severity > ConditionSeverity.Info ? replica.Trouble : null,
             }),
         };
 
@@ -42,11 +44,15 @@ internal static class MachineDisplay
         [
             machine.Replicas.Any(static replica => replica.IsLeader) ? null : "no leader",
             newest > machine.Version && older.Length > 0 ? $"version {newest} waits for {string.Join(' ', older)}" : null,
+            older.Length == 0 && machine.Replicas.Any(static replica => replica.Condition == ConditionKind.MachineUpgradeHeld)
+                ? $"version {newest} waits for 'ww machine upgrade'"
+                : null,
             .. from replica in machine.Replicas
-            where replica.Trouble.Length > 0
+            where replica.Severity > ConditionSeverity.Info
             group replica.Node by replica.Trouble into same
             select $"{string.Join(' ', same)}: {same.Key}",
         ];
-        return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok"));
+        return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok"))
+            + (machine.FormerName is { } former ? $"; also called '{former}'" : "");
     }
 }

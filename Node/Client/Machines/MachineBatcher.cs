@@ -10,12 +10,10 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
     /// <summary>Bytes of commands in a batch, unless it has only one.</summary>
     private const int BytesMax = 256 << 10;
 
-    /// <summary>Commands in a batch, so that its first caller does not wait long for the last.</summary>
-    private const int CommandsMax = 2_048;
-
     protected override int SizeOf(MachineCall request) => MachineRequest.ItemBytes + request.Body.Length;
 
-    protected override bool Fits(List<MachineCall> batch, MachineCall next, long bytes) => batch.Count < CommandsMax && bytes <= BytesMax;
+    protected override bool Fits(List<MachineCall> batch, MachineCall next, long bytes) =>
+        batch.Count < MachineLimits.BatchCommandsMax && bytes <= BytesMax;
 
     /// <summary>If the replies outgrow what a session keeps, the machine applies only the first commands. The others go again.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
@@ -26,7 +24,7 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
         {
             while (answered < batch.Count)
             {
-                var joined = MachineCall.Of(new(MachineRequestKind.Execute));
+                var joined = MachineCall.Of(new(batch[0].BatchKind));
                 for (var i = answered; i < batch.Count; i++)
                 {
                     joined.Add(batch[i]);

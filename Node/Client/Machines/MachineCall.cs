@@ -17,11 +17,17 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     /// <summary>The bytes after the header.</summary>
     public ReadOnlySpan<byte> Body => _bytes.Written.Span[MachineRequest.Bytes..];
 
+    /// <summary>The version and the idempotency key of a single command.</summary>
+    public CommandTag Tag { get; set; }
+
     /// <summary>The reply without its status. Valid until <see cref="Return"/>.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
     /// <summary>A command whose caller has chosen its session and number can be repeated too.</summary>
-    public override bool IsIdempotent => _header.Kind != MachineRequestKind.Execute || _header.Session != 0;
+    public override bool IsIdempotent => !_header.HasCommands || _header.Session != 0;
+
+    /// <summary>The kind of a batch with this command. Older clusters refuse one with tags, so other commands do not share it.</summary>
+    public MachineRequestKind BatchKind => Tag.HasFields ? MachineRequestKind.ExecuteTagged : MachineRequestKind.Execute;
 
     /// <summary>A request with a copy of a body.</summary>
     public static MachineCall Of(in MachineRequest header, ReadOnlySpan<byte> body = default)
@@ -35,7 +41,7 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     }
 
     /// <summary>Adds a command to a batch.</summary>
-    public void Add(MachineCall command) => MachineRequest.WriteItem(_bytes, command.Body);
+    public void Add(MachineCall command) => command.Tag.Write(_bytes, command.Body);
 
     public override ReadOnlyMemory<byte> Encode(ulong session, ulong number)
     {

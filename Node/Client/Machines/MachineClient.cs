@@ -51,4 +51,42 @@ public sealed class MachineClient
             return machines;
         }
     }
+
+    /// <summary>Switches a machine with <see cref="MachineRegistration.HoldUpgrade"/> to the version that all its replicas have.</summary>
+    /// <remarks>Older builds cannot run it afterwards. Without a newer version, nothing changes. Needs the right <c>member-admin.change</c>.</remarks>
+    /// <exception cref="WetwareException">The machine is unknown, or a replica has an older build or does not work.</exception>
+    public Task UpgradeAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(MachineChange.Upgrade, name, "", cancellationToken);
+
+    /// <summary>Gives a machine a new name. The former one works too, for calls and registrations, until it is removed.</summary>
+    /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
+    /// <exception cref="WetwareException">The machine is unknown or still has a former name, or the new name is taken.</exception>
+    public Task RenameAsync(string name, string newName, CancellationToken cancellationToken = default) =>
+        ChangeAsync(MachineChange.Rename, name, newName, cancellationToken);
+
+    /// <summary>Deletes a machine with its state. Given the former name of a machine, it removes only that name.</summary>
+    /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
+    /// <exception cref="WetwareException">The machine is unknown, or a member still registers it.</exception>
+    public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(MachineChange.Remove, name, "", cancellationToken);
+
+    /// <summary>Declares the differences between the replicas so far harmless, and restarts their checksums. It changes no state.</summary>
+    /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
+    /// <exception cref="WetwareException">The machine is unknown, or has no quorum.</exception>
+    public Task AcceptAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(MachineChange.Accept, name, "", cancellationToken);
+
+    private Task<bool> ChangeAsync(MachineChange change, string name, string newName, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(newName);
+        return _source.CallAsync(AskAsync, cancellationToken);
+
+        async Task<bool> AskAsync(GrantedServices services)
+        {
+            using var answer = services.Machines.Change((byte)change, name, newName, cancellationToken);
+            await answer.ConfigureAwait(false);
+            return true;
+        }
+    }
 }

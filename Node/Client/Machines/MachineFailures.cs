@@ -35,6 +35,16 @@ internal sealed class MachineFailures(string name)
                 "its published messages wait for their queues",
                 ExceededLimit.Of(MachineLimits.UnpublishedBytesMax)
             ),
+            MachineStatus.VersionTooNew => new(
+                FailureReason.Unavailable,
+                $"the command needs a version that machine '{name}' has not switched to, and had no effect; see 'ww machine ls'"
+            ),
+            MachineStatus.KeyReused => new(FailureReason.Conflict, $"machine '{name}': the idempotency key was used for another command"),
+            MachineStatus.KeysFull => Exceeds(
+                FailureReason.Exhausted,
+                "it has no room for another idempotency key until some expire",
+                ExceededLimit.Of(MachineLimits.IdempotencyBytesMax)
+            ),
             MachineStatus.NotStarted => new(FailureReason.Unavailable, $"machine '{name}' is starting"),
             MachineStatus.SessionUnknown or MachineStatus.SessionStale => new(
                 FailureReason.OutcomeUnknown,

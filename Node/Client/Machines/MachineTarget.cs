@@ -28,7 +28,7 @@ internal sealed class MachineTarget(PinnedSession source, string name, bool isSt
     {
         var services = source.Current;
         var (machines, wasLost) = (services.Machines, services.IsLost);
-        var changes = MachineRequest.Read(command.Span).Kind == MachineRequestKind.Execute;
+        var changes = MachineRequest.Read(command.Span).HasCommands;
         try
         {
             Outcome outcome;

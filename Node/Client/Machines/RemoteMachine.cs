@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -15,6 +17,7 @@ public sealed class RemoteMachine
     private readonly MachineLink _link;
     private readonly MachineLink _staleLink;
     private readonly MachineBatcher _batcher;
+    private readonly MachineBatcher _taggedBatcher;
     private readonly MachineFailures _failures;
     private readonly string _spanName;
 
@@ -22,6 +25,7 @@ public sealed class RemoteMachine
     {
         (_link, _staleLink) = (new(source, name, isStale: false), new(source, name, isStale: true));
         (Name, _batcher, _failures, _spanName) = (name, new(_link), new(name), $"execute {name}");
+        _taggedBatcher = new(new(source, name, isStale: false));
     }
 
     /// <summary>The name of the machine.</summary>
@@ -34,7 +38,7 @@ public sealed class RemoteMachine
     /// The machine is unknown, has stopped or has rejected the command, the command is too large or not granted, or no quorum answered.
     /// </exception>
     public ValueTask<byte[]> ExecuteAsync(ReadOnlySpan<byte> command, CancellationToken cancellationToken = default) =>
-        ReturnReplyAsync(Begin(command, cancellationToken), cancellationToken);
+        ReturnReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), cancellationToken);
 
     /// <summary>Executes a command exactly once, and writes its reply to a buffer instead of allocating one.</summary>
     /// <param name="command">Copied before this method returns. Concurrent commands can take effect in any order.</param>
@@ -44,7 +48,38 @@ public sealed class RemoteMachine
     public ValueTask ExecuteAsync(ReadOnlySpan<byte> command, IBufferWriter<byte> reply, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reply);
-        return WriteReplyAsync(Begin(command, cancellationToken), reply, cancellationToken);
+        return WriteReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), reply, cancellationToken);
+    }
+
+    /// <summary>Executes a command once for its key. A repeat from any client gets the first result, until the key expires.</summary>
+    /// <param name="command">Copied before this method returns.</param>
+    /// <param name="idempotencyKey">A text that is unique among all callers of the machine; null for none.</param>
+    /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
+    /// <exception cref="WetwareException">As without a key; or <see cref="FailureReason.Conflict"/> if another command has used it.</exception>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<byte[]> ExecuteAsync(
+        ReadOnlySpan<byte> command,
+        string? idempotencyKey,
+        CancellationToken cancellationToken = default
+    ) => ExecuteAsync(command, idempotencyKey, version: 1, cancellationToken);
+
+    /// <summary>Executes a command that is written for some version of the machine.</summary>
+    /// <param name="command">Copied before this method returns.</param>
+    /// <param name="idempotencyKey">A text that is unique among all callers of the machine; null for none.</param>
+    /// <param name="version">What the machine sees as <see cref="MachineContext.CommandVersion"/>.</param>
+    /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
+    /// <exception cref="WetwareException">As without a version; or <see cref="FailureReason.Unavailable"/> until the machine has it.</exception>
+    [OverloadResolutionPriority(-2)]
+    public ValueTask<byte[]> ExecuteAsync(
+        ReadOnlySpan<byte> command,
+        string? idempotencyKey,
+        int version,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
+        var tag = new CommandTag(version, Needed: version, idempotencyKey is null ? UInt128.Zero : HashOf(idempotencyKey));
+        return ReturnReplyAsync(Begin(command, tag, cancellationToken), cancellationToken);
     }
 
     /// <summary>Answers a query linearizably: the state includes every command that completed before the call.</summary>
@@ -69,13 +104,12 @@ public sealed class RemoteMachine
         ulong session,
         ulong number,
         ReadOnlyMemory<byte> command,
+        int version,
         CancellationToken cancellationToken
     )
     {
-        var (item, batch) = (
-            Begin(command.Span, cancellationToken),
-            MachineCall.Of(new(MachineRequestKind.Execute, Session: session, Number: number))
-        );
+        var item = Begin(command.Span, new(version, Needed: version), cancellationToken);
+        var batch = MachineCall.Of(new(item.BatchKind, Session: session, Number: number));
         batch.Add(item);
         item.Return();
         var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
@@ -85,11 +119,29 @@ public sealed class RemoteMachine
         return result;
     }
 
-    private static MachineCall Begin(ReadOnlySpan<byte> command, CancellationToken cancellationToken)
+    private static UInt128 HashOf(string key)
+    {
+        if (key.Length is 0 or > MachineLimits.IdempotencyKeyCharsMax)
+        {
+            throw new WetwareException(
+                FailureReason.Invalid,
+                $"an idempotency key has 1 to {MachineLimits.IdempotencyKeyCharsMax} characters"
+            );
+        }
+
+        Span<byte> text = stackalloc byte[3 * MachineLimits.IdempotencyKeyCharsMax];
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(text[..Encoding.UTF8.GetBytes(key, text)], hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
+    }
+
+    private static MachineCall Begin(ReadOnlySpan<byte> command, in CommandTag tag, CancellationToken cancellationToken)
     {
         PeerText.Require("a command", command.Length, ExceededLimit.Of(MachineLimits.CommandBytesMax));
         cancellationToken.ThrowIfCancellationRequested();
-        return MachineCall.Of(new(MachineRequestKind.Execute), command);
+        var call = MachineCall.Of(new(MachineRequestKind.Execute), command);
+        call.Tag = tag;
+        return call;
     }
 
     private static MachineCall Encode(ReadOnlySpan<byte> query)
@@ -114,8 +166,12 @@ public sealed class RemoteMachine
         call.Return();
     }
 
+    private MachineBatcher BatcherOf(MachineCall call) => call.Tag.HasFields ? _taggedBatcher : _batcher;
+
     private ValueTask<MachineStatus> SubmitAsync(MachineCall call, CancellationToken cancellationToken) =>
-        WetwareTelemetry.Activities.HasListeners() ? TraceAsync(call, cancellationToken) : _batcher.JoinAsync(call, cancellationToken);
+        WetwareTelemetry.Activities.HasListeners()
+            ? TraceAsync(call, cancellationToken)
+            : BatcherOf(call).JoinAsync(call, cancellationToken);
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<MachineStatus> TraceAsync(MachineCall call, CancellationToken cancellationToken)
@@ -124,7 +180,7 @@ public sealed class RemoteMachine
         span?.SetTag("wetware.machine.name", Name);
         try
         {
-            var status = await _batcher.JoinAsync(call, cancellationToken).ConfigureAwait(false);
+            var status = await BatcherOf(call).JoinAsync(call, cancellationToken).ConfigureAwait(false);
             _ = ReplyOf(call, status);
             return status;
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace Wetware.Client;
 
@@ -12,10 +13,21 @@ public sealed class RemoteMachine<TCommand, TQuery, TReply>
         (_machine, _contract) = (machine, contract);
 
     /// <inheritdoc cref="RemoteMachine.ExecuteAsync(ReadOnlySpan{byte}, CancellationToken)"/>
-    public async Task<TReply> ExecuteAsync(TCommand command, CancellationToken cancellationToken = default) =>
-        _contract.Replies.Deserialize(
-            await _machine.ExecuteAsync(Encode(_contract.Commands, command), cancellationToken).ConfigureAwait(false)
+    public Task<TReply> ExecuteAsync(TCommand command, CancellationToken cancellationToken = default) =>
+        ExecuteAsync(command, idempotencyKey: null, cancellationToken);
+
+    /// <inheritdoc cref="RemoteMachine.ExecuteAsync(ReadOnlySpan{byte}, string, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public async Task<TReply> ExecuteAsync(TCommand command, string? idempotencyKey, CancellationToken cancellationToken = default)
+    {
+        var reply = _machine.ExecuteAsync(
+            Encode(_contract.Commands, command),
+            idempotencyKey,
+            _contract.VersionOf(command),
+            cancellationToken
         );
+        return _contract.Replies.Deserialize(await reply.ConfigureAwait(false));
+    }
 
     /// <inheritdoc cref="RemoteMachine.QueryAsync"/>
     public async Task<TReply> QueryAsync(TQuery query, CancellationToken cancellationToken = default) =>

@@ -4,11 +4,13 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Client;
 
 /// <summary>
-/// The base class of a state machine with typed commands. A command whose serializer throws <see cref="FormatException"/> is rejected,
-/// and the machine continues. See <see cref="IReplicatedMachine"/> for the rules.
+/// The base class of a state machine with typed commands. A command that its serializer cannot read fails before it enters the log.
+/// A build that cannot read one that was accepted stops at it. See <see cref="IReplicatedMachine"/> for the rules.
 /// </summary>
 /// <param name="contract">Its serializers.</param>
-public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract) : IReplicatedMachine
+public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract)
+    : IReplicatedMachine,
+        ICommandValidator
 {
     /// <summary>Applies a committed command, and returns its reply.</summary>
     public abstract TReply Apply(MachineContext context, TCommand command);
@@ -41,12 +43,18 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         TCommand typed;
         try
         {
-            typed = contract.Commands.Deserialize(command);
+            typed = contract.Read(command, context.CommandVersion);
+        }
+        catch (Exception failure) when (context.IsValidated)
+        {
+            throw new InvalidDataException(
+                $"this build cannot read the accepted command {context.CommandNumber} of version {context.CommandVersion}: {failure.Message}",
+                failure
+            );
         }
         catch (FormatException)
         {
-            // Replies are replicated state, and the text of the exception may differ between builds.
-            context.Reject("its serializer cannot read it");
+            context.RejectUnreadable();
             return;
         }
 
@@ -56,4 +64,9 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
     /// <inheritdoc/>
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) =>
         contract.Replies.Serialize(Query(contract.Queries.Deserialize(query)), answer);
+
+    /// <inheritdoc/>
+#pragma warning disable CA1033 // A public member could collide with one of a derived class.
+    int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => contract.VersionOf(contract.Read(command, version));
+#pragma warning restore CA1033
 }

@@ -24,8 +24,9 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         {
             return JsonSerializer.Deserialize(payload, type) ?? throw new FormatException("the payload is the JSON value null");
         }
-        catch (JsonException failure)
+        catch (Exception failure) when (failure is JsonException or NotSupportedException)
         {
+            // An abstract type without its discriminator counts as not supported.
             throw new FormatException(failure.Message, failure);
         }
     }

@@ -352,7 +352,9 @@ internal sealed class RaftGroup
 
     private Message WithHints(in Message message)
     {
-        var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (Starvation > TimeSpan.Zero ? MemberHints.Starved : 0);
+        // A member that holds back entries would answer no proposal as the leader.
+        var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
+        var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
         return IsAnswer(message) ? message with { Hints = (byte)hints } : message;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Core;
 using Wetware.Protocol.Machines;
@@ -20,12 +21,26 @@ public static class MachineServiceCollectionExtensions
         int version = 1,
         int replicas = 3
     )
+        where TMachine : class, IReplicatedMachine =>
+        services.AddWetwareMachine<TMachine>(name, machine => machine with { Version = version, Replicas = replicas });
+
+    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine, with any of its options.</summary>
+    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <param name="services">The host's services.</param>
+    /// <param name="name">Its name in the cluster and in policies.</param>
+    /// <param name="configure">Changes the registration, such as <c>machine =&gt; machine with { Version = 2, HoldUpgrade = true }</c>.</param>
+    /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddWetwareMachine<TMachine>(
+        this IServiceCollection services,
+        string name,
+        Func<MachineRegistration, MachineRegistration> configure
+    )
         where TMachine : class, IReplicatedMachine
     {
         ArgumentNullException.ThrowIfNull(services);
-        var added = new Added(provider =>
-            new(name, () => ActivatorUtilities.CreateInstance<TMachine>(provider!)) { Version = version, Replicas = replicas }
-        );
+        ArgumentNullException.ThrowIfNull(configure);
+        var added = new Added(provider => configure(new(name, () => ActivatorUtilities.CreateInstance<TMachine>(provider!))));
         var earlier = services
             .Where(static service => service.ServiceType == typeof(Added))
             .Select(static one => (Added)one.ImplementationInstance!);

@@ -1,18 +1,15 @@
 using System.Buffers.Binary;
 using Wetware.Core;
-using Wetware.Core.Files;
 
 namespace Wetware.Host.Machines;
 
 /// <summary>Reads a section that a <see cref="ChunkWriter"/> has written.</summary>
 /// <param name="bytes">The snapshot, which stays open.</param>
 /// <param name="from">The start of the section.</param>
-internal sealed class ChunkReader(IStoredBytes bytes, long from) : SequentialStream(FileAccess.Read)
+internal sealed class ChunkReader(IStoredBytes bytes, long from) : ChunkedStream
 {
     private byte[] _chunk = [];
     private long _next = from;
-    private int _at;
-    private int _filled;
 
     /// <summary>Returns the position after a section.</summary>
     /// <exception cref="InvalidDataException">It is truncated.</exception>
@@ -26,21 +23,14 @@ internal sealed class ChunkReader(IStoredBytes bytes, long from) : SequentialStr
         return from + sizeof(int);
     }
 
-    /// <summary>Fills the buffer, unless the section ends.</summary>
-    public override int Read(Span<byte> buffer)
+    protected override ReadOnlyMemory<byte> NextChunk()
     {
-        var done = 0;
-        while (done < buffer.Length && (_at < _filled || ReadChunk()))
-        {
-            var count = Math.Min(buffer.Length - done, _filled - _at);
-            _chunk.AsSpan(_at, count).CopyTo(buffer[done..]);
-            (_at, done) = (_at + count, done + count);
-        }
-
-        return done;
+        var length = LengthAt(bytes, _next);
+        _chunk = _chunk.Length < length ? new byte[length] : _chunk;
+        bytes.Read(_next + sizeof(int), _chunk.AsSpan(0, length));
+        _next += length == 0 ? 0 : sizeof(int) + length;
+        return _chunk.AsMemory(0, length);
     }
-
-    public override int ReadByte() => _at < _filled || ReadChunk() ? _chunk[_at++] : -1;
 
     private static int LengthAt(IStoredBytes bytes, long position)
     {
@@ -55,14 +45,5 @@ internal sealed class ChunkReader(IStoredBytes bytes, long from) : SequentialStr
         return length <= Math.Min(left, Limits.ChunkBytes)
             ? (int)length
             : throw new InvalidDataException("the snapshot of a machine is truncated");
-    }
-
-    private bool ReadChunk()
-    {
-        var length = LengthAt(bytes, _next);
-        _chunk = _chunk.Length < length ? new byte[length] : _chunk;
-        bytes.Read(_next + sizeof(int), _chunk.AsSpan(0, length));
-        (_at, _filled, _next) = (0, length, length == 0 ? _next : _next + sizeof(int) + length);
-        return length > 0;
     }
 }

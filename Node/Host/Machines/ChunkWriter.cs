@@ -5,13 +5,18 @@ using Wetware.Core.Files;
 namespace Wetware.Host.Machines;
 
 /// <summary>Writes a section of unknown length: chunks that follow their lengths, and then a length of zero.</summary>
-/// <param name="output">Receives the section.</param>
-internal sealed class ChunkWriter(IBufferWriter<byte> output) : SequentialStream(FileAccess.Write)
+/// <param name="output">Receives the section; null to discard it.</param>
+/// <param name="written">Sees the content of each chunk.</param>
+internal sealed class ChunkWriter(IBufferWriter<byte>? output, Action<ReadOnlySpan<byte>>? written = null)
+    : SequentialStream(FileAccess.Write)
 {
     private readonly byte[] _chunk = new byte[Limits.ChunkBytes];
     private int _filled;
     private long _length;
     private bool _hasEnded;
+
+    /// <summary>Whether the output has thrown, so that an exception is not the fault of the application.</summary>
+    public bool HasOutputFailed { get; private set; }
 
     public override long Length => _length;
 
@@ -53,9 +58,21 @@ internal sealed class ChunkWriter(IBufferWriter<byte> output) : SequentialStream
 
     private void WriteChunk()
     {
-        BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(sizeof(int)), _filled);
-        output.Advance(sizeof(int));
-        output.Write(_chunk.AsSpan(0, _filled));
+        if (HasOutputFailed)
+        {
+            throw new IOException("an earlier part of the snapshot could not be written");
+        }
+
+        if (output is not null)
+        {
+            HasOutputFailed = true;
+            BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(sizeof(int)), _filled);
+            output.Advance(sizeof(int));
+            output.Write(_chunk.AsSpan(0, _filled));
+            HasOutputFailed = false;
+        }
+
+        written?.Invoke(_chunk.AsSpan(0, _filled));
         _filled = 0;
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Machines;
 
@@ -10,14 +11,16 @@ namespace Wetware.Host.Machines;
 /// </summary>
 /// <param name="name">The name of the machine.</param>
 /// <param name="stored">Its last snapshot, which this object disposes of; null if it has none.</param>
-/// <param name="bytesMax">Bytes of later entries that it keeps. Beyond them, it can write no snapshot, so that the log keeps them.</param>
+/// <param name="bytesMax">Bytes of later entries that it keeps. Beyond them, only the log has them.</param>
 internal sealed class DormantMachine(string name, StoredMachine? stored, long bytesMax) : IMachineState
 {
     private StoredMachine? _stored = stored;
     private List<(LogIndex Index, ulong Time, byte[] Entry)>? _entries = [];
     private long _entryBytes;
 
-    public string Trouble { get; } = $"machine '{name}' is not registered on this node";
+    public MachineFault Fault { get; } = new(ConditionKind.MachineUnregistered, $"machine '{name}' is not registered on this node");
+
+    public bool CanCapture => _entries is not null;
 
     public long Bytes => (_stored?.Bytes.Length ?? 0) + _entryBytes;
 
@@ -26,12 +29,21 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         _entries?.Add((index, time, entry.ToArray()));
-        _entryBytes += _entries is null ? 0 : entry.Length;
+        _entryBytes += entry.Length;
         _entries = _entryBytes + ((long)Limits.JobBytes * _entries?.Count) > bytesMax ? null : _entries;
     }
 
     public IStateCapture Capture() =>
-        new Copy(_stored is null ? null : _stored with { Bytes = _stored.Bytes.Share() }, _entries?.ToArray(), Trouble);
+        new Copy(_stored is null ? null : _stored with { Bytes = _stored.Bytes.Share() }, _entries?.ToArray(), Fault.Message);
+
+    /// <summary>Passes its snapshot and its entries to a new runner. It must be able to capture.</summary>
+    public MachineRunner HandOver(Func<StoredMachine?, MachineRunner> create)
+    {
+        var runner = create(_stored);
+        _entries!.ForEach(one => runner.Append(one.Index, one.Time, one.Entry));
+        _stored = null;
+        return runner;
+    }
 
     public void Dispose()
     {

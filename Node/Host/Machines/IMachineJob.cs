@@ -5,8 +5,11 @@ namespace Wetware.Host.Machines;
 /// <summary>Work for the thread of a machine, between two of its entries.</summary>
 internal interface IMachineJob
 {
+    /// <summary>The liveness at which it stops waiting for its turn.</summary>
+    MachineLiveness FailsAt => MachineLiveness.Hung;
+
     void Run(MachineCore core);
 
-    /// <summary>Called when the machine has stopped. It has no effect on a job that has run.</summary>
+    /// <summary>Called when the machine has stopped, or does not get to it. It has no effect on a job that has run.</summary>
     void Fail(string reason);
 }

@@ -6,8 +6,11 @@ namespace Wetware.Host.Machines;
 /// <summary>Takes the committed entries of a machine of the application. Called by the loop, which it never makes wait.</summary>
 internal interface IMachineState : IDisposable
 {
-    /// <summary>Why this replica applies no entries; empty if it does. Safe for concurrent use.</summary>
-    string Trouble { get; }
+    /// <summary>Why this replica applies no entries; null if it does. Safe for concurrent use.</summary>
+    MachineFault? Fault { get; }
+
+    /// <summary>Whether <see cref="Capture"/> can replace the log. Otherwise, <see cref="MachineHistory"/> makes the snapshots.</summary>
+    bool CanCapture { get; }
 
     /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>
     long Bytes { get; }

@@ -17,4 +17,16 @@ internal static partial class Log
         "this node has a replica of machine '{Name}', but has not registered it; it only stores its data"
     )]
     public static partial void NotRegistered(ILogger logger, string name);
+
+    [LoggerMessage(3253, LogLevel.Error, "{Reason}. The last good snapshot and all later commands are kept")]
+    public static partial void SaveFailed(ILogger logger, string reason, Exception? failure);
+
+    [LoggerMessage(3254, LogLevel.Error, "machine '{Name}' hangs: its code has not returned, after entry {Index}")]
+    public static partial void Hung(ILogger logger, string name, ulong index);
+
+    [LoggerMessage(3255, LogLevel.Warning, "machine '{Name}' cannot read a command in entry {Index}, and has rejected it")]
+    public static partial void Unreadable(ILogger logger, string name, ulong index);
+
+    [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
+    public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
 }

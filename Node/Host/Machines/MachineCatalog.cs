@@ -8,5 +8,7 @@ namespace Wetware.Host.Machines;
 /// <param name="Logger">The logger of the node.</param>
 internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, ILogger Logger)
 {
-    public MachineRegistration? Find(string name) => Machines.FirstOrDefault(machine => machine.Name == name);
+    public MachineRegistration? Find(MachineNames names) => Find(names.Current) ?? Find(names.Former);
+
+    private MachineRegistration? Find(string? name) => Machines.FirstOrDefault(machine => machine.Name == name);
 }

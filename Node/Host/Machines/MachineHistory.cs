@@ -14,8 +14,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// Makes the snapshots of a replica that has stopped, whose state must not be saved: from its last snapshot and the entries after it.
-/// So it has backups, and can bring a new member up to date.
+/// Makes a snapshot without the machine's code: from its last snapshot and the entries after it. So a replica whose state must not be saved
+/// can still bring a new member up to date, and a backup has entries that a new build can replay.
 /// </summary>
 /// <param name="loop">The loop that owns the log.</param>
 /// <param name="log">The log.</param>

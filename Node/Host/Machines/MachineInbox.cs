@@ -14,6 +14,9 @@ internal sealed class MachineInbox
     /// <summary>What the items count towards <see cref="Limits.BacklogBytesMax"/>.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The <see cref="MachineWatchdog.Ticks"/> at which the first item arrived.</summary>
+    public long ArrivedAt { get; set; }
+
     public ReadOnlySpan<byte> this[Range entry] => _entries.WrittenSpan[entry];
 
     public void Add(LogIndex index, ulong time, ReadOnlySpan<byte> entry)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
 
@@ -13,222 +14,284 @@ namespace Wetware.Host.Machines;
 /// </summary>
 internal sealed class MachineRunner : IMachineState
 {
-    private readonly MachineRegistration _registration;
-    private readonly Action<MachineCore?> _observed;
+    private readonly Action<MachineRunner> _changed;
     private readonly ILogger _logger;
     private readonly KeyValuePair<string, object?> _tag;
+    private readonly MachineMailbox _mailbox;
+    private readonly Thread _thread;
+    private readonly CancellationTokenSource _ended = new();
 
-    // Guards the inboxes and changes of the trouble. The thread waits on it.
-    private readonly object _gate = new();
-    private MachineInbox _arriving = new();
-    private MachineInbox _running = new();
-    private volatile string _trouble = "";
-    private volatile bool _isBacklogged;
+    // Guards the progress, which is too large for one read.
+    private readonly Lock _gate = new();
+    private MachineProgress _progress;
+    private volatile MachineCore? _loaded;
+    private volatile SaveJob? _lastSave;
+    private volatile bool _isChecked;
+    private volatile bool _isOutvoted;
     private long _bytes;
-    private long _coreBytes;
+    private long _savedBytes;
 
     /// <param name="registration">The machine.</param>
     /// <param name="stored">The snapshot from which it starts, and which it disposes of; null for the initial state.</param>
-    /// <param name="observed">Called on the thread after some entries or jobs, and with null when the machine has failed.</param>
-    /// <param name="logger">Learns why it stops.</param>
-    public MachineRunner(MachineRegistration registration, StoredMachine? stored, Action<MachineCore?> observed, ILogger logger)
+    /// <param name="changed">Called after some entries or jobs, and when a fault begins.</param>
+    /// <param name="clock">Times the watchdog.</param>
+    /// <param name="logger">Learns of faults.</param>
+    public MachineRunner(
+        MachineRegistration registration,
+        StoredMachine? stored,
+        Action<MachineRunner> changed,
+        TimeProvider clock,
+        ILogger logger
+    )
     {
-        (_registration, _observed, _logger) = (registration, observed, logger);
-        (_tag, _bytes) = (new(Metrics.NameTag, registration.Name), stored?.Bytes.Length ?? 0);
+        Registration = registration;
+        _changed = changed;
+        _logger = logger;
+        _tag = new(Metrics.NameTag, registration.Name);
+        _bytes = stored?.PartBytes ?? 0;
+        _savedBytes = stored?.SavedBytes ?? 0;
+        Saver = new(registration, () => changed(this), logger, _ended.Token);
+        _mailbox = new(() => _loaded is { } core ? (core.Commands, Saver.Written) : null, Worsened, clock);
+        _thread = new(() => Run(stored)) { IsBackground = true, Name = "wetware-machine" };
         // A counter that appears with the value 1 shows no increase.
         Metrics.Stops.Add(0, _tag);
-        new Thread(() => Run(stored)) { IsBackground = true, Name = "wetware-machine" }.UnsafeStart();
     }
 
-    public int Version => _registration.Version;
+    public MachineRegistration Registration { get; }
 
-    public string Trouble => _trouble;
-
-    public long Bytes => Volatile.Read(ref _bytes);
-
-    public long BytesHeld => _trouble.Length > 0 ? 0 : Volatile.Read(ref _coreBytes) + _arriving.Bytes + _running.Bytes;
+    public MachineSaver Saver { get; }
 
     /// <summary>The requests that wait for replies.</summary>
     public ReplyWaiters Waiters { get; } = new();
 
-    /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
-    public bool IsBacklogged => _isBacklogged;
+    public MachineFault? Fault => _mailbox.Fault;
 
-    /// <summary>A machine that has stopped drops entries. <see cref="MachineHistory"/> finds them in the log.</summary>
-    public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
+    public MachineLiveness Liveness => _mailbox.Liveness;
+
+    /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
+    public bool IsBacklogged => _mailbox.IsBacklogged;
+
+    /// <summary>Whether it has read its snapshot.</summary>
+    public bool IsLoaded => _loaded is not null;
+
+    /// <summary>Null if the machine takes any bytes. Known once it <see cref="IsLoaded"/>.</summary>
+    public ICommandValidator? Validator { get; private set; }
+
+    /// <summary>Whether the checks after its start have ended: it has caught up, was compared with its peers, and has tried a snapshot.</summary>
+    public bool IsChecked
     {
-        lock (_gate)
+        get => _isChecked;
+        set => _isChecked = value;
+    }
+
+    /// <summary>Whether nothing casts doubt on its state. Only then does the state replace the log, which a rollback would need.</summary>
+    public bool IsTrusted => _isChecked && !_isOutvoted;
+
+    public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
+
+    /// <summary>The state of the machine after its last work.</summary>
+    public MachineProgress Latest
+    {
+        get
         {
-            if (_trouble.Length == 0)
+            lock (_gate)
             {
-                _arriving.Add(index, time, entry);
-                Signal();
+                return _progress;
             }
         }
     }
 
-    public IStateCapture Capture() => Post(new SaveJob(_registration.Name, CountSaved), bytes: 0);
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>The bytes of entries in its last snapshot.</summary>
+    public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
+
+    public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes : 0;
+
+    public void Start() => _thread.UnsafeStart();
+
+    /// <summary>A machine that has stopped drops entries. <see cref="MachineHistory"/> finds them in the log.</summary>
+    public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry) => _mailbox.Add(index, time, entry);
+
+    public IStateCapture Capture() => BeginSave();
+
+    /// <summary>Saves and loads the state without storing it. <see cref="Saver"/> has the result. Not while <see cref="CanCapture"/>.</summary>
+    public async Task TrySnapshotAsync()
+    {
+        var job = BeginSave();
+        Task trial = Task.Factory.StartNew(
+            () => job.Save(null),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Learns the size of its part of a snapshot.</summary>
-    public void CountSaved(long bytes) => Volatile.Write(ref _bytes, bytes);
+    public void CountStored(long bytes) => Volatile.Write(ref _bytes, bytes);
 
     /// <summary>Runs a function on the thread, after the entries so far.</summary>
     /// <param name="call">The function.</param>
     /// <param name="bytes">The memory that it holds while it waits.</param>
-    /// <exception cref="WetwareException">The machine has stopped.</exception>
+    /// <exception cref="WetwareException">The machine has stopped, or hangs.</exception>
     public Task<T> CallAsync<T>(Func<MachineCore, T> call, int bytes = 0) => Post(new CallJob<T>(call), bytes).Task;
 
-    /// <summary>Ends the thread after its current entry, without waiting for that.</summary>
-    public void Dispose() => Stop($"this replica of machine '{_registration.Name}' has ended");
-
-    private T Post<T>(T job, int bytes)
+    /// <summary>Queues a job that holds some memory.</summary>
+    public T Post<T>(T job, int bytes)
         where T : IMachineJob
     {
-        lock (_gate)
-        {
-            if (_trouble.Length > 0)
-            {
-                job.Fail(_trouble);
-                return job;
-            }
-
-            _arriving.Add(job, bytes);
-            Signal();
-            return job;
-        }
+        _mailbox.Add(job, bytes);
+        return job;
     }
 
-    private void Signal()
+    /// <summary>Ends the thread after its current entry, without waiting for that.</summary>
+    public void Dispose()
     {
-        _isBacklogged = _arriving.Bytes >= Limits.BacklogBytesMax;
-        if (_arriving.Items.Count == 1)
-        {
-            Monitor.Pulse(_gate);
-        }
+        _ = Stop(new(ConditionKind.MachineBehind, $"this replica of machine '{Registration.Name}' has ended"));
+        _mailbox.Dispose();
+    }
+
+    /// <summary>After <see cref="Dispose"/>, waits a moment until the instance is disposed of, unless its code is known to be stuck.</summary>
+    public void Join() => _thread.Join(Liveness >= MachineLiveness.Stalled ? TimeSpan.Zero : Limits.DisposalTimeout);
+
+    private SaveJob BeginSave() => Post(_lastSave = new(Saver, CountSaved), bytes: 0);
+
+    private void CountSaved(long bytes)
+    {
+        Volatile.Write(ref _savedBytes, bytes);
+        CountStored(bytes);
     }
 
     private void Run(StoredMachine? stored)
     {
+        MachineCore? core = null;
         try
         {
-            var core = Start(stored);
-            for (Report(core); Take(); Report(core))
+            using (stored?.Bytes)
             {
-                var (started, commands) = (Stopwatch.GetTimestamp(), core.Commands);
-                Work(core);
-                Metrics.Commands.Add((long)(core.Commands - commands), _tag);
-                Metrics.ApplyTime.Add(Stopwatch.GetElapsedTime(started).TotalSeconds, _tag);
+                core = new(Registration);
+                Validator = core.Machine as ICommandValidator;
+                Load(core, stored);
+            }
+
+            for (Report(core); _mailbox.Take() is { } batch; Report(core))
+            {
+                Work(core, batch);
             }
         }
         catch (Exception failure)
         {
             // Whatever the application throws, the node and its other groups continue.
-            var reason =
-                failure is MachineStoppedException
-                    ? failure.Message
-                    : $"machine '{_registration.Name}' has stopped: {failure.GetType().Name}: {failure.Message}";
-            if (Stop(reason))
+            Fail(failure);
+        }
+
+        // A copy that is being saved can share resources with the instance.
+        _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
+        _loaded = null;
+        if (MachineInstance.Dispose(core?.Machine) is { } thrown)
+        {
+            Log.DisposalFailed(_logger, Registration.Name, thrown);
+        }
+    }
+
+    private void Load(MachineCore core, StoredMachine? stored)
+    {
+        stored?.LoadInto(core);
+        foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
+        {
+            Apply(core, index, time, entry);
+        }
+    }
+
+    private void Work(MachineCore core, MachineInbox batch)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var commands = core.Commands;
+        for (var i = 0; i < batch.Items.Count && _mailbox.TryBegin(i); i++)
+        {
+            var (job, index, time, range) = batch.Items[i];
+            if (job is null)
             {
-                Log.Stopped(_logger, reason, failure is MachineStoppedException ? failure.InnerException : failure);
-                Metrics.Stops.Add(1, _tag);
-                _observed(null);
+                Apply(core, index, time, batch[range]);
             }
+            else
+            {
+                job.Run(core);
+            }
+        }
+
+        Metrics.Commands.Add((long)(core.Commands - commands), _tag);
+        Metrics.ApplyTime.Add(Stopwatch.GetElapsedTime(started).TotalSeconds, _tag);
+    }
+
+    private void Apply(MachineCore core, LogIndex index, ulong time, ReadOnlySpan<byte> entry)
+    {
+        var request = MachineRequest.Read(entry);
+        var version = core.Version;
+        var reply = core.Apply(index, time, entry);
+        _isOutvoted = core.Divergence is { IsOutvoted: true };
+        if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
+        {
+            Waiters.Answer(request, reply);
+        }
+
+        if (core.Version != version)
+        {
+            Log.Switched(_logger, Registration.Name, core.Version, index.Value);
+        }
+
+        if (core.Unreadable?.Last == index)
+        {
+            Log.Unreadable(_logger, Registration.Name, index.Value);
         }
     }
 
     private void Report(MachineCore core)
     {
-        Volatile.Write(ref _coreBytes, core.BytesHeld);
-        _observed(core);
-    }
-
-    private MachineCore Start(StoredMachine? stored)
-    {
-        using var bytes = stored?.Bytes;
-        using var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null;
-        var core = saved is null ? new MachineCore(_registration) : MachineCore.Load(_registration, saved);
-        foreach (var (index, time, entry) in stored?.ReadEntries() ?? [])
-        {
-            _ = core.Apply(index, time, entry);
-        }
-
-        return core;
-    }
-
-    /// <summary>Waits for work. Returns false if the machine has stopped.</summary>
-    private bool Take()
-    {
         lock (_gate)
         {
-            _running.Clear();
-            while (_arriving.Items.Count == 0 && _trouble.Length == 0)
-            {
-                Monitor.Wait(_gate);
-            }
-
-            (_running, _arriving, _isBacklogged) = (_arriving, _running, false);
-            return _trouble.Length == 0;
+            _progress = new(core);
         }
+
+        _loaded = core;
+        _changed(this);
     }
 
-    private void Work(MachineCore core)
+    private void Worsened(MachineLiveness liveness)
     {
-        for (var i = 0; i < _running.Items.Count && _trouble.Length == 0; i++)
+        if (liveness >= MachineLiveness.Stalled)
         {
-            var (job, index, time, range) = _running.Items[i];
-            if (job is not null)
-            {
-                job.Run(core);
-                continue;
-            }
+            Waiters.AbandonAll();
+        }
 
-            var (request, version) = (MachineRequest.Read(_running[range]), core.Version);
-            var reply = core.Apply(index, time, _running[range]);
-            if (request.Kind is MachineRequestKind.Execute or MachineRequestKind.OpenSession)
-            {
-                Waiters.Answer(request, reply);
-            }
-            else if (core.Version != version)
-            {
-                Log.Switched(_logger, _registration.Name, core.Version, index.Value);
-            }
+        if (liveness == MachineLiveness.Hung)
+        {
+            Log.Hung(_logger, Registration.Name, Latest.Applied.Value);
+        }
+
+        _changed(this);
+    }
+
+    private void Fail(Exception failure)
+    {
+        var stopped =
+            failure as MachineStoppedException
+            ?? new($"machine '{Registration.Name}' has stopped: {MachineText.Describe(failure)}", failure);
+        if (Stop(new(stopped.Kind, stopped.Message)))
+        {
+            Log.Stopped(_logger, stopped.Message, stopped.InnerException);
+            Metrics.Stops.Add(1, _tag);
+            _changed(this);
         }
     }
 
     /// <summary>Fails all that waits. Returns false if the machine had stopped before.</summary>
-    private bool Stop(string reason)
+    private bool Stop(MachineFault fault)
     {
-        lock (_gate)
-        {
-            if (_trouble.Length > 0)
-            {
-                return false;
-            }
-
-            (_trouble, _isBacklogged) = (reason, false);
-            foreach (var item in _running.Items.Concat(_arriving.Items))
-            {
-                item.Job?.Fail(reason);
-            }
-
-            Waiters.Close();
-            _arriving = new();
-            Monitor.Pulse(_gate);
-            return true;
-        }
-    }
-
-    private sealed class CallJob<T>(Func<MachineCore, T> call)
-        : TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously),
-            IMachineJob
-    {
-        public void Run(MachineCore core) => TrySetResult(call(core));
-
-        public void Fail(string reason)
-        {
-            // Its caller may have given up.
-            TrySetException(new WetwareException(FailureReason.Unavailable, reason));
-            _ = Task.Exception;
-        }
+        var wasRunning = _mailbox.Close(fault);
+        Waiters.Close();
+        _ = _ended.CancelAsync();
+        return wasRunning;
     }
 }

@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.Text;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Machines;
-using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Machines;
 
@@ -15,14 +13,15 @@ namespace Wetware.Host.Machines;
 internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 {
     private volatile IMachineState? _state;
-    private volatile Action<MachineCore?>? _observed;
+    private volatile Action<IMachineState>? _observed;
+    private MachineNames? _names;
 
     // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded.
     private LogIndex _first;
     private LogIndex _last;
 
     /// <summary>The name of the machine; empty if the group has none.</summary>
-    public string Name { get; private set; } = "";
+    public string Name => _names?.Current ?? "";
 
     /// <summary>Null if the group has no machine.</summary>
     public IMachineState? State => _state;
@@ -30,33 +29,32 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>The latest time of the machine's entries.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>Makes the snapshots after the machine has stopped; null for a group that does not run.</summary>
+    /// <summary>Makes the snapshots that do not save the machine's state; null for a group that does not run.</summary>
     public MachineHistory? History { get; set; }
 
-    /// <summary>Reports the core on its thread after it has worked, or null on any thread when the replica applies no entries.</summary>
-    public void Watch(Action<MachineCore?> observed)
+    /// <summary>Reports the state on any thread: at once, after its work, and when a fault begins.</summary>
+    public void Watch(Action<IMachineState> observed)
     {
         _observed = observed;
-        if (_state is { Trouble.Length: > 0 })
-        {
-            observed(null);
-        }
-
-        _ = (_state as MachineRunner)?.CallAsync(static _ => true);
+        Interlocked.MemoryBarrier();
+        Report(_state);
     }
 
     /// <summary>Takes a committed entry with a <see cref="MachineRequest"/>.</summary>
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
-        if (
-            _state is null
-            && MachineRequest.Read(entry).Kind == MachineRequestKind.Switch
-            && Encoding.UTF8.GetString(entry[MachineRequest.Bytes..]) is var name
-            && MachineLimits.IsName(name)
-        )
+        switch (MachineRequest.Read(entry).Kind)
         {
-            _first = index;
-            Start(name, null);
+            case MachineRequestKind.Switch when _state is null && MachineNames.Decode(entry[MachineRequest.Bytes..]) is { } names:
+                _first = index;
+                Start(names, null);
+                break;
+            case MachineRequestKind.Rename when _state is not null && MachineNames.Decode(entry[MachineRequest.Bytes..]) is { } names:
+                Rename(names);
+                break;
+            case MachineRequestKind.Remove:
+                Load(null);
+                break;
         }
 
         if (_state is { } state)
@@ -67,54 +65,93 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     }
 
     /// <summary>Adds the machine, if there is one, to a capture of the queue machine.</summary>
-    public IStateCapture Capture(IStateCapture queues) =>
-        _state switch
+    public IStateCapture Capture(IStateCapture queues, bool isBackup)
+    {
+        if (_state is not { } state)
         {
-            null => queues,
-            MachineRunner { Trouble.Length: > 0 } stopped when History is { } history => new Joined(
-                Name,
-                Clock,
-                history.Capture(_first, _last, stopped.CountSaved),
-                queues
-            ),
-            var state => new Joined(Name, Clock, state.Capture(), queues),
-        };
+            return queues;
+        }
+
+        var runner = state as MachineRunner;
+        var keepsEntries = !state.CanCapture || (isBackup && runner?.CarriedBytes <= Limits.CarriedBytesMax);
+        var machine =
+            keepsEntries && History is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
+        return new Joined(_names!, Clock, machine, queues);
+    }
 
     /// <summary>Replaces the state by that of a snapshot, which the machine's thread then reads.</summary>
     public void Load(StoredMachine? stored)
     {
-        Dispose();
-        (_state, Name, Clock, _first, _last) = (null, "", stored?.Clock ?? 0, default, default);
+        _state?.Dispose();
+        Clock = stored?.Clock ?? 0;
+        _first = _last = LogIndex.Zero;
         if (stored is not null)
         {
-            Start(stored.Name, stored);
-        }
-    }
-
-    public void Dispose() => _state?.Dispose();
-
-    private void Start(string name, StoredMachine? stored)
-    {
-        Name = name;
-        if (catalog?.Find(name) is { } registration)
-        {
-            _state = new MachineRunner(registration, stored, core => _observed?.Invoke(core), catalog.Logger);
+            Start(stored.Names, stored);
             return;
         }
 
-        _state = new DormantMachine(name, stored, catalog is null ? long.MaxValue : Limits.UnappliedBytesMax);
+        _state = null;
+        _names = null;
+    }
+
+    /// <summary>Waits a moment for the disposal of the application's instance, so it must not be called on the loop.</summary>
+    public void Dispose()
+    {
+        var state = Interlocked.Exchange(ref _state, null);
+        state?.Dispose();
+        (state as MachineRunner)?.Join();
+    }
+
+    private void Start(MachineNames names, StoredMachine? stored)
+    {
+        _names = names;
+        if (catalog?.Find(names) is { } registration)
+        {
+            Run(NewRunner(registration, stored));
+            return;
+        }
+
+        _state = new DormantMachine(Name, stored, catalog is null ? long.MaxValue : Limits.UnappliedBytesMax);
         if (catalog is not null)
         {
-            Log.NotRegistered(catalog.Logger, name);
-            _observed?.Invoke(null);
+            Log.NotRegistered(catalog.Logger, Name);
+            Report(_state);
         }
     }
 
-    private sealed class Joined(string name, ulong clock, IStateCapture machine, IStateCapture queues) : IStateCapture
+    /// <summary>A build that has only the new name meets the rename in its replay, and starts the machine there.</summary>
+    private void Rename(MachineNames names)
+    {
+        _names = names;
+        if (_state is DormantMachine { CanCapture: true } dormant && catalog?.Find(names) is { } registration)
+        {
+            Run(dormant.HandOver(stored => NewRunner(registration, stored)));
+        }
+    }
+
+    private MachineRunner NewRunner(MachineRegistration registration, StoredMachine? stored) =>
+        new(registration, stored, Report, TimeProvider.System, catalog!.Logger);
+
+    private void Run(MachineRunner runner)
+    {
+        _state = runner;
+        runner.Start();
+    }
+
+    private void Report(IMachineState? state)
+    {
+        if (state is not null && state == _state)
+        {
+            _observed?.Invoke(state);
+        }
+    }
+
+    private sealed class Joined(MachineNames names, ulong clock, IStateCapture machine, IStateCapture queues) : IStateCapture
     {
         public void WriteTo(IBufferWriter<byte> output)
         {
-            StoredMachine.WriteHead(output, name, clock);
+            StoredMachine.WriteHead(output, names, clock);
             machine.WriteTo(output);
             queues.WriteTo(output);
         }

@@ -57,12 +57,16 @@ internal sealed class ReplyWaiters
     }
 
     /// <summary>Ends all waits, also later ones, because the replica has stopped.</summary>
-    public void Close()
+    public void Close() => AbandonAll(closes: true);
+
+    /// <summary>Ends the current waits without replies, so that their callers ask another replica.</summary>
+    public void AbandonAll(bool closes = false)
     {
         ReplyWaiter[] ended;
         lock (_gate)
         {
-            (ended, _isClosed) = ([.. _waiters.Values], true);
+            ended = [.. _waiters.Values];
+            _isClosed |= closes;
             _waiters.Clear();
         }
 

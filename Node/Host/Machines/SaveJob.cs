@@ -1,7 +1,6 @@
 using System.Buffers;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Queue.Applications;
-using Wetware.Raft.Log;
 
 namespace Wetware.Host.Machines;
 
@@ -9,29 +8,43 @@ namespace Wetware.Host.Machines;
 /// A snapshot of a running machine. Its writer waits until the machine's thread has applied the entries before it. That thread then waits
 /// for the writer, unless the machine has captured a copy.
 /// </summary>
-/// <param name="name">The name of the machine.</param>
+/// <param name="saver">Writes and verifies it.</param>
 /// <param name="saved">Learns the size of the snapshot.</param>
-internal sealed class SaveJob(string name, Action<long> saved) : IMachineJob, IStateCapture
+internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachineJob, IStateCapture
 {
-    private readonly TaskCompletionSource<Action<Stream>> _reached = new();
+    private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long>> _reached = new();
     private readonly TaskCompletionSource _written = new();
+
+    /// <summary>Completes when the writer no longer uses the machine.</summary>
+    public Task Written => _written.Task;
 
     public void Run(MachineCore core)
     {
-        var isCopy = true;
+        if (core.Divergence is { IsOutvoted: true } divergence)
+        {
+            Fail($"a replica that differs from the others saves no state: {divergence.Finding}");
+        }
+
+        if (_reached.Task.IsCompleted)
+        {
+            return;
+        }
+
+        MachineSnapshot snapshot;
         try
         {
-            _reached.TrySetResult(core.Capture(out isCopy));
+            snapshot = core.Capture();
         }
         catch (Exception failure)
         {
             // The state is unchanged, and the log is complete without the snapshot.
-            Fail(Describe(failure));
+            Fail(saver.FailSave(failure).Message);
+            return;
         }
 
-        if (!isCopy)
+        if (_reached.TrySetResult(output => saver.Save(core.Machine, snapshot, output, Dispose)) && !snapshot.IsCopy)
         {
-            _written.Task.Wait();
+            Written.Wait();
         }
     }
 
@@ -39,26 +52,24 @@ internal sealed class SaveJob(string name, Action<long> saved) : IMachineJob, IS
 
     public void WriteTo(IBufferWriter<byte> output)
     {
+        saved(Save(output));
+        StoredMachine.WriteEntries(output, []);
+    }
+
+    /// <summary>Blocks until the state is saved and verified, and returns its size.</summary>
+    /// <param name="output">Receives it; null for a trial.</param>
+    /// <exception cref="IOException">The snapshot must not be used.</exception>
+    public long Save(IBufferWriter<byte>? output)
+    {
         try
         {
-            using var section = new ChunkWriter(output);
-            _reached.Task.Result(section);
-            section.End();
-            saved(section.Length);
-        }
-        catch (Exception failure) when (failure is not (IOException or LogException))
-        {
-            throw new IOException(Describe(failure), failure);
+            return _reached.Task.Result(output);
         }
         finally
         {
             Dispose();
         }
-
-        StoredMachine.WriteEntries(output, []);
     }
 
     public void Dispose() => _written.TrySetResult();
-
-    private string Describe(Exception failure) => $"machine '{name}' cannot save its state: {failure.GetType().Name}: {failure.Message}";
 }

@@ -4,20 +4,22 @@ using System.Text;
 using Wetware.Core;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Machines;
 
 /// <summary>
 /// The part of a group's snapshot that belongs to a machine of the application. It precedes the state of the queue machine: "WWM1", the
-/// clock, the name after its length, and two sections. The first is what the machine has saved, and is empty before its first snapshot. The
-/// second has the entries after that. Only a replica that has stopped or lacks the code writes some: so it still has backups.
+/// clock, the name after its length, and two sections. With "WWM2", the former name follows the name in the same way. The first section is
+/// what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see <see cref="MachineHistory"/>.
 /// </summary>
-/// <param name="Name">The name of the machine.</param>
+/// <param name="Names">The names of the machine.</param>
 /// <param name="Clock">The latest time of its entries.</param>
 /// <param name="Bytes">The snapshot. Its reader must dispose of it.</param>
 /// <param name="SavedAt">The start of the first section.</param>
 /// <param name="EntriesAt">The start of the second one.</param>
-internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes Bytes, long SavedAt, long EntriesAt)
+/// <param name="PartBytes">The size of the whole part.</param>
+internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStoredBytes Bytes, long SavedAt, long EntriesAt, long PartBytes)
 {
     private const int HeadBytes = 13;
     private const int EntryHeadBytes = 20;
@@ -27,16 +29,22 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
 
     private static ReadOnlySpan<byte> Magic => "WWM1"u8;
 
+    private static ReadOnlySpan<byte> RenamedMagic => "WWM2"u8;
+
     /// <summary>Splits a snapshot. Returns null if it has no machine.</summary>
     /// <param name="snapshot">Disposed of when both parts are.</param>
     /// <param name="rest">The state of the queue machine.</param>
     /// <exception cref="InvalidDataException">The part is damaged.</exception>
     public static StoredMachine? Cut(IStoredBytes snapshot, out IStoredBytes rest)
     {
-        Span<byte> head = stackalloc byte[(int)Math.Min(snapshot.Length, HeadBytes + MachineLimits.NameBytesMax)];
+        Span<byte> head = stackalloc byte[(int)Math.Min(snapshot.Length, HeadBytes + (2 * MachineLimits.NameBytesMax) + 1)];
         rest = snapshot;
         // Damage is for the queue machine to judge, which may do without the payloads that follow its own first bytes.
-        if (head.Length < HeadBytes || !snapshot.TryReadUnverified(0, head[..Magic.Length]) || !head.StartsWith(Magic))
+        if (
+            head.Length < HeadBytes
+            || !snapshot.TryReadUnverified(0, head[..Magic.Length])
+            || !(head.StartsWith(Magic) || head.StartsWith(RenamedMagic))
+        )
         {
             return null;
         }
@@ -44,13 +52,14 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
         try
         {
             snapshot.Read(0, head);
-            var savedAt = HeadBytes + head[HeadBytes - 1];
+            var savedAt = HeadBytes - 1;
+            var names = new MachineNames(ReadName(head, ref savedAt), head.StartsWith(Magic) ? null : ReadName(head, ref savedAt));
             var entriesAt = ChunkReader.Skip(snapshot, savedAt);
             var end = ChunkReader.Skip(snapshot, entriesAt);
             var shared = new SharedStoredBytes(snapshot);
             rest = new StoredTail(shared.Share(), end);
             var clock = BinaryPrimitives.ReadUInt64LittleEndian(head[Magic.Length..]);
-            return new(Encoding.UTF8.GetString(head[HeadBytes..savedAt]), clock, shared, savedAt, entriesAt);
+            return new(names, clock, shared, savedAt, entriesAt, end);
         }
         catch (IOException failure)
         {
@@ -58,14 +67,15 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
         }
     }
 
-    public static void WriteHead(IBufferWriter<byte> output, string name, ulong clock)
+    public static void WriteHead(IBufferWriter<byte> output, MachineNames names, ulong clock)
     {
-        Span<byte> head = stackalloc byte[HeadBytes];
-        Magic.CopyTo(head);
-        BinaryPrimitives.WriteUInt64LittleEndian(head[Magic.Length..], clock);
-        head[^1] = (byte)name.Length;
-        output.Write(head);
-        output.Write(Encoding.ASCII.GetBytes(name));
+        output.Write(names.Former is null ? Magic : RenamedMagic);
+        BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), clock);
+        output.Advance(sizeof(ulong));
+        foreach (var name in new[] { names.Current, names.Former }.OfType<string>())
+        {
+            output.Write<byte>([(byte)name.Length, .. Encoding.ASCII.GetBytes(name)]);
+        }
     }
 
     /// <summary>Writes both sections without the machine's code, and returns their size.</summary>
@@ -98,7 +108,16 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
         return section.Length;
     }
 
-    public Stream OpenSaved() => new ChunkReader(Bytes, SavedAt);
+    /// <summary>Gives the saved state, if there is one, to a new core.</summary>
+    /// <exception cref="MachineStoppedException">Its build cannot load it.</exception>
+    public void LoadInto(MachineCore core)
+    {
+        if (SavedBytes > 0)
+        {
+            using var saved = OpenSaved();
+            core.Restore(saved);
+        }
+    }
 
     /// <exception cref="IOException">They are truncated or damaged.</exception>
     public IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> ReadEntries()
@@ -115,4 +134,18 @@ internal sealed record StoredMachine(string Name, ulong Clock, SharedStoredBytes
             );
         }
     }
+
+    private static string ReadName(ReadOnlySpan<byte> head, ref int at)
+    {
+        if (at >= head.Length || head[at] >= head.Length - at)
+        {
+            throw new InvalidDataException("the snapshot of a machine is truncated");
+        }
+
+        var name = head.Slice(at + 1, head[at]);
+        at += 1 + name.Length;
+        return Encoding.UTF8.GetString(name);
+    }
+
+    private ChunkReader OpenSaved() => new(Bytes, SavedAt);
 }

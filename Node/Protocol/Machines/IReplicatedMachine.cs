@@ -47,6 +47,9 @@ public interface IReplicatedMachine
     /// <param name="former">The version until then; 0 before the first command of the machine.</param>
     void OnVersion(MachineContext context, int former) { }
 
-    /// <summary>Returns a hash of the state, with which replicas are compared every few seconds; null for no comparison.</summary>
+    /// <summary>
+    /// Returns a hash of the state, with which replicas are compared and snapshots verified; null for none. At one version of the group, it
+    /// must be the same in every process and build.
+    /// </summary>
     ulong? Digest() => null;
 }

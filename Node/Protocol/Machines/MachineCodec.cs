@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Protocol.Machines;
@@ -9,6 +10,7 @@ internal static class MachineCodec
     public static void Write(MachineService.Machine.Builder wire, MachineInfo machine)
     {
         wire.SetName(machine.Name);
+        wire.SetFormerName(machine.FormerName ?? "");
         (wire.Group, wire.Version) = (machine.Group.Value, (uint)machine.Version);
         var replicas = wire.InitReplicas(machine.Replicas.Count);
         for (var i = 0; i < machine.Replicas.Count; i++)
@@ -22,6 +24,8 @@ internal static class MachineCodec
         (wire.Node, wire.IsLeader, wire.Version) = (replica.Node.Value, replica.IsLeader, (uint)replica.Version);
         (wire.Applied, wire.Commands, wire.Bytes) = (replica.Applied.Value, replica.Commands, (ulong)replica.Bytes);
         wire.SetTrouble(replica.Trouble);
+        wire.Condition = (ushort)(replica.Condition ?? 0);
+        wire.Severity = (byte)replica.Severity;
     }
 
     public static MachineInfo Read(MachineService.Machine.Reader wire)
@@ -32,7 +36,10 @@ internal static class MachineCodec
             replicas.Add(Read(replica));
         }
 
-        return new(wire.Name.ToString(), new GroupId(wire.Group), (int)wire.Version, replicas);
+        return new(wire.Name.ToString(), new GroupId(wire.Group), (int)wire.Version, replicas)
+        {
+            FormerName = wire.FormerName.ToString() is { Length: > 0 } former ? former : null,
+        };
     }
 
     public static MachineReplicaInfo Read(MachineService.Replica.Reader wire) =>
@@ -44,5 +51,10 @@ internal static class MachineCodec
             Commands = wire.Commands,
             Bytes = (long)wire.Bytes,
             Trouble = wire.Trouble.ToString(),
+            Condition = wire.Condition != 0 || HasOnlyText(wire) ? (ConditionKind)wire.Condition : null,
+            Severity = HasOnlyText(wire) ? ConditionSeverity.Error : (ConditionSeverity)wire.Severity,
         };
+
+    /// <summary>Releases up to 0.3.3 send no kind.</summary>
+    private static bool HasOnlyText(MachineService.Replica.Reader wire) => wire.Condition == 0 && !wire.Trouble.Utf8.IsEmpty;
 }

@@ -21,6 +21,12 @@ public abstract class MachineContext
     /// <summary>The version of the group. A newer build must behave like this version until the group switches.</summary>
     public abstract int Version { get; }
 
+    /// <summary>The version in which the client has written the command; by default 1. It is never above <see cref="Version"/>.</summary>
+    public virtual int CommandVersion => 1;
+
+    /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command, so that no build may skip it.</summary>
+    internal virtual bool IsValidated => false;
+
     /// <summary>Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.</summary>
     /// <exception cref="ArgumentException">The name is empty, not valid text, or over <see cref="MachineLimits.NameBytesMax"/>.</exception>
     public abstract void SetTimer(string name, DateTimeOffset time);
@@ -34,4 +40,8 @@ public abstract class MachineContext
 
     /// <summary>Fails the call of the client instead of replying. It undoes nothing, so reject a command before it has an effect.</summary>
     public abstract void Reject(string reason);
+
+    /// <summary>Rejects a command that this build cannot read, and of which the log does not say whether another build could.</summary>
+    /// <remarks>Replies are replicated state, and the text of an exception may differ between builds.</remarks>
+    internal virtual void RejectUnreadable() => Reject("its serializer cannot read it");
 }

@@ -7,4 +7,8 @@ namespace Wetware.Protocol.Machines;
 /// <param name="Group">Its placement group.</param>
 /// <param name="Version">The version that the group has switched to; 0 until the machine has started.</param>
 /// <param name="Replicas">The members of the group.</param>
-public sealed record MachineInfo(string Name, GroupId Group, int Version, IReadOnlyList<MachineReplicaInfo> Replicas);
+public sealed record MachineInfo(string Name, GroupId Group, int Version, IReadOnlyList<MachineReplicaInfo> Replicas)
+{
+    /// <summary>Its name before the last rename, which works until it is removed; null if there is none.</summary>
+    public string? FormerName { get; init; }
+}

@@ -20,6 +20,15 @@ public static class MachineLimits
     /// <summary>Bytes of published messages that wait for their queues. From there on, commands are refused.</summary>
     public const long UnpublishedBytesMax = 64L << 20;
 
+    /// <summary>Characters of an idempotency key.</summary>
+    public const int IdempotencyKeyCharsMax = 255;
+
+    /// <summary>Bytes of idempotency keys with their replies. From there on, commands with a new key are refused until some expire.</summary>
+    public const long IdempotencyBytesMax = 256L << 20;
+
+    /// <summary>Commands in a batch, so that its first caller does not wait long for the last. Further ones must be sent again.</summary>
+    internal const int BatchCommandsMax = 2_048;
+
     /// <summary>Timers that one entry fires. The others wait for the next entries, so that commands pass between them.</summary>
     internal const int TimersPerEntryMax = 1_024;
 

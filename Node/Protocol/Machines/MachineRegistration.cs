@@ -4,7 +4,10 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>A state machine that a node can host.</summary>
 /// <param name="Name">Its name in the cluster and in policies: letters, digits and <c>-_./</c>.</param>
-/// <param name="Create">Makes a new instance with the initial state, for each start of a replica and each snapshot that it loads.</param>
+/// <param name="Create">
+/// Makes a new instance with the initial state: for each start of a replica, and for each snapshot that it loads or verifies. A disposable
+/// instance is disposed of after its use.
+/// </param>
 public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> Create)
 {
     /// <summary>The highest version that this build has, from 1. The group switches to it once all its members have it.</summary>
@@ -12,6 +15,21 @@ public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> C
 
     /// <summary>The number of replicas that its group gets if enough nodes register it: 3 or 5. The first registration decides.</summary>
     public int Replicas { get; init; } = 3;
+
+    /// <summary>
+    /// Whether the switch to <see cref="Version"/> waits for <c>MachineClient.UpgradeAsync</c> or <c>ww machine upgrade</c>. Until then, a
+    /// finished deployment can be rolled back.
+    /// </summary>
+    public bool HoldUpgrade { get; init; }
+
+    /// <summary>How long the machine remembers an idempotency key: from a second to a year.</summary>
+    public TimeSpan IdempotencyKeyLifetime { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>
+    /// The size up to which each snapshot is loaded into a second instance before it replaces the log. A larger one is stored unverified,
+    /// with a warning. 0 turns the verification and the warning off.
+    /// </summary>
+    public long VerifiedSnapshotBytesMax { get; init; } = 1L << 30;
 
     /// <summary>Checks the machines of a node.</summary>
     /// <exception cref="WetwareOptionsException">One is invalid, or two have the same name.</exception>
@@ -27,6 +45,9 @@ public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> C
                 _ when !MachineLimits.IsName(machine.Name) => MachineLimits.NameRule,
                 { Version: < 1 } => $"machine '{machine.Name}' has version {machine.Version}, but versions start at 1",
                 { Replicas: not (3 or 5) } => $"machine '{machine.Name}' can have 3 or 5 replicas, not {machine.Replicas}",
+                { IdempotencyKeyLifetime: { TotalSeconds: < 1 } or { TotalDays: > 366 } } =>
+                    $"the IdempotencyKeyLifetime of machine '{machine.Name}' must be from a second to a year",
+                { VerifiedSnapshotBytesMax: < 0 } => $"the VerifiedSnapshotBytesMax of machine '{machine.Name}' is negative",
                 _ when !names.Add(machine.Name) => $"machine '{machine.Name}' is registered twice",
                 _ => null,
             };

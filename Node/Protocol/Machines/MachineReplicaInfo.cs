@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Protocol.Machines;
 
@@ -21,6 +22,24 @@ public sealed record MachineReplicaInfo(NodeId Node)
     /// <summary>The size of its last snapshot.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Why it has stopped, differs from the leader, or does not answer; empty if all is well.</summary>
+    /// <summary>Why it has stopped, is behind, differs from the others, or does not answer; empty if all is well.</summary>
     public string Trouble { get; init; } = "";
+
+    /// <summary>The kind of its worst condition; null if it has none.</summary>
+    public ConditionKind? Condition { get; init; }
+
+    /// <summary>The severity of that condition.</summary>
+    public ConditionSeverity Severity { get; init; }
+
+    /// <summary>Whether it runs the machine, and has passed the checks after its start.</summary>
+    internal bool IsSound => Version > 0 && Severity < ConditionSeverity.Error;
+
+    /// <summary>Adds its worst condition, if it has one.</summary>
+    internal MachineReplicaInfo With(HealthCondition? worst) =>
+        this with
+        {
+            Condition = worst?.Kind,
+            Severity = worst?.Severity ?? ConditionSeverity.Info,
+            Trouble = worst is { Severity: > ConditionSeverity.Info } ? worst.Message : "",
+        };
 }

@@ -19,6 +19,9 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     /// <summary>Bytes before each command in a body, and each result in a reply: its status and its length.</summary>
     public const int ItemBytes = 5;
 
+    /// <summary>Whether the body has commands.</summary>
+    internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
+
     /// <summary>Whether some bytes start with such a header.</summary>
     public static bool IsIn(ReadOnlySpan<byte> bytes) => bytes.Length >= Bytes && bytes.StartsWith("WWM"u8);
 

@@ -12,7 +12,7 @@ public enum MachineRequestKind
     /// <summary>Applies the commands in the body, once for the number in the session. The reply has a result for each that was applied.</summary>
     Execute = 2,
 
-    /// <summary>Starts the machine whose name is the body, or switches it to a higher version: the number.</summary>
+    /// <summary>Starts the machine whose name is the body, or switches it to a higher version: the number. The account is the cluster level.</summary>
     Switch = 3,
 
     /// <summary>Says that the published messages before the number have been passed on.</summary>
@@ -26,4 +26,28 @@ public enum MachineRequestKind
 
     /// <summary>Asks a replica for its state. It is no log entry.</summary>
     Status = 7,
+
+    /// <summary>Like <see cref="Execute"/>, for commands with a version or an idempotency key. It enters the log as <see cref="Admitted"/>.</summary>
+    ExecuteTagged = 8,
+
+    /// <summary>Like <see cref="Execute"/>, with what a replica has decided about each command before it proposed them.</summary>
+    Admitted = 9,
+
+    /// <summary>Makes each replica note its checksum and its digest. The number is that of the voters.</summary>
+    Checkpoint = 10,
+
+    /// <summary>What a voter has noted at a checkpoint. The session is the index of that, and the number is the voter.</summary>
+    Report = 11,
+
+    /// <summary>Makes the replicas forget their differences so far.</summary>
+    Accept = 12,
+
+    /// <summary>Gives the machine the names in the body: the current one, and optionally a space and the former one.</summary>
+    Rename = 13,
+
+    /// <summary>Deletes the machine.</summary>
+    Remove = 14,
+
+    /// <summary>Asks a replica which commands of the request in the body it can read. It is no log entry.</summary>
+    Validate = 15,
 }

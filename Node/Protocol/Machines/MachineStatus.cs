@@ -26,4 +26,13 @@ public enum MachineStatus
 
     /// <summary>The reply or answer exceeds its limit, and is left out. A command has taken effect.</summary>
     TooLarge = 7,
+
+    /// <summary>The command needs a version that the group has not switched to, and had no effect.</summary>
+    VersionTooNew = 8,
+
+    /// <summary>The idempotency key belongs to another command. This one had no effect.</summary>
+    KeyReused = 9,
+
+    /// <summary>The machine has no room for another idempotency key. The command had no effect.</summary>
+    KeysFull = 10,
 }

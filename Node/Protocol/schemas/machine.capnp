@@ -11,8 +11,13 @@ interface MachineService {
   #   Kind 2 executes commands, once for a number of a session. Each command, and each result in the reply, follows a status byte and a
   #     length of four bytes. Commands without a result were not applied, and can be sent again with a higher number.
   #   Kind 6 is a query, which follows the header. With `stale`, a replica answers from what it has.
+  #   Kind 8 is like kind 2. A command with status 1 starts with a tag of 28 bytes: its version in four, four that are ignored, the first
+  #     16 of the SHA-256 of its idempotency key or zeros, and four that are ignored.
 
   list @1 () -> (machines :List(Machine));
+
+  change @2 (kind :UInt8, name :Text, newName :Text) -> ();
+  # Kind 0 switches a machine to its newest version, 1 renames it, 2 removes it, and 3 accepts the differences between its replicas.
 
   struct Machine {
     name @0 :Text;
@@ -21,6 +26,7 @@ interface MachineService {
     # 0 until the machine has started.
 
     replicas @3 :List(Replica);
+    formerName @4 :Text;
   }
 
   struct Replica {
@@ -33,5 +39,8 @@ interface MachineService {
     commands @4 :UInt64;
     bytes @5 :UInt64;
     trouble @6 :Text;
+    condition @7 :UInt16;
+    severity @8 :UInt8;
+    # Numbers of `ConditionKind` and `ConditionSeverity`, for its worst condition; 0 for none. `trouble` is the message of a warning or worse.
   }
 }

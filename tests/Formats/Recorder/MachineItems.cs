@@ -7,30 +7,66 @@ using static Wetware.Formats.ItemText;
 namespace Wetware.Formats;
 
 /// <summary>A state machine that joins its commands, with a timer and a published message for each.</summary>
-internal sealed class MachineItems : IReplicatedMachine
+internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 {
     private const string Name = "fixture";
 
     private string _text = "";
 
-    public static MachineRegistration Registration { get; } = new(Name, static () => new MachineItems());
+    public static MachineRegistration Registration { get; } =
+        new(Name, static () => new MachineItems()) { IdempotencyKeyLifetime = TimeSpan.FromDays(365) };
 
     /// <summary>Executes a command, and waits until its message has arrived.</summary>
     public static async Task WriteAsync(WetwareSession session, string prefix, CancellationToken limit)
     {
         var queue = await session.Queues.OpenAsync($"{prefix}/published", default, limit);
-        await session.Machines.Get(Name).ExecuteAsync(Encoding.UTF8.GetBytes(prefix), limit);
+        await session.Machines.Get(Name).ExecuteAsync(Encoding.UTF8.GetBytes(prefix), idempotencyKey: prefix, limit);
         await queue.FollowAsync(cancellationToken: limit).FirstAsync(limit);
     }
 
+    /// <summary>Renames the machine, and makes its next backup save the state instead of carrying the entries over.</summary>
+    public static async Task PrepareSnapshotAsync(WetwareSession session, CancellationToken limit)
+    {
+        await session.Machines.RenameAsync(Name, "renamed", limit);
+        for (var i = 0; i < 17; i++)
+        {
+            await session.Machines.Get(Name).ExecuteAsync(new byte[MachineLimits.CommandBytesMax], limit);
+        }
+
+        using var backup = await session.OpenBackupAsync(cancellationToken: limit);
+        await backup.FinishAsync(limit);
+    }
+
     /// <summary>The state, and which timers it still has. Empty for a cluster without machines.</summary>
-    public static async Task<List<string>> ListAsync(WetwareSession session, CancellationToken limit) =>
-        (await session.Machines.ListAsync(limit)).Count > 0
-            ? [$"machine {Encoding.UTF8.GetString(await session.Machines.Get(Name).ExecuteAsync([], limit))}"]
-            : [];
+    public static async Task<List<string>> ListAsync(WetwareSession session, CancellationToken limit)
+    {
+        if (await session.Machines.ListAsync(limit) is not [var machine])
+        {
+            return [];
+        }
+
+        List<string> lines = [];
+        if (machine.FormerName is { } former)
+        {
+            // Its key is stored, so this repeat adds nothing to the text.
+            await session.Machines.Get(Name).ExecuteAsync("snapshot"u8, idempotencyKey: "snapshot", limit);
+            lines.Add($"machine {machine.Name} was {former}");
+        }
+
+        return [.. lines, $"machine {Encoding.UTF8.GetString(await session.Machines.Get(Name).ExecuteAsync([], limit))}"];
+    }
+
+    public int Validate(ReadOnlySpan<byte> command, int version) => version;
+
+    public ulong? Digest() => (ulong)_text.Length;
 
     public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
+        if (command is [0, ..])
+        {
+            return;
+        }
+
         var word = Encoding.UTF8.GetString(command);
         if (word.Length == 0)
         {

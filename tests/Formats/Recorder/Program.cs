@@ -16,6 +16,7 @@ using (new FixtureSite())
     await node.WhenReadyAsync(limit);
     // The machine founds the second group, which the queues then share.
     await MachineItems.WriteAsync(node.Session, "snapshot", limit);
+    await MachineItems.PrepareSnapshotAsync(node.Session, limit);
     var first = new Workload(node.Session, "snapshot", limit);
     await first.WriteLargeAsync();
     await first.WriteAsync();

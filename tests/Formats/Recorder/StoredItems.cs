@@ -169,12 +169,19 @@ internal static class StoredItems
         {
             var head = new byte[Math.Min(13, snapshot.Reference.Bytes - at)];
             snapshot.Read(at, head);
-            if (!head.AsSpan().StartsWith("WWM1"u8))
+            var hasFormerName = head.AsSpan().StartsWith("WWM2"u8);
+            if (!hasFormerName && !head.AsSpan().StartsWith("WWM1"u8))
             {
                 return at;
             }
 
             at += head.Length + head[^1];
+            if (hasFormerName)
+            {
+                snapshot.Read(at, head.AsSpan(0, 1));
+                at += 1 + head[0];
+            }
+
             for (var sections = 2; sections > 0; at += sizeof(int) + BitConverter.ToInt32(head))
             {
                 snapshot.Read(at, head.AsSpan(0, sizeof(int)));

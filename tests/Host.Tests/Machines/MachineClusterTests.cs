@@ -52,7 +52,7 @@ public sealed class MachineClusterTests : IAsyncDisposable
             // The build with version 2 still behaves like version 1.
             Assert.Equal(added.ToString(CultureInfo.InvariantCulture), await _cluster[(node + 1) % 3].Session.SumAsync());
             Assert.Equal(1, (await client.Session.UntilAsync(static _ => true)).Version);
-            await _cluster.StartAsync(node, _cluster.Options(node).Hosting(node == 2 ? Drifting : Sound, version: 2));
+            await _cluster.StartAsync(node, _cluster.Options(node).Hosting(Sound, version: 2));
             await client.Session.UntilAsync(static machine => IsWhole(machine, 3));
         }
 
@@ -60,12 +60,12 @@ public sealed class MachineClusterTests : IAsyncDisposable
         Assert.Equal("302", await _cluster[2].Session.DoAsync("add 1"));
         Assert.Equal(published, await client.Session.MessagesAsync("events", published.Count));
 
-        // A comparison can be lost with a leader, but the next command causes another.
-        await client.Session.UntilAsync(machine =>
-        {
-            _ = client.Session.DoAsync("add 0").ContinueWith(static call => call.Exception, TaskScheduler.Default);
-            return machine.Replicas.Any(static replica => replica.Trouble.StartsWith("digest mismatch", StringComparison.Ordinal));
-        });
+        // Which check finds another digest depends on whether its snapshot has the state, or only entries.
+        await _cluster.StopAsync(2);
+        await _cluster.StartAsync(2, _cluster.Options(2).Hosting(Drifting, version: 2));
+        await client.Session.UntilAsync(static machine =>
+            machine.Replicas.Any(static one => one.Trouble.Contains("digest", StringComparison.Ordinal))
+        );
         Assert.Equal("302", await _cluster[2].Session.SumAsync());
     }
 

@@ -17,6 +17,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         WetwareOptions.Default with
         {
             RaftTick = TimeSpan.FromMilliseconds(20),
+            SnapshotEntries = 100,
             MemoryBudgetBytes = MemoryBudget.BytesMin,
         }
     );
@@ -118,7 +119,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         var file = _cluster.Data(0) + ".backup";
         await StartAsync(Options.Hosting(static () => new ScriptedMachine { Throws = true }));
         await Session.DoAsync("add 1");
-        await Session.BackUpAsync(file);
+        await _cluster[0].SaveAsync();
         await Session.DoAsync("add 10");
         for (var i = 0; i < 3; i++)
         {

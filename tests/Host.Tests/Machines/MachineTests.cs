@@ -14,7 +14,13 @@ namespace Wetware.Host.Tests.Machines;
 /// <summary>A state machine of the application on one node.</summary>
 public sealed class MachineTests : IAsyncDisposable
 {
-    private readonly RestartedCluster _cluster = new(WetwareOptions.Default with { RaftTick = TimeSpan.FromMilliseconds(20) });
+    private readonly RestartedCluster _cluster = new(
+        WetwareOptions.Default with
+        {
+            RaftTick = TimeSpan.FromMilliseconds(20),
+            SnapshotEntries = 100,
+        }
+    );
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -119,7 +125,9 @@ public sealed class MachineTests : IAsyncDisposable
         await slow;
 
         await FailsAsync(FailureReason.OutcomeUnknown, "InvalidOperationException: poisoned", () => Session.DoAsync("poison"));
-        var stopped = await Session.UntilAsync(static machine => machine.Replicas[0].Trouble.Length > 0);
+        var stopped = await Session.UntilAsync(static machine =>
+            machine.Replicas[0].Condition == Protocol.Health.ConditionKind.MachineStopped
+        );
         Assert.Matches("^machine 'sum' has stopped at entry [0-9]+: ", stopped.Replicas[0].Trouble);
         Assert.Contains(stopped.Replicas[0].Trouble, _cluster[0].Note, StringComparison.Ordinal);
         await FailsAsync(FailureReason.Unavailable, "has stopped at entry", () => Session.DoAsync("add 100"));
@@ -147,16 +155,17 @@ public sealed class MachineTests : IAsyncDisposable
                 }
             )
         );
+        await Session.UntilAsync(static machine => machine.Replicas is [{ Version: > 0, Condition: null }]);
         await Session.DoAsync("pad 700000");
         await Session.DoAsync("add 1");
 
         // A machine that captures a copy applies commands while that is saved.
         applied.Reset();
-        var backup = Session.BackUpAsync(BackupFile);
+        var saved = _cluster[0].SaveAsync();
         await saving.WaitAsync(Limit);
         await Session.DoAsync("add 10");
         applied.Set();
-        await backup;
+        await saved;
         await Session.DoAsync("publish events once");
         await Session.MessagesAsync("events", 1);
 

@@ -43,6 +43,9 @@ internal sealed class ScriptedMachine : IReplicatedMachine
             case ["timer", var name]:
                 context.SetTimer(name, context.Time.AddMilliseconds(50));
                 break;
+            case ["later"]:
+                context.SetTimer($"+{context.CommandNumber}", context.Time.AddMinutes(30));
+                break;
             case ["poison"]:
                 _sum += Throws ? throw new InvalidOperationException("poisoned") : 1_000;
                 break;
@@ -57,7 +60,16 @@ internal sealed class ScriptedMachine : IReplicatedMachine
         Query([], reply);
     }
 
-    public void OnTimer(MachineContext context, string timer) => context.Publish("timers", Encoding.UTF8.GetBytes(timer));
+    public void OnTimer(MachineContext context, string timer)
+    {
+        if (timer.StartsWith('+'))
+        {
+            _sum++;
+            return;
+        }
+
+        context.Publish("timers", Encoding.UTF8.GetBytes(timer));
+    }
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) =>
         Encoding.UTF8.GetBytes(

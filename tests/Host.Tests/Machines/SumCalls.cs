@@ -64,6 +64,26 @@ internal static class SumCalls
             .ToListAsync(Limit);
     }
 
+    /// <summary>Waits for the checks of a single node, and lets it save its state. A backup would keep the entries instead.</summary>
+    public static async Task SaveAsync(this WetwareNode node)
+    {
+        await node.Session.UntilAsync(static machine => machine.Replicas is [{ Version: > 0, Condition: null }]);
+        for (var i = 0L; i < (long)node.Options.SnapshotEntries + 20; i++)
+        {
+            await node.Session.DoAsync("add 0");
+        }
+
+        await node.UntilSnapshotAsync();
+    }
+
+    /// <summary>Waits for the first snapshot that the length of the machine's log causes.</summary>
+    public static Task UntilSnapshotAsync(this WetwareNode node) =>
+        Eventually.TrueAsync(() =>
+            node.Consensus.Loop.CallAsync(new(2), () =>
+                node.Consensus.StoredLog.Group(new(2)).LatestSnapshot?.Metadata.Index.Value >= (ulong)node.Options.SnapshotEntries
+            )
+        );
+
     public static async Task BackUpAsync(this WetwareSession session, string path)
     {
         using var backup = await session.OpenBackupAsync(cancellationToken: Limit);

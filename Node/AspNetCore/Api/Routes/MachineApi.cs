@@ -11,11 +11,18 @@ namespace Wetware.AspNetCore.Api.Routes;
 internal static class MachineApi
 {
     private static readonly Parameter<bool> s_stale = Parameter.Flag("stale", "Whether one replica answers, without a quorum.");
+    private static readonly Parameter<int?> s_version = Parameter.Number(
+        "version",
+        "The version of the machine for which the command is written. The default is 1.",
+        1,
+        int.MaxValue
+    );
 
     public static Operation[] Operations =>
         [
             new("executeCommand", HttpMethods.Post, "/v1/machines/{name}/commands", "Execute the body as a command.", ExecuteAsync)
             {
+                Parameters = [s_version],
                 Takes = typeof(Stream),
                 BodyLimit = ExceededLimit.Of(MachineLimits.CommandBytesMax),
                 Returns = typeof(Stream),
@@ -33,9 +40,10 @@ internal static class MachineApi
     private static async Task<Reply> ExecuteAsync(ApiCall call)
     {
         var handle = call.Account.Machine(call.Name(), GrantText.Write);
+        var version = call.Get(s_version) ?? 1;
         return IdempotencyRecord.Of(call) is { } record
-            ? await Idempotency.ExecuteAsync(call, record, handle)
-            : Reply.Raw(await handle.Machine.ExecuteAsync(call.Body.Span, call.Stop));
+            ? await Idempotency.ExecuteAsync(call, record, handle, version)
+            : Reply.Raw(await handle.Machine.ExecuteAsync(call.Body.Span, idempotencyKey: null, version, call.Stop));
     }
 
     private static async Task<Reply> QueryAsync(ApiCall call)

@@ -19,7 +19,7 @@ internal static class Idempotency
     /// Executes a command of a state machine. The first attempt records a command place, and all attempts send the command there. So the
     /// machine itself recognises a repeat. Invariant: a recorded place is reused only after the record has the response.
     /// </summary>
-    public static async Task<Reply> ExecuteAsync(ApiCall call, IdempotencyRecord record, MachineHandle handle)
+    public static async Task<Reply> ExecuteAsync(ApiCall call, IdempotencyRecord record, MachineHandle handle, int version)
     {
         var (known, isOwn) = await ClaimAsync(call, record, TakeAsync, Release);
         if (known.Reply is { } stored)
@@ -27,7 +27,7 @@ internal static class Idempotency
             return stored;
         }
 
-        var (status, bytes) = await handle.Machine.ExecuteAtAsync(known.Intent[0], known.Intent[1], call.Body, call.Stop);
+        var (status, bytes) = await handle.Machine.ExecuteAtAsync(known.Intent[0], known.Intent[1], call.Body, version, call.Stop);
         var failure = status == MachineStatus.Ok ? null : new MachineFailures(handle.Machine.Name).Of(status, bytes, isQuery: false);
         if (failure is { Reason: FailureReason.OutcomeUnknown })
         {

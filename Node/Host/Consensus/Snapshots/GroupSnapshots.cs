@@ -223,7 +223,10 @@ internal sealed class GroupSnapshots(
     {
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
-        var capture = IsWitness ? null : machine.Capture();
+        var capture =
+            IsWitness ? null
+            : _wanted.Count > 0 ? machine.CaptureBackup()
+            : machine.Capture();
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var (before, captured) = (_latest, machine.Bytes);

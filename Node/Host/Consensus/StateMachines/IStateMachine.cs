@@ -66,6 +66,9 @@ internal interface IStateMachine
     /// </summary>
     IStateCapture Capture();
 
+    /// <summary>Like <see cref="Capture"/>, for a snapshot that only a backup asks for.</summary>
+    IStateCapture CaptureBackup() => Capture();
+
     /// <summary>Reads a stored state on any thread, while the machine continues with its own.</summary>
     /// <param name="snapshot">Disposed of by the machine, which can read parts of it later.</param>
     /// <returns>An action that quickly replaces the machine's state. It must be called on the machine's thread.</returns>

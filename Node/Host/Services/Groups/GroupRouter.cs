@@ -101,6 +101,15 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop)
     {
+        // A learner has a state and a build too.
+        if (
+            MachineRequest.IsIn(request.Bytes.Span)
+            && MachineRequest.Read(request.Bytes.Span).Kind is MachineRequestKind.Status or MachineRequestKind.Validate
+        )
+        {
+            return await Machines.Value.ServeAsync(request, default, stop).ConfigureAwait(false);
+        }
+
         if (FindServing(request) is not { } replica)
         {
             return Outcome.Dropped($"group {request.Group} has no leader that member {peers.Self} knows; see 'ww group ls'");

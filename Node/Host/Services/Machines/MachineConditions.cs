@@ -7,40 +7,99 @@ namespace Wetware.Host.Services.Machines;
 /// <summary>The conditions of this node's replica of a machine. It never waits for the machine's thread. Safe for concurrent use.</summary>
 internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 {
-    private readonly Lock _gate = new();
-    private (MachineRunner? Runner, Task Reached) _barrier = (null, Task.CompletedTask);
-
-    /// <summary>The present conditions; none if the group has no machine.</summary>
-    public IEnumerable<HealthCondition> Read()
-    {
-        switch (slot.State)
+    /// <summary>The present conditions, causes before their effects; none if the group has no machine.</summary>
+    public IEnumerable<HealthCondition> Read() =>
+        slot.State switch
         {
-            case DormantMachine dormant:
-                yield return New(ConditionKind.MachineUnregistered, dormant.Trouble);
-                break;
-            case MachineRunner { Trouble.Length: > 0 } stopped:
-                yield return New(ConditionKind.MachineStopped, stopped.Trouble);
-                break;
-            case MachineRunner runner when !HasCaughtUp(runner):
-                yield return New(ConditionKind.MachineBehind, $"machine '{slot.Name}' is loading its state, or replaying its log");
-                break;
-        }
+            { Fault: { } fault } => [New(fault)],
+            MachineRunner runner => ReadRunning(runner).OfType<HealthCondition>(),
+            _ => [],
+        };
+
+    private HealthCondition?[] ReadRunning(MachineRunner runner)
+    {
+        // The checks end after they have raised their findings, so this is read first.
+        var isChecked = runner.IsChecked;
+        var progress = runner.Latest;
+        return
+        [
+            OfDivergence(progress),
+            OfSnapshots(runner),
+            OfLiveness(runner, isChecked),
+            OfUnreadable(progress),
+            OfUpgrade(runner, progress),
+        ];
     }
+
+    private HealthCondition? OfDivergence(in MachineProgress progress) =>
+        progress.Divergence switch
+        {
+            null => null,
+            { IsOutvoted: true } outvoted => New(ConditionKind.MachineDiverged, $"{outvoted.Finding} (machine '{slot.Name}')") with
+            {
+                Remedy = $"roll back, and make the change under a new version; if it is harmless, run 'ww machine accept {slot.Name}'",
+            },
+            // Without a majority, no build is known to be right, and the rollout of a fix must be able to pass.
+            var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}')"),
+        };
+
+    private HealthCondition? OfSnapshots(MachineRunner runner) =>
+        runner.Saver switch
+        {
+            { Fault: { } fault } => New(fault),
+            { IsUnverified: true } => Warn(
+                ConditionKind.MachineSnapshotInvalid,
+                $"the snapshots of machine '{slot.Name}' are too large to be verified"
+            ) with
+            {
+                Remedy = "add memory for a second instance and raise VerifiedSnapshotBytesMax, or set that to 0",
+            },
+            _ => null,
+        };
+
+    private HealthCondition? OfLiveness(MachineRunner runner, bool isChecked)
+    {
+        if (runner.Liveness == MachineLiveness.Hung)
+        {
+            return New(
+                ConditionKind.MachineHung,
+                $"machine '{slot.Name}' hangs: its code has not returned, after entry {runner.Latest.Applied}"
+            );
+        }
+
+        if (!isChecked)
+        {
+            return New(
+                ConditionKind.MachineBehind,
+                $"machine '{slot.Name}' is loading its state, replaying its log, or checking the result"
+            );
+        }
+
+        return runner is { Liveness: MachineLiveness.Current, IsBacklogged: false }
+            ? null
+            : Warn(ConditionKind.MachineBehind, $"machine '{slot.Name}' is slow, and has applied only entry {runner.Latest.Applied}");
+    }
+
+    private HealthCondition? OfUnreadable(in MachineProgress progress) =>
+        progress.Unreadable is { } entries
+            ? New(
+                ConditionKind.MachineUnreadableEntries,
+                $"machine '{slot.Name}' has rejected commands that it cannot read, in the entries {entries}"
+            )
+            : null;
+
+    private HealthCondition? OfUpgrade(MachineRunner runner, in MachineProgress progress) =>
+        runner is { IsChecked: true, Registration: { HoldUpgrade: true } build } && build.Version > progress.Version
+            ? New(
+                ConditionKind.MachineUpgradeHeld,
+                $"machine '{slot.Name}' has version {progress.Version}, and version {build.Version} is held"
+            )
+            : null;
+
+    private HealthCondition Warn(ConditionKind kind, string message) => New(kind, message) with { Severity = ConditionSeverity.Warning };
+
+    private HealthCondition New(MachineFault fault) => New(fault.Kind, fault.Message);
 
     private HealthCondition New(ConditionKind kind, string message) =>
         new(kind, new(group.Id, slot.Name), message) { Replica = group.Topology.Node };
-
-    /// <summary>Once the group has caught up, an empty call queues behind the snapshot and all entries so far.</summary>
-    private bool HasCaughtUp(MachineRunner runner)
-    {
-        lock (_gate)
-        {
-            if (_barrier.Runner != runner && group.Topology.IsReady)
-            {
-                _barrier = (runner, runner.CallAsync(static _ => true));
-            }
-
-            return _barrier.Runner == runner && _barrier.Reached.IsCompletedSuccessfully;
-        }
-    }
 }

@@ -14,9 +14,12 @@ internal sealed class MachineDirectory(ReservedKeys keys)
 {
     private const string Records = "groups/";
     private const string Hosts = "hosts/";
+    private const string Pending = "pending/";
 
     public async Task<MachineRecord?> FindAsync(string name) =>
-        await keys.GetAsync(Records + name).ConfigureAwait(false) is { } key ? RecordOf(key) : null;
+        await keys.GetAsync(Records + name).ConfigureAwait(false) is { } key
+            ? RecordOf(key)
+            : (await ListAsync().ConfigureAwait(false)).Find(record => record.Has(name));
 
     public async Task<List<MachineRecord>> ListAsync() => (await keys.ListAsync(Records).ConfigureAwait(false)).ConvertAll(RecordOf);
 
@@ -26,20 +29,50 @@ internal sealed class MachineDirectory(ReservedKeys keys)
     public async Task<Dictionary<GroupId, IReadOnlySet<NodeId>>> FindEligibleAsync()
     {
         var records = await ListAsync().ConfigureAwait(false);
-        var hosts = (records.Count == 0 ? [] : await ListHostsAsync().ConfigureAwait(false)).ToLookup(static host => host.Name);
+        var hosts = records.Count == 0 ? [] : await ListHostsAsync().ConfigureAwait(false);
         return records.ToDictionary(
             static record => record.Group,
             IReadOnlySet<NodeId> (record) =>
-                hosts[record.Name].Where(host => host.Version >= record.Version).Select(static host => host.Node).ToHashSet()
+                hosts.Where(host => record.Has(host.Name) && host.Version >= record.Version).Select(static host => host.Node).ToHashSet()
         );
     }
 
+    /// <summary>The entries that the logs of groups have yet to get, after a rename or a removal.</summary>
+    public async Task<List<(GroupId Group, KeyEntry Entry)>> ListPendingAsync() =>
+        (await keys.ListAsync(Pending).ConfigureAwait(false)).ConvertAll(static key =>
+            (new GroupId((ulong)Number(key.Key[Pending.Length..])), key)
+        );
+
+    /// <summary>Forgets one of <see cref="ListPendingAsync"/> that its group has committed.</summary>
+    public Task EndPendingAsync(KeyEntry entry, CancellationToken stop) =>
+        keys.CommitAsync([QueueOperation.Expect(keys.Key(entry.Key), entry.Revision), QueueOperation.Delete(keys.Key(entry.Key))], stop);
+
     /// <summary>The operations that store an entry, unless it has changed since it was read.</summary>
-    public QueueOperation[] Put(MachineRecord record) =>
-        [
-            QueueOperation.Expect(keys.Key(Records + record.Name), record.Revision),
-            QueueOperation.Put(keys.Key(Records + record.Name), Text($"{record.Group.Value} {record.Version} {record.Switched}")),
-        ];
+    public QueueOperation[] Put(MachineRecord record) => [Expect(record), Store(record)];
+
+    /// <summary>Replaces or deletes an entry, and notes what the log of its group must get.</summary>
+    /// <param name="before">The entry as it was read.</param>
+    /// <param name="after">Its successor; null for none.</param>
+    /// <param name="logEntry">What tells the replicas.</param>
+    /// <param name="revision">The revision of <see cref="GroupDirectory.Version"/> before the hosts were read.</param>
+    /// <param name="stop">Ends the wait.</param>
+    /// <returns>False if something has changed since, or the last change has not reached the log yet.</returns>
+    public Task<bool> ReplaceAsync(MachineRecord before, MachineRecord? after, byte[] logEntry, ulong revision, CancellationToken stop)
+    {
+        var pending = keys.Key(Pending + before.Group);
+        return keys.CommitAsync(
+            [
+                Expect(before),
+                QueueOperation.Expect(pending, 0),
+                QueueOperation.Expect(GroupDirectory.Version.ToArray(), revision),
+                .. after?.Name == before.Name ? [] : new[] { QueueOperation.Delete(keys.Key(Records + before.Name)) },
+                .. after is null ? [] : new[] { Store(after) },
+                QueueOperation.Put(pending, logEntry),
+                QueueOperation.Put(GroupDirectory.Version.ToArray(), default),
+            ],
+            stop
+        );
+    }
 
     /// <summary>Stores an entry, unless it has changed since it was read.</summary>
     public Task WriteAsync(MachineRecord record, CancellationToken stop) => keys.CommitAsync(Put(record), stop);
@@ -48,7 +81,7 @@ internal sealed class MachineDirectory(ReservedKeys keys)
     public async Task ChangeHostsAsync(IEnumerable<MachineHost> added, IEnumerable<MachineHost> removed, CancellationToken stop)
     {
         var changes = added
-            .Select(host => QueueOperation.Put(KeyOf(host), Text($"{host.Version} {host.Replicas}")))
+            .Select(host => QueueOperation.Put(KeyOf(host), Text($"{host.Version} {host.Replicas}{(host.HoldsUpgrade ? " 1" : "")}")))
             .Concat(removed.Select(host => QueueOperation.Delete(KeyOf(host))));
         foreach (var part in changes.Chunk(QueueLimits.OperationsMax - 1))
         {
@@ -58,20 +91,39 @@ internal sealed class MachineDirectory(ReservedKeys keys)
 
     private static byte[] Text(FormattableString numbers) => Encoding.UTF8.GetBytes(numbers.ToString(CultureInfo.InvariantCulture));
 
-    private static int[] Numbers(KeyEntry key) =>
-        Array.ConvertAll(Encoding.UTF8.GetString(key.Value.Span).Split(' '), static word => int.Parse(word, CultureInfo.InvariantCulture));
+    private static string[] Words(KeyEntry key) => Encoding.UTF8.GetString(key.Value.Span).Split(' ');
+
+    private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
 
     private static MachineRecord RecordOf(KeyEntry key)
     {
-        var numbers = Numbers(key);
-        return new(key.Key[Records.Length..], new GroupId((ulong)numbers[0]), numbers[1], numbers[2], key.Revision);
+        var words = Words(key);
+        return new(key.Key[Records.Length..], new GroupId((ulong)Number(words[0])), Number(words[1]), Number(words[2]), key.Revision)
+        {
+            Former = words.ElementAtOrDefault(3),
+        };
     }
 
     private static MachineHost HostOf(KeyEntry key)
     {
-        var (path, numbers) = (key.Key.Split('/', 3), Numbers(key));
-        return new(new NodeId(ulong.Parse(path[1], CultureInfo.InvariantCulture)), path[2], numbers[0], numbers[1]);
+        var path = key.Key.Split('/', 3);
+        var words = Words(key);
+        return new(
+            new NodeId(ulong.Parse(path[1], CultureInfo.InvariantCulture)),
+            path[2],
+            Number(words[0]),
+            Number(words[1]),
+            words.Length > 2
+        );
     }
+
+    private QueueOperation Expect(MachineRecord record) => QueueOperation.Expect(keys.Key(Records + record.Name), record.Revision);
+
+    private QueueOperation Store(MachineRecord record) =>
+        QueueOperation.Put(
+            keys.Key(Records + record.Name),
+            Text($"{record.Group.Value} {record.Version} {record.Switched}{(record.Former is null ? "" : " ")}{record.Former}")
+        );
 
     private byte[] KeyOf(MachineHost host) =>
         keys.Key(string.Create(CultureInfo.InvariantCulture, $"{Hosts}{host.Node.Value}/{host.Name}"));

@@ -7,4 +7,5 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="Name">The machine.</param>
 /// <param name="Version">The version that the member has.</param>
 /// <param name="Replicas">The number of replicas that it asks for.</param>
-internal sealed record MachineHost(NodeId Node, string Name, int Version, int Replicas);
+/// <param name="HoldsUpgrade">Whether the switch to that version waits for an operator.</param>
+internal sealed record MachineHost(NodeId Node, string Name, int Version, int Replicas, bool HoldsUpgrade);

@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
-using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -14,21 +12,46 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="local">The directory, as far as this node has it.</param>
 /// <param name="groups">The places of the groups.</param>
 /// <param name="router">Reaches the groups.</param>
+/// <param name="peers">Asks their replicas.</param>
 internal sealed class MachineLocator(
     IReadOnlyList<MachineRegistration> registered,
     MachineDirectory machines,
     MachineDirectory local,
     GroupDirectory groups,
-    GroupRouter router
+    GroupRouter router,
+    MachinePeers peers
 )
 {
-    private readonly ConcurrentDictionary<string, GroupId> _known = new(StringComparer.Ordinal);
+    private volatile ConcurrentDictionary<string, GroupId> _known = new(StringComparer.Ordinal);
+    private volatile int _level;
+
+    public bool IsRegisteredHere(string name) => registered.Any(machine => machine.Name == name);
+
+    /// <summary>Called when the directory has changed, because a name may have been removed.</summary>
+    public void Forget() => _known = new(StringComparer.Ordinal);
+
+    /// <exception cref="WetwareException">The cluster is below a level, or the first group has no quorum.</exception>
+    public async ValueTask RequireLevelAsync(int level, string what)
+    {
+        if (_level >= level || (_level = router.First.Group.Status.Level) >= level)
+        {
+            return;
+        }
+
+        // The level is asked for on the loop, because the status may be from before the read.
+        await groups.ReadAsync().ConfigureAwait(false);
+        if (await router.First.CallAsync(static machine => machine.Level).ConfigureAwait(false) < level)
+        {
+            throw new WetwareException(FailureReason.Unsupported, $"{what} needs cluster level {level}; run 'ww upgrade finalize'");
+        }
+    }
 
     /// <summary>The group of a machine; null if it has not started yet.</summary>
     /// <exception cref="WetwareException">There is no such machine, or the first group has no quorum.</exception>
     public async ValueTask<GroupId?> FindAsync(string name)
     {
-        if (_known.TryGetValue(name, out var group))
+        var known = _known;
+        if (known.TryGetValue(name, out var group))
         {
             return group;
         }
@@ -38,18 +61,11 @@ internal sealed class MachineLocator(
             : await machines.FindAsync(name).ConfigureAwait(false);
         if (record is not null)
         {
-            return record.Switched > 0 ? _known[name] = record.Group : null;
+            return record.Switched > 0 ? known[name] = record.Group : null;
         }
 
-        // The level is asked for on the loop, because the status may be from before the read.
-        if (await router.First.CallAsync(static machine => machine.Level).ConfigureAwait(false) < ClusterLevel.Second)
-        {
-            throw new WetwareException(FailureReason.Unsupported, $"machine '{name}' needs cluster level 2; run 'ww upgrade finalize'");
-        }
-
-        return
-            registered.Any(machine => machine.Name == name)
-            || (await local.ListHostsAsync().ConfigureAwait(false)).Exists(host => host.Name == name)
+        await RequireLevelAsync(ClusterLevel.Second, $"machine '{name}'").ConfigureAwait(false);
+        return IsRegisteredHere(name) || (await local.ListHostsAsync().ConfigureAwait(false)).Exists(host => host.Name == name)
             ? null
             : throw new WetwareException(
                 FailureReason.NotFound,
@@ -60,45 +76,19 @@ internal sealed class MachineLocator(
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
     public async Task<MachineInfo[]> ListAsync(Func<string, bool> isShown, CancellationToken stop)
     {
-        var records = (await machines.ListAsync().ConfigureAwait(false)).FindAll(record => isShown(record.Name));
+        var records = (await machines.ListAsync().ConfigureAwait(false)).FindAll(record =>
+            isShown(record.Name) || (record.Former is { } former && isShown(former))
+        );
+        var hosts = await local.ListHostsAsync().ConfigureAwait(false);
         var places = await groups.ReadAsync().ConfigureAwait(false);
         return await Task.WhenAll(records.Select(DescribeAsync)).ConfigureAwait(false);
 
         async Task<MachineInfo> DescribeAsync(MachineRecord record)
         {
-            var members = places.Find(place => place.Id == record.Group)?.Holders ?? [];
-            var replicas = await Task.WhenAll(members.Select(member => AskAsync(member, record.Group, stop))).ConfigureAwait(false);
-            return new(record.Name, record.Group, record.Switched, replicas);
-        }
-    }
-
-    private async Task<MachineReplicaInfo> AskAsync(NodeId member, GroupId group, CancellationToken stop)
-    {
-        var request = new GroupRequest(group, RequestKind.StaleQuery, new MachineRequest(MachineRequestKind.Status).Encode());
-        try
-        {
-            var outcome =
-                member == router.Peers.Self
-                    ? await router.ServeAsync(request, stop).ConfigureAwait(false)
-                    : await router.Peers.CallAsync(member, GroupPeers.Patience, RelayAsync, stop).ConfigureAwait(false);
-            if (outcome.Kind != OutcomeKind.Committed)
-            {
-                return new(member) { Trouble = "it has not caught up" };
-            }
-
-            using var message = new MessageReader();
-            message.Open(outcome.Reply);
-            return MachineCodec.Read(message.GetRoot<Protocol.Wire.MachineService.Replica.Reader>());
-        }
-        catch (WetwareException)
-        {
-            return new(member) { Trouble = "it does not answer" };
-        }
-
-        async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
-        {
-            using var answer = remote.Relay(group.Value, (byte)request.Kind, request.Bytes.Span, 0, 0, 0, limit);
-            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+            var replicas = places.Find(one => one.Id == record.Group) is { } place
+                ? await peers.DescribeAsync(place, hosts.Where(host => record.Has(host.Name)), stop).ConfigureAwait(false)
+                : [];
+            return new(record.Name, record.Group, record.Switched, replicas) { FormerName = record.Former };
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
@@ -12,8 +13,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Enters this node's machines in the directory. On the leader of the first group, it also gives each new machine a group, and switches
-/// versions. All that it knows is in the directory, so the next leader continues. One round at a time.
+/// Enters this node's machines in the directory. On the leader of the first group, it also gives each new machine a group, switches
+/// versions, and completes the changes of operators. All that it knows is in the directory, so the next leader continues.
+/// One round at a time.
 /// </summary>
 /// <param name="registered">The machines of this node.</param>
 /// <param name="first">The first group.</param>
@@ -21,13 +23,15 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="groups">The directory of groups.</param>
 /// <param name="router">Reaches the groups.</param>
 /// <param name="sites">Describes the members as places.</param>
+/// <param name="versions">Decides about new versions.</param>
 internal sealed class MachinePlacement(
     IReadOnlyList<MachineRegistration> registered,
     RaftGroup first,
     MachineDirectory machines,
     GroupDirectory groups,
     GroupRouter router,
-    GroupSites sites
+    GroupSites sites,
+    VersionSwitch versions
 )
 {
     /// <returns>Whether work is left for this node, or for the next leader.</returns>
@@ -39,7 +43,9 @@ internal sealed class MachinePlacement(
         }
 
         var (self, hosts) = (first.Status.Node, await machines.ListHostsAsync().ConfigureAwait(false));
-        var own = registered.Select(machine => new MachineHost(self, machine.Name, machine.Version, machine.Replicas)).ToList();
+        var own = registered
+            .Select(machine => new MachineHost(self, machine.Name, machine.Version, machine.Replicas, machine.HoldUpgrade))
+            .ToList();
         var gone = hosts.FindAll(host =>
             host.Node == self ? !own.Exists(one => one.Name == host.Name) : first.Status.IsLeader && first.Directory.Find(host.Node) is null
         );
@@ -50,9 +56,19 @@ internal sealed class MachinePlacement(
         }
 
         var (records, places) = (await machines.ListAsync().ConfigureAwait(false), await groups.ReadAsync().ConfigureAwait(false));
-        var byName = hosts.ToLookup(static host => host.Name);
-        List<Func<Task>> steps = [.. records.Select(record => NextStep(record, places, byName[record.Name], stop)).OfType<Func<Task>>()];
-        if (byName.FirstOrDefault(named => !records.Exists(record => record.Name == named.Key)) is { } unplaced)
+        List<Func<Task>> steps =
+        [
+            .. records.Select(record => NextStep(record, places, hosts.FindAll(host => record.Has(host.Name)), stop)).OfType<Func<Task>>(),
+        ];
+        foreach (var (group, entry) in await machines.ListPendingAsync().ConfigureAwait(false))
+        {
+            steps.Add(() => CompleteAsync(group, entry, stop));
+        }
+
+        if (
+            hosts.GroupBy(static host => host.Name).FirstOrDefault(named => !records.Exists(record => record.Has(named.Key))) is
+            { } unplaced
+        )
         {
             steps.Add(() => AddAsync([.. unplaced], places, stop));
         }
@@ -61,7 +77,7 @@ internal sealed class MachinePlacement(
         return steps.Count > 0;
     }
 
-    private Func<Task>? NextStep(MachineRecord record, List<GroupPlace> places, IEnumerable<MachineHost> hosts, CancellationToken stop)
+    private Func<Task>? NextStep(MachineRecord record, List<GroupPlace> places, List<MachineHost> hosts, CancellationToken stop)
     {
         // The end of a move changes the directory, which starts another round.
         if (places.Find(place => place.Id == record.Group) is not { IsFounded: true } place)
@@ -69,10 +85,10 @@ internal sealed class MachinePlacement(
             return null;
         }
 
-        var common = place.Holders.Min(node => hosts.FirstOrDefault(host => host.Node == node)?.Version ?? 0);
-        // The place is written too, so that no member is added between the comparison and the new version.
+        var common = VersionSwitch.Common(place, hosts);
+        var isHeld = hosts.Exists(host => host.HoldsUpgrade && place.Holders.Contains(host.Node));
         return record.Switched < record.Version ? () => SwitchAsync(record, stop)
-            : common > record.Version ? () => groups.WriteAsync([place], machines.Put(record with { Version = common }), stop)
+            : common > record.Version && !isHeld ? () => versions.TryRecordAsync(record, place, hosts, common, stop)
             : null;
     }
 
@@ -100,15 +116,24 @@ internal sealed class MachinePlacement(
     /// <summary>Each step can be repeated.</summary>
     private async Task SwitchAsync(MachineRecord record, CancellationToken stop)
     {
-        // A new group starts at level 1, where its entries for a machine would have no effect.
-        await router.ExecuteAsync(QueueCommand.RaiseLevel(first.Status.Level).In(record.Group), stop).ConfigureAwait(false);
-        var entry = new MachineRequest(MachineRequestKind.Switch, Number: (ulong)record.Version).Encode(
+        var level = first.Status.Level >= ClusterLevel.Fourth ? (uint)first.Status.Level : 0;
+        var entry = new MachineRequest(MachineRequestKind.Switch, Number: (ulong)record.Version, Account: level).Encode(
             Encoding.UTF8.GetBytes(record.Name)
         );
-        _ = GroupCalls.ReplyOf(
-            record.Group,
-            await router.SendAsync(new(record.Group, RequestKind.Command, entry), stop).ConfigureAwait(false)
-        );
+        await CommitAsync(record.Group, entry, stop).ConfigureAwait(false);
         await machines.WriteAsync(record with { Switched = record.Version }, stop).ConfigureAwait(false);
+    }
+
+    private async Task CompleteAsync(GroupId group, KeyEntry pending, CancellationToken stop)
+    {
+        await CommitAsync(group, pending.Value, stop).ConfigureAwait(false);
+        await machines.EndPendingAsync(pending, stop).ConfigureAwait(false);
+    }
+
+    private async Task CommitAsync(GroupId group, ReadOnlyMemory<byte> entry, CancellationToken stop)
+    {
+        // A new group starts at level 1, where its entries for a machine would have no effect.
+        await router.ExecuteAsync(QueueCommand.RaiseLevel(first.Status.Level).In(group), stop).ConfigureAwait(false);
+        _ = GroupCalls.ReplyOf(group, await router.SendAsync(new(group, RequestKind.Command, entry), stop).ConfigureAwait(false));
     }
 }

@@ -50,9 +50,10 @@ internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands comma
         foreach (var (number, name, payload) in messages.Where(message => message.Number >= next))
         {
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
+            // A machine that takes the name of a removed one counts from 0 again, in another group.
             operations.Add(
                 queue.Options.Dedupe
-                    ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{number}"), payload)
+                    ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{group}/{number}"), payload)
                     : QueueOperation.Enqueue(queue.Id, payload)
             );
         }

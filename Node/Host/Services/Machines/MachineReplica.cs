@@ -10,6 +10,7 @@ using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
@@ -17,32 +18,114 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="loop">The loop of the group.</param>
 /// <param name="replica">Replicates entries.</param>
 /// <param name="slot">The machine.</param>
-/// <param name="upkeep">Knows how far it has come.</param>
+/// <param name="checks">Knows its level.</param>
+/// <param name="others">Its other replicas.</param>
 /// <param name="timeout">How long a request may wait for the group, and for the machine.</param>
-internal sealed class MachineReplica(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, MachineUpkeep upkeep, TimeSpan timeout)
+internal sealed class MachineReplica(
+    RaftLoop loop,
+    ReplicaQueues replica,
+    MachineSlot slot,
+    MachineChecks checks,
+    OtherReplicas others,
+    TimeSpan timeout
+)
 {
     private readonly ReadCoalescer<LogIndex> _reads = new(() => loop.ReadAsync(replica.Group.Id, timeout, onLoop: null));
 
-    public MachineUpkeep Upkeep => upkeep;
+    private string Subject => $"the replica on member {replica.Group.Topology.Node}";
+
+    /// <summary>Whether a state can answer calls without delay.</summary>
+    public static bool IsResponsive(IMachineState? state) =>
+        state is MachineRunner { Fault: null, IsLoaded: true, IsBacklogged: false, Liveness: MachineLiveness.Current };
 
     /// <inheritdoc cref="Groups.IMachineReplicas.ServeAsync"/>
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        var (header, state) = (MachineRequest.Read(request.Bytes.Span), slot.State);
-        return header.Kind switch
+        var header = MachineRequest.Read(request.Bytes.Span);
+        return (header.Kind, slot.State) switch
         {
-            MachineRequestKind.Status => new(Outcome.Committed(LogIndex.Zero, Describe(state))),
-            MachineRequestKind.Switch or MachineRequestKind.Published => new(replica.SendAsync(request, stop)),
-            _ when state is null => new(Outcome.Dropped($"the replica on member {replica.Group.Status.Node} has not caught up")),
-            _ when state is not MachineRunner { Trouble: "" } => new(Outcome.Refused(state.Trouble)),
-            _ when state is MachineRunner { IsBacklogged: true } => new(Outcome.Dropped(Behind)),
-            MachineRequestKind.Query => new(QueryAsync((MachineRunner)state, request, stop)),
-            _ => ExecuteAsync((MachineRunner)state, header, request, recipient, stop),
+            (MachineRequestKind.Status, var state) => new(Outcome.Committed(LogIndex.Zero, Describe(state))),
+            (MachineRequestKind.Validate, var state) => new(Task.Run(() => Validate(state, header, request.Bytes), stop)),
+            _ when !IsFromClient(header) => new(replica.SendAsync(request, stop)),
+            (_, { Fault: { } fault }) => new(Outcome.Refused(fault.Message)),
+            (_, MachineRunner runner) when !IsResponsive(runner) => new(Outcome.Dropped(Behind(runner))),
+            (_, MachineRunner { IsTrusted: false } runner) => ServeAsLastResortAsync(runner, header, request, recipient, stop),
+            (_, MachineRunner runner) => CallAsync(runner, header, request, recipient, stop),
+            _ => new(Outcome.Dropped($"{Subject} has not caught up")),
         };
     }
 
-    private string Behind =>
-        $"the replica on member {replica.Group.Status.Node} is slow, and has applied only entry {upkeep.Latest.Applied}";
+    private static bool IsFromClient(in MachineRequest header) =>
+        header.HasCommands || header.Kind is MachineRequestKind.OpenSession or MachineRequestKind.Query;
+
+    private string Behind(MachineRunner runner) =>
+        $"{Subject} {(runner.Liveness == MachineLiveness.Hung ? "hangs" : "is slow")}, and has applied only entry {runner.Latest.Applied}";
+
+    private Outcome Validate(IMachineState? state, MachineRequest header, ReadOnlyMemory<byte> question)
+    {
+        var request = question.Span[MachineRequest.Bytes..];
+        return
+            state is MachineRunner { IsLoaded: true } runner
+            && (ulong)runner.Registration.Version == header.Number
+            && MachineRequest.IsIn(request)
+            ? Outcome.Committed(LogIndex.Zero, CommandValidation.Judge(runner.Validator, runner.Registration, request))
+            : Outcome.Dropped($"{Subject} does not run version {header.Number}");
+    }
+
+    private async ValueTask<Outcome> ServeAsLastResortAsync(
+        MachineRunner runner,
+        MachineRequest header,
+        GroupRequest request,
+        Recipient recipient,
+        CancellationToken stop
+    ) =>
+        await others.HasSoundVoterAsync().ConfigureAwait(false)
+            ? Outcome.Dropped($"{Subject} is starting, or differs from the others")
+            : await CallAsync(runner, header, request, recipient, stop).ConfigureAwait(false);
+
+    private ValueTask<Outcome> CallAsync(
+        MachineRunner runner,
+        MachineRequest header,
+        GroupRequest request,
+        Recipient recipient,
+        CancellationToken stop
+    ) =>
+        header.Kind switch
+        {
+            MachineRequestKind.Query => new(QueryAsync(runner, request, stop)),
+            MachineRequestKind.Execute when runner.Validator is null => ExecuteAsync(runner, header, request, recipient, stop),
+            _ when header.HasCommands && checks.HasFourthLevel(runner) => AdmitAsync(runner, header, request, recipient, stop),
+            MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
+            _ => ExecuteAsync(runner, header, request, recipient, stop),
+        };
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> AdmitAsync(
+        MachineRunner runner,
+        MachineRequest header,
+        GroupRequest request,
+        Recipient recipient,
+        CancellationToken stop
+    )
+    {
+        var build = runner.Registration;
+        var version = Math.Max(1, runner.Latest.Version);
+        var older =
+            build.Version > version && runner.Validator is not null
+                ? await others.ValidateAsync(request.Bytes, version, build.Version, stop).ConfigureAwait(false)
+                : null;
+        if (!Thread.CurrentThread.IsThreadPoolThread)
+        {
+            // The code of the application must not hold up a thread that reads connections.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+
+        var entry = PooledBuffer.Rent();
+        CommandValidation.Admit(runner.Validator, build, request.Bytes.Span, entry, older);
+        var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
+        entry.Return();
+        return outcome;
+    }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<Outcome> ExecuteAsync(
@@ -73,7 +156,7 @@ internal sealed class MachineReplica(RaftLoop loop, ReplicaQueues replica, Machi
         waiter.Return();
         return outcome.Kind != OutcomeKind.Committed ? outcome
             : !reply.IsEmpty ? Outcome.Committed(outcome.Index, reply)
-            : Outcome.Unknown(runner.Trouble is { Length: > 0 } trouble ? trouble : Behind);
+            : Outcome.Unknown(runner.Fault?.Message ?? Behind(runner));
     }
 
     /// <summary>Continues on the loop, which saves a change of threads. The reply comes from the machine's thread.</summary>
@@ -100,6 +183,8 @@ internal sealed class MachineReplica(RaftLoop loop, ReplicaQueues replica, Machi
 
     private async Task<Outcome> QueryAsync(MachineRunner runner, GroupRequest request, CancellationToken stop)
     {
+        var query = request.Bytes[MachineRequest.Bytes..];
+        var job = new CallJob<byte[]>(core => core.Query(query.Span)) { FailsAt = MachineLiveness.Stalled };
         try
         {
             if (request.Kind == RequestKind.Query)
@@ -114,35 +199,37 @@ internal sealed class MachineReplica(RaftLoop loop, ReplicaQueues replica, Machi
             }
 
             // The loop has passed all entries up to the read index to this runner, or has ended it.
-            var query = request.Bytes[MachineRequest.Bytes..];
-            var answer = await runner
-                .CallAsync(core => core.Query(query.Span), query.Length)
-                .WaitAsync(timeout, stop)
-                .ConfigureAwait(false);
+            // The wait ends before that of a member which has passed the query on.
+            var answer = await runner.Post(job, query.Length).Task.WaitAsync(0.9 * timeout, stop).ConfigureAwait(false);
             return Outcome.Committed(LogIndex.Zero, answer);
+        }
+        catch (TimeoutException) when (job.HasStarted && runner.Liveness >= MachineLiveness.Stalled)
+        {
+            // A retry would hang the next replica.
+            return Outcome.Committed(LogIndex.Zero, (byte[])[(byte)MachineStatus.Rejected, .. "it has not returned in time"u8]);
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException)
         {
-            return Outcome.Dropped(failure is TimeoutException ? Behind : failure.Message);
+            return Outcome.Dropped(failure is TimeoutException ? Behind(runner) : failure.Message);
         }
     }
 
     private byte[] Describe(IMachineState? state)
     {
-        var (status, progress) = (replica.Group.Status, upkeep.Latest);
+        var status = replica.Group.Status;
+        var runner = state as MachineRunner;
+        var progress = runner?.Latest ?? default;
+        var info = new MachineReplicaInfo(status.Node)
+        {
+            IsLeader = status.IsLeader,
+            Version = runner?.Registration.Version ?? 0,
+            Applied = progress.Applied,
+            Commands = progress.Commands,
+            Bytes = state?.Bytes ?? 0,
+        };
+        var worst = new MachineConditions(replica.Group, slot).Read().MaxBy(static condition => condition.Severity);
         using var message = new MessageBuilder();
-        MachineCodec.Write(
-            message.InitRoot<Protocol.Wire.MachineService.Replica.Builder>(),
-            new MachineReplicaInfo(status.Node)
-            {
-                IsLeader = status.IsLeader,
-                Version = (state as MachineRunner)?.Version ?? 0,
-                Applied = progress.Applied,
-                Commands = progress.Commands,
-                Bytes = state?.Bytes ?? 0,
-                Trouble = state is { Trouble.Length: > 0 } ? state.Trouble : progress.Mismatch,
-            }
-        );
+        MachineCodec.Write(message.InitRoot<Protocol.Wire.MachineService.Replica.Builder>(), info.With(worst));
         return message.ToArray();
     }
 }

@@ -17,9 +17,13 @@ using Outcome = Wetware.Protocol.Outcome;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>The machines of applications for one session. Grants name machines, such as <c>machines.write=ledger</c>.</summary>
-internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator, CommandAdmission admission, SessionRights rights)
-    : MachineService.IServer,
-        ILocalMachines
+internal sealed class MachineServer(
+    IGroupQueues groups,
+    MachineLocator locator,
+    MachineAdmin admin,
+    CommandAdmission admission,
+    SessionRights rights
+) : MachineService.IServer, ILocalMachines
 {
     private readonly CommandLimiter _limiter = admission.NewLimiter();
 
@@ -59,6 +63,21 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
         }
     }
 
+    public async ValueTask ChangeAsync(CallContext<MachineService.ChangeParams.Reader, MachineService.ChangeResults.Builder> call)
+    {
+        var change = (MachineChange)call.Params.Kind;
+        var name = PeerText.Read(call.Params.Name);
+        var newName = PeerText.Read(call.Params.NewName);
+        if (!MachineLimits.IsName(name) || (change == MachineChange.Rename && !MachineLimits.IsName(newName)))
+        {
+            throw new WetwareException(FailureReason.Invalid, MachineLimits.NameRule);
+        }
+
+        rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
+        rights.Require(ServiceNames.Machines, GrantText.Write, name);
+        await admin.ChangeAsync(change, name, newName, call.Cancellation).ConfigureAwait(false);
+    }
+
     private bool IsKnown(string name) =>
         rights.Allows(ServiceNames.Machines, GrantText.Read, name) || rights.Allows(ServiceNames.Machines, GrantText.Write, name);
 
@@ -76,7 +95,11 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
         var request = header.Kind switch
         {
             _ when !MachineLimits.IsName(name) => throw new WetwareException(FailureReason.Invalid, MachineLimits.NameRule),
-            MachineRequestKind.Execute when header.Session != 0 => new GroupRequest(default, RequestKind.Command, bytes),
+            MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged when header.Session != 0 => new GroupRequest(
+                default,
+                RequestKind.Command,
+                bytes
+            ),
             MachineRequestKind.OpenSession => new(
                 default,
                 RequestKind.Command,
@@ -87,10 +110,17 @@ internal sealed class MachineServer(IGroupQueues groups, MachineLocator locator,
         };
         var isQuery = header.Kind == MachineRequestKind.Query;
         rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
-        admission.Require(header.Kind == MachineRequestKind.Execute ? MemoryAlarms.Data : MemoryAlarms.None);
+        admission.Require(header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
         using var permit = isQuery ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : default(AccountLimiter.Permit?);
         try
         {
+            if (header.Kind == MachineRequestKind.ExecuteTagged)
+            {
+                await locator
+                    .RequireLevelAsync(ClusterLevel.Fourth, "a command with a version or an idempotency key")
+                    .ConfigureAwait(false);
+            }
+
             if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)
             {
                 return Outcome.Dropped("its group is being founded; see 'ww machine ls'");

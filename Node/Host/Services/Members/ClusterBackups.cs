@@ -81,7 +81,11 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     }
 
     /// <summary>Opens a copy of this node's replica of a group.</summary>
-    public async Task<BackupCopy> OpenOwnAsync(GroupId group) => Serve(await backups.OpenAsync(group).ConfigureAwait(false));
+    public async Task<BackupCopy> OpenOwnAsync(GroupId group)
+    {
+        await queues.Machines.Value.CheckpointAsync(group, CancellationToken.None).ConfigureAwait(false);
+        return Serve(await backups.OpenAsync(group).ConfigureAwait(false));
+    }
 
     public void Dispose() => _kept.Dispose();
 

@@ -125,7 +125,9 @@ internal sealed class QueueStateMachine(
         return hasMore;
     }
 
-    public IStateCapture Capture() => Hosted.Capture(new QueueStateCapture(_machine.Capture()));
+    public IStateCapture Capture() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isBackup: false);
+
+    public IStateCapture CaptureBackup() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isBackup: true);
 
     public void Dispose()
     {

@@ -1,0 +1,89 @@
+using System.CommandLine;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Cli.Administration;
+
+/// <summary>The commands of <c>ww machine</c> that change a machine.</summary>
+internal static class MachineChanges
+{
+    /// <summary>Makes a change, and returns what to print.</summary>
+    private delegate Task<string> Change(ParseResult parsed, MachineClient machines, string name, CancellationToken stop);
+
+    public static Command Upgrade() =>
+        Of(
+            new("upgrade", "Switch a machine to the version that its build holds back. Older builds cannot run it afterwards."),
+            static async (_, machines, name, stop) =>
+            {
+                await machines.UpgradeAsync(name, stop).ConfigureAwait(false);
+                return $"machine '{name}' has version {(await FindAsync(machines, name, stop).ConfigureAwait(false))?.Version}";
+            }
+        );
+
+    public static Command Rename()
+    {
+        var newName = new Argument<string>("new-name") { Description = "Its new name, which no build may register yet." };
+        var command = Of(
+            new("rename", "Give a machine a new name. The former one works too, until 'ww machine rm' removes it."),
+            async (parsed, machines, name, stop) =>
+            {
+                await machines.RenameAsync(name, parsed.GetRequiredValue(newName), stop).ConfigureAwait(false);
+                return $"renamed machine '{name}' to '{parsed.GetValue(newName)}'";
+            }
+        );
+        command.Add(newName);
+        return command;
+    }
+
+    public static Command Remove()
+    {
+        var yes = new Option<bool>("--yes", "-y") { Description = "Delete its state for good." };
+        return Of(
+            new("rm", "Delete a machine that no member registers, or only the former name of a renamed one.") { yes },
+            async (parsed, machines, name, stop) =>
+            {
+                var machine = await FindAsync(machines, name, stop).ConfigureAwait(false);
+                if (machine?.Name == name && !parsed.GetValue(yes))
+                {
+                    throw new WetwareException(FailureReason.Conflict, $"this deletes the state of machine '{name}' for good; add --yes");
+                }
+
+                await machines.RemoveAsync(name, stop).ConfigureAwait(false);
+                return machine?.FormerName == name
+                    ? $"removed the former name '{name}' of machine '{machine.Name}'"
+                    : $"removed machine '{name}'";
+            }
+        );
+    }
+
+    public static Command Accept() =>
+        Of(
+            new("accept", "Declare the differences between the replicas of a machine so far harmless. No state changes."),
+            static async (_, machines, name, stop) =>
+            {
+                await machines.AcceptAsync(name, stop).ConfigureAwait(false);
+                return $"the replicas of machine '{name}' are compared from here on";
+            }
+        );
+
+    private static async Task<MachineInfo?> FindAsync(MachineClient machines, string name, CancellationToken stop) =>
+        (await machines.ListAsync(stop).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name || one.FormerName == name);
+
+    private static Command Of(Command command, Change change)
+    {
+        var name = new Argument<string>("name") { Description = "The machine." };
+        command.Add(name);
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var done = RequestTimeout.WithinAsync(
+                timeout,
+                limit => change(parsed, client.Session.Machines, parsed.GetRequiredValue(name), limit),
+                stop
+            );
+            Console.WriteLine(Printable.Of(await done.ConfigureAwait(false)));
+        });
+    }
+}

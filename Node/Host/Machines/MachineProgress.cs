@@ -1,0 +1,58 @@
+using Wetware.Core;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>What other threads know of a machine. See <see cref="MachineCore"/> and <see cref="ReplicaComparison"/>.</summary>
+internal readonly record struct MachineProgress
+{
+    public MachineProgress(MachineCore core)
+    {
+        Applied = core.Applied;
+        Version = core.Version;
+        Commands = core.Commands;
+        Clock = core.Clock;
+        NextDue = core.NextDue;
+        Unpublished = core.Unpublished.Count;
+        BytesHeld = core.BytesHeld;
+        Divergence = core.Divergence;
+        Unreadable = core.Unreadable;
+        Checksum = core.Checksum;
+        HasChecksums = core.Comparison is not null;
+        Checkpoint = core.Comparison?.Checkpoint ?? default;
+        Decided = core.Comparison?.Decided ?? default;
+        HasChanged = core.Checksum != core.Comparison?.Checksum;
+    }
+
+    public LogIndex Applied { get; }
+
+    public int Version { get; }
+
+    public ulong Commands { get; }
+
+    public ulong Clock { get; }
+
+    public ulong NextDue { get; }
+
+    public int Unpublished { get; }
+
+    public long BytesHeld { get; }
+
+    public Divergence? Divergence { get; }
+
+    public UnreadableEntries? Unreadable { get; }
+
+    public ulong Checksum { get; }
+
+    /// <summary>Whether it has applied an entry of cluster level 4.</summary>
+    public bool HasChecksums { get; }
+
+    public LogIndex Checkpoint { get; }
+
+    public LogIndex Decided { get; }
+
+    /// <summary>Whether it has results that no checkpoint covers.</summary>
+    public bool HasChanged { get; }
+
+    public bool IsOutvoted => Divergence is { IsOutvoted: true };
+}

@@ -1,0 +1,113 @@
+using System.Buffers;
+using Microsoft.Extensions.Logging;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>
+/// Writes and verifies the snapshots of a running machine, one at a time. One that does not load is never completed, so the log that it
+/// would replace stays. Its properties are safe for concurrent use.
+/// </summary>
+/// <param name="registration">The machine.</param>
+/// <param name="failed">Called when <see cref="Fault"/> has been set.</param>
+/// <param name="logger">Learns of failures.</param>
+/// <param name="stop">Canceled when the replica has ended.</param>
+internal sealed class MachineSaver(MachineRegistration registration, Action failed, ILogger logger, CancellationToken stop)
+{
+    private long _written;
+    private long _lastBytes;
+
+    /// <summary>Why the last snapshot has failed, if the application is at fault; otherwise null.</summary>
+    public MachineFault? Fault { get; private set; }
+
+    /// <summary>Whether the last snapshot was too large to be verified.</summary>
+    public bool IsUnverified { get; private set; }
+
+    /// <summary>The bytes of all snapshots so far.</summary>
+    public long Written => Volatile.Read(ref _written);
+
+    /// <summary>The size up to which a second instance fits in the option and in the memory.</summary>
+    private long VerifiedBytesMax
+    {
+        get
+        {
+            var memory = GC.GetGCMemoryInfo();
+            var room = memory.TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
+            room = Math.Min(room, memory.HighMemoryLoadThresholdBytes - memory.MemoryLoadBytes);
+            return Math.Min(registration.VerifiedSnapshotBytesMax, Math.Max(Limits.VerifierBufferBytes, room / Limits.LoadedBytesPerByte));
+        }
+    }
+
+    /// <summary>Writes the first section of a <see cref="StoredMachine"/>, and returns its size.</summary>
+    /// <param name="running">The instance that is saved.</param>
+    /// <param name="snapshot">Its state.</param>
+    /// <param name="output">Receives the section; null for a trial.</param>
+    /// <param name="written">Called when the instance can continue, while the verification may still run.</param>
+    /// <exception cref="IOException">The snapshot must not be used.</exception>
+    public long Save(IReplicatedMachine running, MachineSnapshot snapshot, IBufferWriter<byte>? output, Action written)
+    {
+        var bytesMax = VerifiedBytesMax;
+        using var verifier =
+            _lastBytes < bytesMax ? new SnapshotVerifier(registration, running, snapshot.Digest, bytesMax, Discard, stop) : null;
+        using var section = new ChunkWriter(output, chunk =>
+        {
+            stop.ThrowIfCancellationRequested();
+            Interlocked.Add(ref _written, chunk.Length);
+            verifier?.Add(chunk);
+        });
+        Exception? invalid;
+        try
+        {
+            snapshot.Write(section);
+            section.End();
+            written();
+            invalid = verifier?.Finish();
+        }
+        catch (Exception failure)
+        {
+            throw section.HasOutputFailed || stop.IsCancellationRequested ? new IOException(failure.Message, failure) : FailSave(failure);
+        }
+
+        if (invalid is not null)
+        {
+            var why =
+                invalid is MachineStoppedException
+                    ? invalid.Message
+                    : $"machine '{registration.Name}' cannot load its snapshot: {MachineText.Describe(invalid)}";
+            throw Fail(new(ConditionKind.MachineSnapshotInvalid, $"a new snapshot is discarded, because {why}"), invalid.InnerException);
+        }
+
+        Fault = null;
+        IsUnverified = bytesMax > 0 && verifier is not { HasGivenUp: false };
+        return _lastBytes = section.Length;
+    }
+
+    /// <summary>Notes what the application has thrown instead of saving, and returns the exception for the writer.</summary>
+    public IOException FailSave(Exception failure) =>
+        Fail(
+            new(ConditionKind.MachineSaveFailed, $"machine '{registration.Name}' cannot save its state: {MachineText.Describe(failure)}"),
+            failure
+        );
+
+    private IOException Fail(MachineFault fault, Exception? cause)
+    {
+        if (Fault?.Kind != fault.Kind)
+        {
+            Log.SaveFailed(logger, fault.Message, cause);
+        }
+
+        Fault = fault;
+        failed();
+        return new(fault.Message, cause);
+    }
+
+    private void Discard(IReplicatedMachine? machine)
+    {
+        if (MachineInstance.Dispose(machine) is { } failure)
+        {
+            Log.DisposalFailed(logger, registration.Name, failure);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Machines;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>
+/// Carries out an operator's changes of machines. Each is decided by one transaction in the directory, and <see cref="MachinePlacement"/>
+/// completes it, so a caller that dies leaves nothing half done. Safe for concurrent use.
+/// </summary>
+internal sealed class MachineAdmin(
+    MachineDirectory machines,
+    GroupDirectory groups,
+    GroupRouter router,
+    VersionSwitch versions,
+    MachineLocator locator,
+    TimeSpan timeout
+)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+
+    /// <exception cref="WetwareException">The change is not possible, or has not ended in time.</exception>
+    public async Task ChangeAsync(MachineChange change, string name, string newName, CancellationToken stop)
+    {
+        if (change != MachineChange.Upgrade)
+        {
+            await locator.RequireLevelAsync(ClusterLevel.Fourth, "this change of a machine").ConfigureAwait(false);
+        }
+
+        var retry = new Retry(s_pause) { Timeout = timeout };
+        GroupId? group;
+        while ((group = await TryAsync(change, name, newName, retry, stop).ConfigureAwait(false)) is null)
+        {
+            await WaitAsync($"machine '{name}' is starting or changing; see 'ww machine ls'").ConfigureAwait(false);
+        }
+
+        while ((await machines.ListPendingAsync().ConfigureAwait(false)).Exists(pending => pending.Group == group))
+        {
+            await WaitAsync($"the change is recorded, and ends when group {group} has a leader; see 'ww group ls'").ConfigureAwait(false);
+        }
+
+        async Task WaitAsync(string why)
+        {
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                throw new WetwareException(FailureReason.TimedOut, why);
+            }
+        }
+    }
+
+    private static WetwareException Conflict(string why) => new(FailureReason.Conflict, why);
+
+    private static MachineRecord? WithoutName(MachineRecord record, string name, List<MachineHost> hosts)
+    {
+        var isFormer = name == record.Former;
+        if (hosts.FindAll(host => isFormer ? host.Name == name : record.Has(host.Name)) is [_, ..] users)
+        {
+            throw Conflict(
+                $"machine '{name}' is registered on {string.Join(' ', users.Select(static host => host.Node))}; "
+                    + "deploy a build without it, and remove members that are gone"
+            );
+        }
+
+        return isFormer ? record with { Former = null } : null;
+    }
+
+    /// <returns>The group of the machine; null if the attempt must be repeated.</returns>
+    private async Task<GroupId?> TryAsync(MachineChange change, string name, string newName, Retry retry, CancellationToken stop)
+    {
+        var revision = (await router.AskAsync(QueueQuery.Get(GroupDirectory.Version.ToArray()), stop).ConfigureAwait(false))
+            .Keys.SingleOrDefault()
+            .Revision;
+        var record = await machines.FindAsync(name).ConfigureAwait(false)
+            ?? throw new WetwareException(FailureReason.NotFound, $"there is no machine '{name}'; see 'ww machine ls'");
+        var hosts = await machines.ListHostsAsync().ConfigureAwait(false);
+        var attempt = change switch
+        {
+            // An application can make the call right after its start, before its node has updated the directory.
+            _ when hosts.Exists(host => host.Node == router.Peers.Self && !locator.IsRegisteredHere(host.Name)) => Task.FromResult(false),
+            MachineChange.Remove => ReplaceAsync(record, WithoutName(record, name, hosts), revision, stop),
+            _ when record.Switched < record.Version => Task.FromResult(false),
+            MachineChange.Upgrade => UpgradeAsync(record, hosts.FindAll(host => record.Has(host.Name)), retry, stop),
+            MachineChange.Rename => RenameAsync(record, newName, hosts, revision, stop),
+            MachineChange.Accept => machines.ReplaceAsync(
+                record,
+                record,
+                new MachineRequest(MachineRequestKind.Accept).Encode(),
+                revision,
+                stop
+            ),
+            _ => throw new WetwareException(FailureReason.Unsupported, $"this node does not know change {change} of a machine"),
+        };
+        return await attempt.ConfigureAwait(false) ? record.Group : null;
+    }
+
+    private async Task<bool> UpgradeAsync(MachineRecord record, List<MachineHost> hosts, Retry retry, CancellationToken stop)
+    {
+        var place = (await groups.ReadAsync().ConfigureAwait(false)).First(one => one.Id == record.Group);
+        var newest = hosts.Where(host => place.Holders.Contains(host.Node)).Select(static host => host.Version).DefaultIfEmpty().Max();
+        if (newest <= record.Version)
+        {
+            return true;
+        }
+
+        var blocking = await versions.TryRecordAsync(record, place, hosts, newest, stop).ConfigureAwait(false);
+        var mayPass = Array.TrueForAll(blocking, static one => one.Condition is ConditionKind.MachineBehind or ConditionKind.CatchingUp);
+        if (blocking.Length > 0 && (!mayPass || retry.HasExpired))
+        {
+            var reasons = blocking.Select(static one => $"{one.Node}: {(one.IsSound ? $"it has version {one.Version}" : one.Trouble)}");
+            throw Conflict($"machine '{record.Name}' cannot switch to version {newest}; {string.Join("; ", reasons)}");
+        }
+
+        return false;
+    }
+
+    private async Task<bool> RenameAsync(MachineRecord record, string name, List<MachineHost> hosts, ulong revision, CancellationToken stop)
+    {
+        if (name == record.Name)
+        {
+            return true;
+        }
+
+        if (
+            !record.Has(name)
+            && (hosts.Exists(host => host.Name == name) || await machines.FindAsync(name).ConfigureAwait(false) is not null)
+        )
+        {
+            throw Conflict($"there is a machine '{name}' already; rename a machine before a build registers the new name");
+        }
+
+        return record.Former is null || record.Former == name
+            ? await ReplaceAsync(record, record with { Name = name, Former = record.Name }, revision, stop).ConfigureAwait(false)
+            : throw Conflict($"machine '{record.Name}' still has its former name; run 'ww machine rm {record.Former}' first");
+    }
+
+    private Task<bool> ReplaceAsync(MachineRecord before, MachineRecord? after, ulong revision, CancellationToken stop)
+    {
+        var entry = after is null
+            ? new MachineRequest(MachineRequestKind.Remove).Encode()
+            : new MachineRequest(MachineRequestKind.Rename).Encode(new MachineNames(after.Name, after.Former).Encode());
+        return machines.ReplaceAsync(before, after, entry, revision, stop);
+    }
+}

@@ -1,0 +1,249 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+using Wetware.Host.Machines;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>
+/// Finds out whether the build on this node runs a machine correctly: after its start, before a rollout may continue, and then by regular
+/// comparisons with the other replicas. Safe for concurrent use.
+/// </summary>
+internal sealed class MachineChecks : IDisposable
+{
+    /// <summary>Milliseconds from a change to its checkpoint. Followers wait twice as long, in case the leader's machine has stopped.</summary>
+    private const long CheckpointMilliseconds = 2_000;
+
+    /// <summary>Milliseconds between two trials of a machine that could not save its state.</summary>
+    private const long TrialMilliseconds = 30_000;
+
+    /// <summary>How long the reports of a majority are awaited. The machines of the others may have stopped.</summary>
+    private static readonly TimeSpan s_reportTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly RaftLoop _loop;
+    private readonly ReplicaQueues _replica;
+    private readonly MachineSlot _slot;
+    private readonly ILogger _logger;
+    private readonly BackgroundJob _checking;
+    private readonly BackgroundJob _comparing;
+
+    // Guards what was last observed, and when the first change since the last checkpoint was.
+    private readonly Lock _gate = new();
+    private MachineProgress _seen;
+    private long? _changedAt;
+    private LogIndex _reported;
+    private long? _trialAt;
+
+    // The digests that are left to take below level 4: one of the latest state, and one entry that compares it.
+    private int _digestsLeft;
+
+    public MachineChecks(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, ILogger logger)
+    {
+        _loop = loop;
+        _replica = replica;
+        _slot = slot;
+        _logger = logger;
+        _checking = new($"the checks of the machine in group {replica.Group.Id}", s_interval, CheckAsync, loop.Jobs);
+        _comparing = new($"the comparisons of the machine in group {replica.Group.Id}", s_interval, CompareAsync, loop.Jobs);
+    }
+
+    private RaftGroup Group => _replica.Group;
+
+    private MachineRunner? Working =>
+        _slot.State is MachineRunner { Fault: null, IsLoaded: true, Liveness: < MachineLiveness.Hung } one ? one : null;
+
+    /// <summary>Whether the log of the machine can take the entries of cluster level 4.</summary>
+    public bool HasFourthLevel(MachineRunner runner) => runner.Latest.HasChecksums || Group.Status.Level >= ClusterLevel.Fourth;
+
+    /// <inheritdoc cref="MachineSlot.Watch"/>
+    public void Observe(MachineRunner runner, in MachineProgress now)
+    {
+        MachineProgress before;
+        bool wakes;
+        lock (_gate)
+        {
+            (before, _seen) = (_seen, now);
+            wakes = now.Checkpoint != before.Checkpoint;
+            _changedAt = wakes ? null : _changedAt;
+            if (now.HasChecksums ? now.HasChanged : now.Checksum != before.Checksum)
+            {
+                wakes |= _changedAt is null;
+                _changedAt ??= _loop.Now;
+                _digestsLeft = 2;
+            }
+        }
+
+        if (wakes)
+        {
+            _comparing.Wake();
+        }
+
+        if (!runner.IsChecked || (runner.Saver.Fault is not null && _trialAt is null))
+        {
+            _checking.Wake();
+        }
+
+        if (now.Divergence is { } divergence && before.Divergence is null)
+        {
+            Digests.Metrics.Mismatches.Add(1);
+            Digests.Log.Mismatch(_logger, Group.Id.Value, $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten");
+        }
+    }
+
+    /// <summary>Lets the voters record their results so far in the log, and waits a moment until this replica has been compared.</summary>
+    /// <returns>False if the group has not taken the checkpoint for now.</returns>
+    public async Task<bool> CheckpointAsync(CancellationToken stop)
+    {
+        if (Working is not { Latest.IsOutvoted: false } runner || !HasFourthLevel(runner))
+        {
+            return true;
+        }
+
+        var outcome = await ProposeAsync(NewCheckpoint(), stop).ConfigureAwait(false);
+        var retry = new Retry(s_interval / 10) { Timeout = s_reportTimeout };
+        while (outcome.Kind == OutcomeKind.Committed && Working == runner && runner.Latest.Decided < outcome.Index && !retry.HasExpired)
+        {
+            await retry.DelayAsync(stop).ConfigureAwait(false);
+        }
+
+        return outcome.Kind is OutcomeKind.Committed or OutcomeKind.Refused;
+    }
+
+    public void Dispose()
+    {
+        _ = _checking.DisposeAsync().AsTask();
+        _ = _comparing.DisposeAsync().AsTask();
+    }
+
+    private async Task<bool> CheckAsync(CancellationToken stop)
+    {
+        if (Working is not { } runner)
+        {
+            _trialAt = null;
+            return false;
+        }
+
+        if (!runner.IsChecked)
+        {
+            runner.IsChecked = Group.Topology.IsReady && await CheckStartAsync(runner, stop).ConfigureAwait(false);
+        }
+        else if (runner.Saver.Fault is not null && _loop.Now >= _trialAt)
+        {
+            await runner.TrySnapshotAsync().WaitAsync(stop).ConfigureAwait(false);
+            _trialAt = null;
+        }
+
+        _trialAt = runner.Saver.Fault is null ? null : _trialAt ?? _loop.Now + TrialMilliseconds;
+        return !runner.IsChecked || runner.Saver.Fault is not null;
+    }
+
+    /// <returns>Whether the checks have ended, with whatever findings.</returns>
+    private async Task<bool> CheckStartAsync(MachineRunner runner, CancellationToken stop)
+    {
+        try
+        {
+            await _loop.ReadAsync(Group.Id, s_reportTimeout, onLoop: null).ConfigureAwait(false);
+            if (await runner.CallAsync(static core => core.Commands).WaitAsync(stop).ConfigureAwait(false) == 0)
+            {
+                return true;
+            }
+
+            if (!await CheckpointAsync(stop).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            if (runner.Registration.VerifiedSnapshotBytesMax > 0)
+            {
+                await runner.TrySnapshotAsync().WaitAsync(stop).ConfigureAwait(false);
+            }
+
+            return Working == runner;
+        }
+        catch (WetwareException)
+        {
+            // The group has lost its leader, or the machine has failed. Both are conditions of their own.
+            return false;
+        }
+    }
+
+    private async Task<bool> CompareAsync(CancellationToken stop)
+    {
+        if (_slot.State is not MachineRunner { Fault: null, Latest: { IsOutvoted: false } progress } runner)
+        {
+            return false;
+        }
+
+        if (Working != runner || Group.Topology is not { IsReady: true } status)
+        {
+            return true;
+        }
+
+        if (
+            progress.Checkpoint != _reported
+            && (!status.Voters.Contains(status.Node) || await ReportAsync(runner, stop).ConfigureAwait(false))
+        )
+        {
+            _reported = progress.Checkpoint;
+        }
+
+        if (TakeDue(status.IsLeader, runner))
+        {
+            var entry =
+                HasFourthLevel(runner) ? NewCheckpoint()
+                : status.IsLeader ? await runner.CallAsync(NewDigestEntry).WaitAsync(stop).ConfigureAwait(false)
+                : null;
+            _ = entry is null ? default : await ProposeAsync(entry, stop).ConfigureAwait(false);
+        }
+
+        lock (_gate)
+        {
+            return _changedAt is not null || progress.Checkpoint != _reported;
+        }
+    }
+
+    /// <summary>Whether a comparison is due. A checkpoint that is lost becomes due again.</summary>
+    private bool TakeDue(bool isLeader, MachineRunner runner)
+    {
+        lock (_gate)
+        {
+            var isDue = runner.IsChecked && _loop.Now - _changedAt >= (isLeader ? 1 : 2) * CheckpointMilliseconds;
+            if (isDue)
+            {
+                _changedAt = _seen.HasChecksums || --_digestsLeft > 0 ? _loop.Now : null;
+            }
+
+            return isDue;
+        }
+    }
+
+    private async Task<bool> ReportAsync(MachineRunner runner, CancellationToken stop)
+    {
+        var self = Group.Topology.Node;
+        var report = await runner.CallAsync(core => core.Comparison?.NewReport(self)).WaitAsync(stop).ConfigureAwait(false);
+        return report is null || (await ProposeAsync(report, stop).ConfigureAwait(false)).Kind == OutcomeKind.Committed;
+    }
+
+    private static byte[]? NewDigestEntry(MachineCore core)
+    {
+        var (index, digest) = core.LastDigest ?? default;
+        return core.LastDigest is null && core.Digest() is null
+            ? null
+            : new MachineRequest(MachineRequestKind.Compare, index.Value, digest).Encode();
+    }
+
+    private byte[] NewCheckpoint() =>
+        new MachineRequest(MachineRequestKind.Checkpoint, Number: (ulong)Group.Topology.Voters.Length).Encode();
+
+    private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) =>
+        _replica.SendAsync(new(Group.Id, RequestKind.Command, entry), stop);
+}

@@ -1,0 +1,65 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>Asks single replicas of machines, on any member. This needs no leader. Safe for concurrent use.</summary>
+internal sealed class MachinePeers(GroupRouter router)
+{
+    /// <summary>The state of the voters of a machine, and of the hosts that follow it as spares.</summary>
+    public Task<MachineReplicaInfo[]> DescribeAsync(GroupPlace place, IEnumerable<MachineHost> hosts, CancellationToken stop) =>
+        DescribeAsync(place.Id, place.Holders.Union(hosts.Select(static host => host.Node).Where(place.IsAt)), stop);
+
+    public Task<MachineReplicaInfo[]> DescribeAsync(GroupId group, IEnumerable<NodeId> members, CancellationToken stop) =>
+        Task.WhenAll(members.Select(member => DescribeAsync(group, member, stop)));
+
+    /// <summary>Sends a request that is no log entry. Returns null if the member does not answer.</summary>
+    public async Task<Outcome?> AskAsync(GroupId group, NodeId member, byte[] request, CancellationToken stop)
+    {
+        try
+        {
+            return member == router.Peers.Self
+                ? await router.ServeAsync(new(group, RequestKind.StaleQuery, request), stop).ConfigureAwait(false)
+                : await router.Peers.CallAsync(member, GroupPeers.Patience, RelayAsync, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException)
+        {
+            return null;
+        }
+
+        async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            using var answer = remote.Relay(group.Value, (byte)RequestKind.StaleQuery, request, 0, 0, 0, limit);
+            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+        }
+    }
+
+    private static MachineReplicaInfo Absent(NodeId member, ConditionKind kind, string why) =>
+        new(member)
+        {
+            Condition = kind,
+            Severity = ConditionSeverity.Error,
+            Trouble = why,
+        };
+
+    private async Task<MachineReplicaInfo> DescribeAsync(GroupId group, NodeId member, CancellationToken stop)
+    {
+        var outcome = await AskAsync(group, member, new MachineRequest(MachineRequestKind.Status).Encode(), stop).ConfigureAwait(false);
+        if (outcome is not { Kind: OutcomeKind.Committed, Reply: var reply })
+        {
+            return outcome is null
+                ? Absent(member, ConditionKind.Unreachable, "it does not answer")
+                : Absent(member, ConditionKind.CatchingUp, "it has not caught up");
+        }
+
+        using var message = new MessageReader();
+        message.Open(reply);
+        return MachineCodec.Read(message.GetRoot<Protocol.Wire.MachineService.Replica.Reader>());
+    }
+}

@@ -1,0 +1,78 @@
+using Wetware.Host.Consensus;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>What a replica of a machine needs of the others during a deployment. It asks them only on demand. Safe for concurrent use.</summary>
+internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers peers)
+{
+    /// <summary>The age in milliseconds at which their states are read again, in the background.</summary>
+    private const long RefreshMilliseconds = 500;
+
+    /// <summary>The age in milliseconds at which callers wait for that. It outlasts the timeout for a frozen member.</summary>
+    private const long ExpiryMilliseconds = 4_000;
+
+    private readonly Lock _gate = new();
+    private (MachineReplicaInfo[] States, long At)? _known;
+    private Task<MachineReplicaInfo[]>? _reading;
+
+    /// <summary>Whether another voter can answer calls in place of this replica.</summary>
+    public async Task<bool> HasSoundVoterAsync() =>
+        Array.Exists(await ReadAsync().ConfigureAwait(false), other =>
+            (other.IsSound || other.Condition == ConditionKind.MachineSaveFailed) && group.Topology.Voters.Contains(other.Node)
+        );
+
+    /// <summary>Lets the oldest running build read the commands of a request. Returns null if none is older than this one.</summary>
+    public async Task<CommandValidation.Verdicts?> ValidateAsync(
+        ReadOnlyMemory<byte> request,
+        int groupVersion,
+        int ownVersion,
+        CancellationToken stop
+    )
+    {
+        var others = await ReadAsync().ConfigureAwait(false);
+        foreach (
+            var older in others.Where(one => one.Version >= groupVersion && one.Version < ownVersion).OrderBy(static one => one.Version)
+        )
+        {
+            // It answers only if it still has that version.
+            var question = new MachineRequest(MachineRequestKind.Validate, Number: (ulong)older.Version).Encode(request.Span);
+            if (await peers.AskAsync(group.Id, older.Node, question, stop).ConfigureAwait(false) is { Kind: OutcomeKind.Committed } answer)
+            {
+                return new(older.Version, answer.Reply);
+            }
+        }
+
+        return null;
+    }
+
+    private ValueTask<MachineReplicaInfo[]> ReadAsync()
+    {
+        lock (_gate)
+        {
+            var age = loop.Now - _known?.At ?? long.MaxValue;
+            if (age >= RefreshMilliseconds && _reading is not { IsCompleted: false })
+            {
+                _reading = Task.Run(RefreshAsync);
+            }
+
+            return age < ExpiryMilliseconds ? new(_known!.Value.States) : new(_reading!);
+        }
+    }
+
+    private async Task<MachineReplicaInfo[]> RefreshAsync()
+    {
+        var status = group.Topology;
+        var others = status.Voters.Concat(status.Learners).Except([status.Node]);
+        var states = await peers.DescribeAsync(group.Id, others, CancellationToken.None).ConfigureAwait(false);
+        lock (_gate)
+        {
+            _known = (states, loop.Now);
+        }
+
+        return states;
+    }
+}

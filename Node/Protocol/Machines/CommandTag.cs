@@ -1,0 +1,102 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace Wetware.Protocol.Machines;
+
+/// <summary>
+/// What travels with a command in <see cref="MachineRequestKind.ExecuteTagged"/> and <see cref="MachineRequestKind.Admitted"/>. The status
+/// byte of its item has two flags: whether the fields precede the command, in little-endian order, and <see cref="IsValidated"/>.
+/// </summary>
+/// <param name="Version">The version in which the client has written the command.</param>
+/// <param name="Needed">The version that the group must have; <see cref="Unreadable"/> if the reason takes the place of the command.</param>
+/// <param name="Key">The hash of its idempotency key; 0 for none.</param>
+/// <param name="KeySeconds">How long the machine remembers that key.</param>
+internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key = default, uint KeySeconds = 0)
+{
+    public const int Unreadable = 0;
+
+    private const int FieldBytes = 28;
+    private const int HasFieldsFlag = 1;
+    private const int ValidatedFlag = 2;
+
+    /// <summary>The tag of a command that has none.</summary>
+    public static CommandTag Plain => new(Version: 1, Needed: 1);
+
+    /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command.</summary>
+    public bool IsValidated { get; init; }
+
+    public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
+
+    /// <summary>Takes the first command off the body of a request. Returns false if no well-formed one is left.</summary>
+    public static bool TryRead(
+        MachineRequestKind kind,
+        scoped ref ReadOnlySpan<byte> items,
+        out CommandTag tag,
+        out ReadOnlySpan<byte> command
+    )
+    {
+        tag = Plain;
+        if (!MachineRequest.TryReadItem(ref items, out command, out var status))
+        {
+            return false;
+        }
+
+        var flags = kind == MachineRequestKind.Execute ? 0 : (int)status;
+        if ((flags & HasFieldsFlag) != 0)
+        {
+            if (command.Length < FieldBytes)
+            {
+                return false;
+            }
+
+            tag = new(
+                BinaryPrimitives.ReadInt32LittleEndian(command),
+                BinaryPrimitives.ReadInt32LittleEndian(command[4..]),
+                BinaryPrimitives.ReadUInt128LittleEndian(command[8..]),
+                BinaryPrimitives.ReadUInt32LittleEndian(command[24..])
+            );
+            command = command[FieldBytes..];
+        }
+
+        if ((flags & ValidatedFlag) != 0)
+        {
+            tag = tag with { IsValidated = true };
+        }
+
+        return tag.Version > 0 && command.Length <= MachineLimits.CommandBytesMax;
+    }
+
+    /// <summary>Whether the body of a request consists of commands, at least one.</summary>
+    public static bool IsWellFormed(MachineRequestKind kind, ReadOnlySpan<byte> items)
+    {
+        while (TryRead(kind, ref items, out _, out _))
+        {
+            if (items.IsEmpty)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Adds a command with this tag to the body of a request.</summary>
+    public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> command)
+    {
+        var fieldBytes = HasFields ? FieldBytes : 0;
+        var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
+        item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0));
+        BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
+        var body = item[MachineRequest.ItemBytes..];
+        if (fieldBytes > 0)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(body, Version);
+            BinaryPrimitives.WriteInt32LittleEndian(body[4..], Needed);
+            BinaryPrimitives.WriteUInt128LittleEndian(body[8..], Key);
+            BinaryPrimitives.WriteUInt32LittleEndian(body[24..], KeySeconds);
+        }
+
+        command.CopyTo(body[fieldBytes..]);
+        output.Advance(MachineRequest.ItemBytes + fieldBytes + command.Length);
+    }
+}

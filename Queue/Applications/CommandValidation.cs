@@ -1,0 +1,102 @@
+using System.Buffers;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>
+/// Decides once, before a request is proposed, whether its commands can be read and which version they need. If each replica decided for
+/// itself, a build with a stricter serializer would turn acknowledged commands into rejections. Safe for concurrent use.
+/// </summary>
+internal static class CommandValidation
+{
+    /// <summary>Characters of the reason that replaces an unreadable command, so that a batch of garbage stays a small entry.</summary>
+    private const int ReasonCharsMax = 256;
+
+    /// <summary>Writes the log entry for a request with commands.</summary>
+    /// <param name="validator">The machine; null if it takes any bytes.</param>
+    /// <param name="build">Its registration on this node.</param>
+    /// <param name="request">The request of the client.</param>
+    /// <param name="entry">Receives the entry.</param>
+    /// <param name="older">What the oldest build among the replicas has found; null if none is older than this one.</param>
+    public static void Admit(
+        ICommandValidator? validator,
+        MachineRegistration build,
+        ReadOnlySpan<byte> request,
+        IBufferWriter<byte> entry,
+        Verdicts? older = null
+    )
+    {
+        var header = MachineRequest.Read(request);
+        var items = request[MachineRequest.Bytes..];
+        (header with { Kind = MachineRequestKind.Admitted }).Write(entry.GetSpan(request.Length));
+        entry.Advance(MachineRequest.Bytes);
+        if (!CommandTag.IsWellFormed(header.Kind, items))
+        {
+            // An entry without commands is answered as malformed.
+            return;
+        }
+
+        var keySeconds = (uint)Math.Ceiling(build.IdempotencyKeyLifetime.TotalSeconds);
+        for (var i = 0; i < MachineLimits.BatchCommandsMax && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
+        {
+            var needed = FindNeeded(validator, build, command, tag.Version, out var failure);
+            if (failure is not null)
+            {
+                command = MachineText.Encode($"its serializer cannot read it: {MachineText.Describe(failure)}", ReasonCharsMax);
+            }
+            else if (older is not null && !older.Understands(i))
+            {
+                needed = Math.Max(needed, older.Version + 1);
+            }
+
+            (tag with { Needed = needed, KeySeconds = keySeconds, IsValidated = validator is not null }).Write(entry, command);
+        }
+    }
+
+    /// <summary>Returns a byte for each command of a request: 1 if this build understands it, and otherwise 0.</summary>
+    public static byte[] Judge(ICommandValidator? validator, MachineRegistration build, ReadOnlySpan<byte> request)
+    {
+        var kind = MachineRequest.Read(request).Kind;
+        var items = request[MachineRequest.Bytes..];
+        var verdicts = new List<byte>();
+        while (verdicts.Count < MachineLimits.BatchCommandsMax && CommandTag.TryRead(kind, ref items, out var tag, out var command))
+        {
+            var needed = FindNeeded(validator, build, command, tag.Version, out var failure);
+            verdicts.Add(failure is null && needed <= build.Version ? (byte)1 : (byte)0);
+        }
+
+        return [.. verdicts];
+    }
+
+    private static int FindNeeded(
+        ICommandValidator? validator,
+        MachineRegistration build,
+        ReadOnlySpan<byte> command,
+        int version,
+        out Exception? failure
+    )
+    {
+        failure = null;
+        if (version > build.Version)
+        {
+            // Nobody has read it, so it must not pass even if the group switches before its entry.
+            return int.MaxValue;
+        }
+
+        try
+        {
+            return Math.Max(version, validator?.Validate(command, version) ?? version);
+        }
+        catch (Exception thrown)
+        {
+            failure = thrown;
+            return CommandTag.Unreadable;
+        }
+    }
+
+    /// <summary>The result of <see cref="Judge"/> in a build with some version.</summary>
+    internal sealed record Verdicts(int Version, ReadOnlyMemory<byte> Understood)
+    {
+        public bool Understands(int command) => command < Understood.Length && Understood.Span[command] != 0;
+    }
+}

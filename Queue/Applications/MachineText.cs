@@ -1,0 +1,17 @@
+using System.Text;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>The text of what the code of an application throws or rejects.</summary>
+internal static class MachineText
+{
+    /// <summary>Characters of a reason that reach the client.</summary>
+    private const int CharsMax = 1_024;
+
+    /// <summary>One short line. The message can quote a client's text, and goes to logs and terminals.</summary>
+    public static string Describe(Exception failure) =>
+        string.Concat($"{failure.GetType().Name}: {failure.Message}".Take(CharsMax).Select(static one => char.IsControl(one) ? ' ' : one));
+
+    public static byte[] Encode(string reason, int charsMax = CharsMax) =>
+        Encoding.UTF8.GetBytes(reason, 0, Math.Min(reason.Length, charsMax));
+}

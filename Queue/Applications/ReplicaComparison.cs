@@ -1,0 +1,166 @@
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>
+/// Compares a replica with what the voters have reported at each checkpoint. Checkpoints and reports are log entries, so a build that
+/// replays the log is also compared with the builds that wrote it. Not replicated.
+/// </summary>
+/// <remarks>
+/// The body of a report has the checksum, a byte that says whether there is a digest, the digest, and a trail: two bytes of the checksum
+/// after each of the last entries before the checkpoint. The trail locates the first entry that differs.
+/// </remarks>
+internal sealed class ReplicaComparison
+{
+    /// <summary>Entries in a trail. With more between two checkpoints, the older half is forgotten.</summary>
+    private const int TrailMax = 16_384;
+
+    private const int HeadBytes = 17;
+
+    private readonly Dictionary<NodeId, Result> _reports = [];
+    private List<(LogIndex Index, ushort Checksum)> _trail = [];
+    private List<(LogIndex Index, ushort Checksum)> _nextTrail = [];
+    private Result _own;
+    private ulong _voters;
+    private Divergence? _dispute;
+
+    /// <summary>The latest checkpoint; zero if there was none.</summary>
+    public LogIndex Checkpoint { get; private set; }
+
+    /// <summary>The latest checkpoint at which a majority has agreed, or all voters have reported.</summary>
+    public LogIndex Decided { get; private set; }
+
+    /// <summary>The checksum at <see cref="Checkpoint"/>.</summary>
+    public ulong Checksum => _own.Checksum;
+
+    /// <summary>Null while no difference is known.</summary>
+    public Divergence? Divergence { get; private set; }
+
+    /// <summary>Notes the checksum after an entry.</summary>
+    public void Add(LogIndex index, ulong checksum)
+    {
+        if (_nextTrail.Count == TrailMax)
+        {
+            _nextTrail.RemoveRange(0, TrailMax / 2);
+        }
+
+        _nextTrail.Add((index, (ushort)checksum));
+    }
+
+    public void Begin(LogIndex checkpoint, ulong voters, ulong checksum, ulong? digest)
+    {
+        // The checkpoint may have fired timers.
+        Add(checkpoint, checksum);
+        if (Decided != Checkpoint)
+        {
+            Divergence ??= _dispute;
+        }
+
+        (_trail, _nextTrail) = (_nextTrail, _trail);
+        _nextTrail.Clear();
+        _reports.Clear();
+        _dispute = null;
+        _voters = voters;
+        _own = new(checksum, digest);
+        Checkpoint = checkpoint;
+    }
+
+    /// <summary>The entry with which a voter reports; null if it has, or must not. Once it is outvoted, its results are no evidence.</summary>
+    public byte[]? NewReport(NodeId self)
+    {
+        if (Checkpoint == LogIndex.Zero || _reports.ContainsKey(self) || Divergence is { IsOutvoted: true })
+        {
+            return null;
+        }
+
+        var entry = new byte[MachineRequest.Bytes + HeadBytes + (sizeof(ushort) * _trail.Count)];
+        new MachineRequest(MachineRequestKind.Report, Checkpoint.Value, self.Value).Write(entry);
+        var body = entry.AsSpan(MachineRequest.Bytes);
+        BinaryPrimitives.WriteUInt64LittleEndian(body, _own.Checksum);
+        body[8] = _own.Digest is null ? (byte)0 : (byte)1;
+        BinaryPrimitives.WriteUInt64LittleEndian(body[9..], _own.Digest ?? 0);
+        for (var i = 0; i < _trail.Count; i++)
+        {
+            BinaryPrimitives.WriteUInt16LittleEndian(body[(HeadBytes + (sizeof(ushort) * i))..], _trail[i].Checksum);
+        }
+
+        return entry;
+    }
+
+    public void TakeReport(LogIndex checkpoint, NodeId voter, ReadOnlySpan<byte> body)
+    {
+        if (checkpoint != Checkpoint || body.Length < HeadBytes)
+        {
+            return;
+        }
+
+        var theirs = new Result(
+            BinaryPrimitives.ReadUInt64LittleEndian(body),
+            body[8] == 0 ? null : BinaryPrimitives.ReadUInt64LittleEndian(body[9..])
+        );
+        if (!_reports.TryAdd(voter, theirs) || Decided == Checkpoint)
+        {
+            return;
+        }
+
+        _dispute = theirs.Matches(_own) ? _dispute : Locate(voter, theirs, body[HeadBytes..]);
+        if (HasMajority(_own))
+        {
+            Decide(null);
+        }
+        else if (!theirs.Matches(_own) && HasMajority(theirs))
+        {
+            // The checksum keeps a difference, so only the first finding has its entry.
+            Decide((Divergence ?? _dispute!) with { IsOutvoted = true });
+        }
+        else if ((ulong)_reports.Count >= _voters)
+        {
+            Decide(Divergence ?? _dispute);
+        }
+    }
+
+    private void Decide(Divergence? divergence)
+    {
+        Divergence = divergence;
+        Decided = Checkpoint;
+    }
+
+    private bool HasMajority(Result result) => (ulong)_reports.Values.Count(result.Matches) > _voters / 2;
+
+    private Divergence Locate(NodeId voter, Result theirs, ReadOnlySpan<byte> trail)
+    {
+        if (theirs.Checksum == _own.Checksum)
+        {
+            return new(
+                IsOutvoted: false,
+                Checkpoint,
+                $"digest mismatch: member {voter} reported {theirs.Digest:x16} at index {Checkpoint}, where this node has {_own.Digest:x16}"
+            );
+        }
+
+        // Both trails end at the checkpoint. One that began at a snapshot is shorter.
+        var common = Math.Min(_trail.Count, trail.Length / sizeof(ushort));
+        var back = common;
+        while (back > 0 && BinaryPrimitives.ReadUInt16LittleEndian(trail[^(sizeof(ushort) * back)..]) == _trail[^back].Checksum)
+        {
+            back--;
+        }
+
+        var entry = back == 0 ? Checkpoint : _trail[^back].Index;
+        var place = back == common || back == 0 ? "at or before" : "at";
+        return new(
+            IsOutvoted: false,
+            entry,
+            $"checksum mismatch: a reply, timer or published message {place} entry {entry} is not what member {voter} reported"
+        );
+    }
+
+    private readonly record struct Result(ulong Checksum, ulong? Digest)
+    {
+        /// <summary>A deployment can add or remove the digest.</summary>
+        public bool Matches(Result other) =>
+            Checksum == other.Checksum && (Digest is null || other.Digest is null || Digest == other.Digest);
+    }
+}

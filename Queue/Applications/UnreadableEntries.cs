@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>The entries with a command that this build has rejected as unreadable, although another build may have applied it.</summary>
+/// <param name="First">The first of them, at most <see cref="ListedMax"/>.</param>
+/// <param name="Last">The last one.</param>
+/// <param name="Count">The number of all.</param>
+internal sealed record UnreadableEntries(ImmutableList<LogIndex> First, LogIndex Last, long Count)
+{
+    private const int ListedMax = 100;
+
+    public static UnreadableEntries Of(LogIndex entry) => new([entry], entry, 1);
+
+    public UnreadableEntries With(LogIndex entry) =>
+        entry == Last ? this : new(Count < ListedMax ? First.Add(entry) : First, entry, Count + 1);
+
+    public override string ToString() =>
+        string.Join(", ", First) + (Count > ListedMax ? $" and {Count - ListedMax} more up to {Last}" : "");
+}

@@ -1,0 +1,7 @@
+namespace Wetware.Testing;
+
+/// <summary>What <see cref="BackupReplay.Run"/> has checked.</summary>
+/// <param name="Loaded">The commands that the snapshot in the backup includes.</param>
+/// <param name="Replayed">The commands after it, which the build has applied.</param>
+/// <param name="Compared">Those of them whose results were compared with the cluster's. A backup below cluster level 4 has none.</param>
+public sealed record BackupReplaySummary(long Loaded, long Replayed, long Compared);

@@ -1,0 +1,78 @@
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host;
+using Wetware.Host.Services.Machines;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Testing;
+
+/// <summary>The waits of a <see cref="TestCluster"/> for state machines, whose threads give no signal.</summary>
+internal static class ClusterMachines
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Waits until each machine has all its voters, and each of them has started it or failed to.</summary>
+    public static async Task WaitUntilPlacedAsync(IReadOnlyList<WetwareNode> nodes, TimeSpan timeout, CancellationToken stop)
+    {
+        var session = nodes[0].Session;
+        var registered = nodes.Where(static node => node.Options.Votes).SelectMany(static node => node.Options.Machines);
+        foreach (var hosts in registered.GroupBy(static machine => machine.Name))
+        {
+            var voters = Math.Min(hosts.Count(), hosts.Min(static machine => machine.Replicas));
+            MachineInfo? machine = null;
+            await PollAsync($"{voters} replicas of machine '{hosts.Key}'", IsPlacedAsync, timeout, stop).ConfigureAwait(false);
+            foreach (var node in nodes.Where(node => node.Groups.Any(group => group.Group == machine!.Group)))
+            {
+                // A voter that has not applied the last change of the members could not be elected without the founder.
+                await node.Consensus.Loop.ReadAsync(machine!.Group, timeout, null).ConfigureAwait(false);
+            }
+
+            async Task<bool> IsPlacedAsync()
+            {
+                var groups = await session.Groups.ListAsync(stop).ConfigureAwait(false);
+                machine = (await session.Machines.ListAsync(stop).ConfigureAwait(false)).FirstOrDefault(one => one.Name == hosts.Key);
+                return machine is { Version: > 0 }
+                    && groups.Any(group => group.Id == machine.Group && !group.IsMoving && group.Voters.Length >= voters)
+                    && machine.Replicas.All(static replica => replica is { Version: > 0, Condition: not ConditionKind.MachineBehind });
+            }
+        }
+    }
+
+    /// <summary>Waits until the replicas on a node have fired their timers up to a time.</summary>
+    public static async Task FireTimersAsync(WetwareNode node, ulong time, TimeSpan timeout, CancellationToken stop)
+    {
+        if (node.Running?.Services.Router.Machines.Value is not MachineReplicas replicas)
+        {
+            return;
+        }
+
+        foreach (var group in node.Groups.Select(static status => status.Group))
+        {
+            await PollAsync($"the timers of the machine in group {group}", () => replicas.FireTimersAsync(group, time, stop), timeout, stop)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private static async Task PollAsync(string what, Func<Task<bool>> holds, TimeSpan timeout, CancellationToken stop)
+    {
+        var retry = new Retry(s_pause) { Timeout = timeout };
+        WetwareException? last = null;
+        do
+        {
+            try
+            {
+                if (await holds().ConfigureAwait(false))
+                {
+                    return;
+                }
+            }
+            catch (WetwareException failure) when (failure.IsTransient)
+            {
+                last = failure;
+            }
+        } while (await retry.TryAgainAsync(stop).ConfigureAwait(false));
+
+        throw new WetwareException(FailureReason.TimedOut, $"waited in vain for {what}", last);
+    }
+}

@@ -1,0 +1,50 @@
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Tests.Machines;
+
+/// <summary>Save and Load disagree.</summary>
+public sealed class SnapshotCheckTests : ShopCluster
+{
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task A_snapshot_that_does_not_load_never_replaces_the_log(int level)
+    {
+        var broken = new Shop { HasDigest = true, ForgetsFlush = true };
+        await DeployAsync(broken, release: new("0.3.9", "", 1, level));
+        await SellAsync(120);
+        await UntilAsync(0, static one => one.Condition == ConditionKind.MachineSnapshotInvalid);
+
+        // The trial at the start finds it too, without any command.
+        await DeployAsync(broken);
+        Assert.Equal(ConditionKind.MachineSnapshotInvalid, (await CheckedAsync()).Condition);
+        Assert.Equal(120, await SoldAsync());
+        await Session.BackUpAsync(BackupFile);
+        Assert.Equal(120, Testing.BackupReplay.Run(BackupFile, new Shop().Registration).Replayed);
+    }
+
+    [Fact]
+    public async Task A_build_that_loads_another_state_stops_and_every_instance_is_disposed_of()
+    {
+        var instances = 0;
+        var sound = new Shop { HasDigest = true, Counted = change => Interlocked.Add(ref instances, change) };
+        await DeployAsync(sound);
+        await SellIntoSnapshotAsync();
+        await DeployAsync(sound with { ForgetsLoad = true });
+        Assert.Matches("cannot load its snapshot: .* was saved with digest", (await CheckedAsync()).Trouble);
+
+        await DeployAsync(sound);
+        Assert.Equal(120, await SoldAsync());
+        await Nodes.StopAsync(0);
+        await Eventually.TrueAsync(() => Volatile.Read(ref instances) == 0);
+    }
+
+    [Fact]
+    public async Task A_snapshot_above_the_limit_is_stored_with_a_warning()
+    {
+        await DeployAsync(new Shop().Registration with { VerifiedSnapshotBytesMax = 10 });
+        await SellIntoSnapshotAsync();
+        var replica = await UntilAsync(0, static one => one.Condition == ConditionKind.MachineSnapshotInvalid);
+        Assert.Equal(ConditionSeverity.Warning, replica.Severity);
+    }
+}
