@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Wetware.Cli.Connections;
 using Wetware.Core;
 using Wetware.Host;
+using Wetware.Host.Health;
 using Wetware.Raft.Log;
 
 namespace Wetware.Cli;
@@ -48,7 +49,7 @@ internal static class Failures
         {
             await using var client = await connector.ConnectAsync(limit.Token);
             return
-                Readiness.LacksLeader(await client.Session.StatusAsync(limit.Token))
+                HealthReport.Of(await client.Session.StatusAsync(limit.Token)).State == HealthState.NoLeader
                 || (await client.Session.Groups.ListAsync(limit.Token)).Skip(1).Any(static group => group.Leader == NodeId.None)
                 ? ExitCode.NoQuorum
                 : ExitCode.Failure;

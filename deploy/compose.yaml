@@ -4,6 +4,7 @@ name: wetware
 x-environment: &environment
   # Every container of this network can join. Ports are published on loopback only.
   WW_OPEN: "true"
+  WW_STOP_TIMEOUT: 30s
   WW_HTTP_HOST: node1,node2,node3
   OTEL_EXPORTER_OTLP_ENDPOINT: ${TRACES:+http://jaeger:4318}
   OTEL_METRICS_EXPORTER: none
@@ -11,6 +12,7 @@ x-environment: &environment
 x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile, target: ww }
   restart: unless-stopped
+  stop_grace_period: 45s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

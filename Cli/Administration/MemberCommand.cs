@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
@@ -21,6 +22,7 @@ internal static class MemberCommand
         )
         {
             List(),
+            CanStop(),
             Add(),
             OfOne(
                 "remove",
@@ -53,6 +55,61 @@ internal static class MemberCommand
                 );
             }
         });
+    }
+
+    private static Command CanStop()
+    {
+        var member = new Argument<string?>("member")
+        {
+            Description = Named + " [default: the node that is asked]",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var json = SharedOptions.Json();
+        var command = new Command("can-stop", "Say whether a member can be stopped gracefully now. Exit codes: 0 yes, 1 no.")
+        {
+            member,
+            json,
+        };
+        return ConnectOptions.ConnectedWithExitCode(command, (parsed, client, timeout, stop) =>
+            RequestTimeout.WithinAsync(
+                timeout,
+                limit => CheckStopAsync(client.Session, parsed.GetValue(member), parsed.GetValue(json), limit),
+                stop
+            )
+        );
+    }
+
+    private static async Task<int> CheckStopAsync(WetwareSession session, string? name, bool isJson, CancellationToken stop)
+    {
+        var node = name is null
+            ? (await session.StatusAsync(stop))[0].Node
+            : MemberDisplay.Find(await session.Members.ListAsync(stop), name).Node;
+        var check = await session.Members.CanStopAsync(node, stop);
+        if (isJson)
+        {
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        nodeName = node.ToString(),
+                        canStop = check.CanStop,
+                        risks = check.Risks.Select(ConditionDisplay.Row),
+                    }
+                )
+            );
+        }
+        else
+        {
+            Console.WriteLine(
+                AnsiColors.Verdict(check.CanStop, check.CanStop ? $"{node} can stop" : $"{node} cannot stop: {check.Risks[0].Remedy}")
+            );
+            foreach (var risk in check.Risks)
+            {
+                Console.WriteLine("  " + risk.Message);
+            }
+        }
+
+        return check.CanStop ? ExitCode.Success : ExitCode.Failure;
     }
 
     private static Command Add()

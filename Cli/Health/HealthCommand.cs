@@ -7,7 +7,7 @@ using Wetware.Cli.Http;
 using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Core.Threading;
-using Wetware.Host;
+using Wetware.Host.Health;
 
 namespace Wetware.Cli.Health;
 
@@ -26,7 +26,7 @@ internal static class HealthCommand
         var wait = new Option<bool>("--wait") { Description = "Ask again until the node is ready, or --timeout has passed." };
         var json = SharedOptions.Json();
         const string Help =
-            "Say whether a node is ready. Exit codes: 0 ready, 1 catching up or refusing writes, 3 cannot connect, 5 no leader.";
+            "Say whether a node is ready. Exit codes: 0 ready, 1 not ready or refusing writes, 3 cannot connect, 5 no leader.";
         var command = new Command("health", Help) { url, wait, json };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
@@ -45,7 +45,7 @@ internal static class HealthCommand
                         Console.WriteLine(
                             parsed.GetValue(json)
                                 ? new JsonObject { ["ready"] = isReady, ["state"] = text }.ToJsonString()
-                                : AnsiColors.Verdict(isReady, text)
+                                : AnsiColors.Verdict(isReady, Printable.Of(text))
                         );
                         return code;
                     }
@@ -55,8 +55,13 @@ internal static class HealthCommand
         return command;
     }
 
-    private static (int, string) Ready(string note) =>
-        Readiness.WhyNoWrites(note) is { } why ? (ExitCode.Failure, $"refusing writes: {why}") : (ExitCode.Success, "ready");
+    private static (int, string) Verdict(HealthState state, string? problem) =>
+        state switch
+        {
+            HealthState.Ready => (ExitCode.Success, "ready"),
+            HealthState.RefusingWrites => (ExitCode.Failure, $"refusing writes: {problem}"),
+            _ => (state == HealthState.NoLeader ? ExitCode.NoQuorum : ExitCode.Failure, problem ?? "not ready"),
+        };
 
     private static async Task<(int, string)> AskAsync(Connector connector, CancellationToken stop)
     {
@@ -64,9 +69,8 @@ internal static class HealthCommand
         {
             await using var client = await connector.ConnectAsync(stop);
             var groups = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
-            return (Readiness.WhyNot(groups) ?? Readiness.Mismatch(groups)) is { } why
-                ? (Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Failure, why)
-                : Ready(groups[0].Note);
+            var report = HealthReport.Of(groups);
+            return Verdict(report.State, report.Problem);
         }
         catch (ConnectException failure)
         {
@@ -90,18 +94,20 @@ internal static class HealthCommand
         try
         {
             using var response = await http.GetAsync(new Uri(root, "readyz"), stop);
-            var lines = (await response.Content.ReadAsStringAsync(stop)).Split('\n');
-            var text = lines[0];
-            return response.StatusCode switch
+            var body = await response.Content.ReadAsStringAsync(stop);
+            var lines = body.Split('\n');
+            var isOk = response.StatusCode == HttpStatusCode.OK && lines[0] == "ready";
+            if (!isOk && response.StatusCode != HttpStatusCode.ServiceUnavailable)
             {
-                HttpStatusCode.OK when text == "ready" => Ready(lines.ElementAtOrDefault(1) ?? ""),
-                HttpStatusCode.ServiceUnavailable when text.StartsWith(Readiness.NoLeader, StringComparison.Ordinal) => (
-                    ExitCode.NoQuorum,
-                    text
-                ),
-                HttpStatusCode.ServiceUnavailable => (ExitCode.Failure, text),
-                var status => (ExitCode.Failure, $"{url} is not the HTTP port of a node (status {(int)status})"),
-            };
+                return (ExitCode.Failure, $"{url} is not the HTTP port of a node (status {(int)response.StatusCode})");
+            }
+
+            var state =
+                response.Headers.TryGetValues(HealthReport.Header, out var values)
+                && Enum.TryParse<HealthState>(values.First(), out var sent)
+                    ? sent
+                    : LegacyHealth.StateOf(isOk, body);
+            return Verdict(state, lines.ElementAtOrDefault(isOk ? 1 : 0));
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
         {

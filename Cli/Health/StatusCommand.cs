@@ -1,12 +1,14 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host;
+using Wetware.Host.Health;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Health;
@@ -53,6 +55,7 @@ internal static class StatusCommand
                             voters = group.Voters.Select(voter => voter.ToFullString()),
                             learners = group.Learners.Select(learner => learner.ToFullString()),
                             note = group.Note,
+                            conditions = HealthReport.Of([group]).Conditions.Select(ConditionDisplay.Row),
                             level = group.Level,
                             digestState = JsonNamingPolicy.CamelCase.ConvertName($"{group.DigestState}"),
                             version = client.Session.Release.Version,
@@ -79,7 +82,7 @@ internal static class StatusCommand
 
             if (group.Note.Length > 0)
             {
-                Console.WriteLine("  " + group.Note);
+                Console.WriteLine("  " + Printable.Of(group.Note));
             }
 
             Console.WriteLine(
@@ -90,15 +93,21 @@ internal static class StatusCommand
 
         if (!json && groups.Count > 0)
         {
+            foreach (var condition in groups.SelectMany(static group => group.Conditions))
+            {
+                var message = ConditionText.IsNoted(condition) || condition.Kind == ConditionKind.NoLeader ? "" : condition.Message + "; ";
+                Console.WriteLine(Printable.Of($"{ConditionDisplay.Title(condition)}: {message}{condition.Remedy}"));
+            }
+
             Console.WriteLine($"Wetware {client.Session.Release}, cluster level {groups[0].Level}");
         }
 
-        return Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Success;
+        return HealthReport.Of(groups).State == HealthState.NoLeader ? ExitCode.NoQuorum : ExitCode.Success;
     }
 
     private static string Role(GroupStatus group) =>
         group.IsLeader ? "leader"
-        : group.Leader == NodeId.None && group.Note.Length > 0 ? "no leader"
+        : group.Leader == NodeId.None && HealthReport.Of([group]).Conditions.Any(ConditionText.IsNoted) ? "no leader"
         : group.Leader == NodeId.None ? QuorumAdvice.NoLeader(group.Voters.Length)
         : $"follows {group.Leader}";
 }

@@ -12,7 +12,7 @@ public sealed record WetwareEndpointOptions
     /// <summary>Whether to map the dashboard: its page at <c>/</c>, and its data under <c>/api</c>.</summary>
     public bool Dashboard { get; init; }
 
-    /// <summary>Whether to map <c>/healthz</c> and <c>/readyz</c>, which need no token.</summary>
+    /// <summary>Whether to map <c>/healthz</c>, <c>/readyz</c> and <c>/trafficz</c>, which need no token.</summary>
     public bool Probes { get; init; }
 
     /// <summary>

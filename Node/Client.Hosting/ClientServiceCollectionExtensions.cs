@@ -12,7 +12,7 @@ public static class ClientServiceCollectionExtensions
     /// <summary>
     /// Connects the host to a cluster without running a node. <see cref="WetwareClient"/> and <see cref="WetwareSession"/> can be injected
     /// anywhere. If no node answers, the host starts anyway, and calls wait for up to <see cref="WetwareClientOptions.OutageMax"/>. Adds
-    /// the health checks "wetware-client" with the tag "ready", and "wetware-client-live" with the tag "live".
+    /// the health checks "wetware-client", "wetware-client-traffic" and "wetware-client-live", with the tags "ready", "traffic" and "live".
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="addresses">The multiaddrs of at least one node. The first one that answers is used.</param>

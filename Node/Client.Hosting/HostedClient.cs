@@ -17,7 +17,7 @@ internal sealed partial class HostedClient(WetwareClient client, ILogger logger,
 
     public WetwareClient Client => client;
 
-    protected override string? EndReason => client.IsDisposed ? client.Trouble : null;
+    protected override string? EndReason => client.IsDisposed ? client.Outage?.Message : null;
 
     public override Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 
@@ -43,13 +43,13 @@ internal sealed partial class HostedClient(WetwareClient client, ILogger logger,
         }
         catch (TimeoutException)
         {
-            NotConnected(logger, client.Trouble);
+            NotConnected(logger, client.Outage?.Message);
         }
     }
 
-    protected override HealthCheckResult CheckWrites() =>
-        client.Trouble is { Length: > 0 } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();
+    protected override HealthCheckResult CheckTraffic() =>
+        client.Outage is { } outage ? HealthCheckResult.Unhealthy(outage.Message) : HealthCheckResult.Healthy();
 
     [LoggerMessage(3100, LogLevel.Warning, "the host starts without the cluster, and the client keeps dialing: {Reason}")]
-    private static partial void NotConnected(ILogger logger, string reason);
+    private static partial void NotConnected(ILogger logger, string? reason);
 }

@@ -16,7 +16,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// <summary>Why it has ended for good; null if it runs, starts or restarts.</summary>
     protected abstract string? EndReason { get; }
 
-    /// <summary>Adds a connection to a host, with its readiness and liveness checks.</summary>
+    /// <summary>Adds a connection to a host, with its checks for readiness, traffic and liveness.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="isNode">Whether it is a node.</param>
     /// <param name="name">The name of the readiness check.</param>
@@ -45,6 +45,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
         services
             .AddHealthChecks()
             .Add(new(name, static provider => new Check(provider.GetRequiredService<T>().CheckReady), null, ["ready"]))
+            .Add(new(name + "-traffic", static provider => new Check(provider.GetRequiredService<T>().CheckServing), null, ["traffic"]))
             .Add(new(name + "-live", static provider => new Check(provider.GetRequiredService<T>().CheckLive), null, ["live"]));
     }
 
@@ -55,7 +56,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public virtual Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -67,12 +68,19 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     protected abstract Task OpenAsync(CancellationToken cancellationToken);
 
     /// <summary>Checks whether writes can commit.</summary>
-    protected abstract HealthCheckResult CheckWrites();
+    protected abstract HealthCheckResult CheckTraffic();
 
-    private HealthCheckResult CheckReady() =>
+    /// <summary>Checks also whether a rollout may stop the next copy.</summary>
+    protected virtual HealthCheckResult CheckRollout() => CheckTraffic();
+
+    private HealthCheckResult CheckReady() => CheckStopping() ?? CheckRollout();
+
+    private HealthCheckResult CheckServing() => CheckStopping() ?? CheckTraffic();
+
+    private HealthCheckResult? CheckStopping() =>
         (EndReason ?? (lifetime.ApplicationStopping.IsCancellationRequested ? "the host is stopping" : null)) is { } why
             ? HealthCheckResult.Unhealthy(why)
-            : CheckWrites();
+            : null;
 
     /// <summary>A restart of the process does not bring a quorum back, so its loss does not count here.</summary>
     private HealthCheckResult CheckLive() => EndReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();

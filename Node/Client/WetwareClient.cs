@@ -3,6 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Client;
 
@@ -71,13 +72,13 @@ public sealed class WetwareClient : IAsyncDisposable
 
     internal SessionOwner Owner => _source.Owner;
 
-    /// <summary>Why no write can commit through this client; empty if one can.</summary>
-    internal string Trouble => _source.Trouble is { Length: > 0 } trouble ? trouble : Link.Trouble;
+    /// <summary>Why no write can commit through this client; null if one can.</summary>
+    internal HealthCondition? Outage => _source.IsAttached ? Link.Outage : new(ConditionKind.Disconnected, default, _source.Reason);
 
     /// <summary>Whether the client is disposed.</summary>
     internal bool IsDisposed => _source.HasEnded;
 
-    private ClusterLink Link => _link ?? throw new WetwareException(FailureReason.Unavailable, _source.Trouble);
+    private ClusterLink Link => _link ?? throw new WetwareException(FailureReason.Unavailable, _source.Reason);
 
     /// <summary>Connects to the first of several nodes that answers.</summary>
     /// <param name="addresses">
@@ -165,7 +166,7 @@ public sealed class WetwareClient : IAsyncDisposable
                 ArgumentNullException.ThrowIfNull(grants);
                 var request = SessionRequest.Own with { Grants = grants };
                 _ = await _source.WaitAsync(cancellationToken).ConfigureAwait(false)
-                    ?? throw new ObjectDisposedException(null, _source.Trouble);
+                    ?? throw new ObjectDisposedException(null, _source.Reason);
                 var source = new FixedSession(await Link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false))
                 {
                     Owner = Owner,

@@ -64,7 +64,7 @@ internal sealed class ClientGuide(
         }
 
         // Clients leave a node without a leader.
-        var serves = group.Refusal.Length == 0;
+        var serves = group.Refusal is null;
         return new NodeDirections(
             serves ? status.Leader : NodeId.None,
             serves && status.IsLeader,

@@ -52,8 +52,8 @@ internal sealed class ClusterEntry(
             consensus.Self,
             dialer,
             LearnAsync,
-            note => consensus.Note = note,
-            () => consensus.Advice.Length > 0 || group.Refusal.Length > 0,
+            condition => consensus.Conditions.Joining = condition,
+            () => consensus.Conditions.Cluster is not null || group.Refusal is not null,
             logger
         );
         // A node that has set its log aside has a cluster, and waits for it.
@@ -86,24 +86,27 @@ internal sealed class ClusterEntry(
             Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
             IsReachable = !membership.IsIsolated || membership.HasStableAddress,
         };
-        List<Task> work =
+        List<(string Name, Task Job)> work =
         [
-            _watch.RunAsync(membership.Say, stop),
-            lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
-            EnterAsync(),
-            MarkMemberAsync(stop),
-            FollowAdmissionAsync(stop),
-            new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
-            new ReachabilityProbe(
-                group,
-                () => membership.Addresses,
-                node => membership.Find(node, group.Directory),
-                pool,
-                note => consensus.Unreached = note,
-                logger
-            ).RunAsync(stop),
+            ("the lineage of the cluster", _watch.RunAsync(membership.Say, stop)),
+            ("a single voter", lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop)),
+            ("the membership", EnterAsync()),
+            ("the history of the data folder", MarkMemberAsync(stop)),
+            ("the copy of the policy", FollowAdmissionAsync(stop)),
+            ("former voters", new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop)),
+            (
+                "reachability",
+                new ReachabilityProbe(
+                    group,
+                    () => membership.Addresses,
+                    node => membership.Find(node, group.Directory),
+                    pool,
+                    condition => consensus.Conditions.Unreachable = condition,
+                    logger
+                ).RunAsync(stop)
+            ),
         ];
-        return [.. work.Select(ReportAsync)];
+        return [.. work.Select(one => consensus.Loop.Jobs.WatchAsync(one.Name, one.Job, stop))];
 
         async Task EnterAsync()
         {
@@ -226,17 +229,4 @@ internal sealed class ClusterEntry(
     }
 
     private IReadOnlyList<Multiaddr> AddressesOf(NodeId node) => membership.Find(node, consensus.Group.Directory)?.Addresses ?? [];
-
-    /// <summary>Logs an unexpected end. The node continues without this work.</summary>
-    private async Task ReportAsync(Task work)
-    {
-        try
-        {
-            await work.ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is not OperationCanceledException)
-        {
-            Founding.Log.Failed(logger, failure);
-        }
-    }
 }

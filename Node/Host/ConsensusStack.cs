@@ -9,13 +9,13 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Founding;
+using Wetware.Host.Health;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Placement;
 using Wetware.Host.Repair;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Storage;
-using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -31,9 +31,6 @@ internal sealed class ConsensusStack : IDisposable
     private readonly WriteAheadLog _log;
     private readonly LogThread _thread;
     private readonly TimeSpan _election;
-    private string _note = "";
-    private string _advice = "";
-    private string _unreached = "";
 
     private ConsensusStack(
         WriteAheadLog log,
@@ -87,66 +84,10 @@ internal sealed class ConsensusStack : IDisposable
     /// <summary>The connections to other members.</summary>
     public RaftLinks Links { get; }
 
-    /// <summary>
-    /// What an operator should know: why this node stores no commands, the advice, or else why it is not a member or has no leader, and
-    /// whether others can connect to it. Empty if there is nothing. Safe for concurrent use.
-    /// </summary>
-    public string Note
-    {
-        get
-        {
-            var (trouble, hindrance) = Loop.Ended.IsFaulted ? ("", "") : (Loop.Trouble, Group.Hindrance);
-            string[] notes =
-            [
-                trouble.Length > 0 ? $"this node stores no commands: {trouble}" : "",
-                hindrance.Length > 0 ? $"this cluster stores no commands: {hindrance}" : "",
-                Group.Refusal is { Length: > 0 } refusal ? refusal
-                : Group.Status is { RepairsUpTo.Value: > 0, Voters.Length: 1, Learners.IsEmpty: true } alone
-                && alone.Voters[0] == alone.Node
-                    ? $"entry {alone.Applied.Next} or a later one of the log is damaged, and no other member is known to have it; "
-                        + "'ww recover' continues before the damaged entry, and 'ww restore' from a backup"
-                : Advice is { Length: > 0 } advice ? advice
-                : Volatile.Read(ref _note),
-                Group.Fork.Others,
-                .. from one in Loop.Groups.All
-                where one.Mismatch.State != DigestState.Agreed && (one != Group || one.Mismatch.State != DigestState.Diverged)
-                select one == Group ? one.Mismatch.Finding : $"group {one.Id}: {one.Mismatch.Finding}",
-                .. Queues.Machines.Select(static machine => machine.Hosted.State?.Fault?.Message ?? ""),
-                Unreached,
-                Damage(),
-                Queues.Memory.Trouble,
-            ];
-            var others = Links
-                .Troubles.Where(other => Group.Status.Voters.Contains(other.Node))
-                .Select(static other => $"member {other.Node}: {other.Reason}");
-            return string.Join("; ", notes.Where(static note => note.Length > 0).Concat(others));
-        }
-        set => Volatile.Write(ref _note, value);
-    }
+    public required ConsensusConditions Conditions { get; init; }
 
-    /// <summary>Returns which damage is not repaired; empty if there is none. Safe for concurrent use.</summary>
-    public Func<string> Damage { get; set; } = static () => "";
-
-    /// <summary>What to do because no other member can connect to this node; empty if one can. Safe for concurrent use.</summary>
-    public string Unreached
-    {
-        get => Volatile.Read(ref _unreached);
-        set => Volatile.Write(ref _unreached, value);
-    }
-
-    /// <summary>What an operator should do about other clusters and lost voters; empty for nothing. Safe for concurrent use.</summary>
-    public string Advice
-    {
-        get => Volatile.Read(ref _advice);
-        set => Volatile.Write(ref _advice, value);
-    }
-
-    /// <summary>
-    /// Whether this node stores no commands, because its disk is full, hangs or has failed, or leads voters most of whose disks are full or
-    /// hang. Safe for concurrent use.
-    /// </summary>
-    public bool IsBlocked =>
-        Queues.Memory.IsShort || Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
+    /// <summary>All conditions of the node. The other stacks add theirs.</summary>
+    public required NodeHealth Health { get; init; }
 
     /// <summary>The last entry in the folder when the node started.</summary>
     public LogIndex LastAtStart { get; private init; }
@@ -165,6 +106,7 @@ internal sealed class ConsensusStack : IDisposable
     /// <param name="zoneOf">The zone of a peer.</param>
     /// <param name="repair">Learns of damage to the stored state.</param>
     /// <param name="heap">Learns of garbage.</param>
+    /// <param name="jobs">Watches background jobs.</param>
     /// <param name="logger">The logger of the node.</param>
     public static ConsensusStack Start(
         WetwareOptions options,
@@ -177,6 +119,7 @@ internal sealed class ConsensusStack : IDisposable
         Func<PeerId, string> zoneOf,
         StateRepair repair,
         Heap heap,
+        JobSupervisor jobs,
         ILogger logger
     )
     {
@@ -203,7 +146,7 @@ internal sealed class ConsensusStack : IDisposable
                 Log.EntriesDamaged(logger, group.Id.Value, group.Unknown().First().Index.Value);
             }
 
-            return Assemble(options, log, level, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, heap, logger);
+            return Assemble(options, log, level, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, heap, jobs, logger);
         }
         catch (Exception failure)
             when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
@@ -257,11 +200,12 @@ internal sealed class ConsensusStack : IDisposable
         Func<PeerId, string> zoneOf,
         IReadOnlySet<GroupId> damaged,
         Heap heap,
+        JobSupervisor jobs,
         ILogger logger
     )
     {
         var (directory, last, isFresh) = (new MemberDirectory(), stored.StoredLast, ConsensusStore.IsEmpty(stored));
-        var loop = new RaftLoop(server, options.RaftTick, options.Clock, logger);
+        var loop = new RaftLoop(server, options.RaftTick, options.Clock, logger) { Jobs = jobs };
         var thread = new LogThread(loop);
         var writer = new LogWriter(log, thread, logger);
         var links = new RaftLinks(
@@ -307,9 +251,12 @@ internal sealed class ConsensusStack : IDisposable
         }
 
         var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, TimeProvider.System);
+        var conditions = new ConsensusConditions(loop, group, links, machines.Memory);
         return new ConsensusStack(log, loop, group, founding, machines, thread, election, self, links, isFresh)
         {
             LastAtStart = last,
+            Conditions = conditions,
+            Health = new(loop, conditions, options.LeaveOnStop),
             Folder = level,
             Backups = backups,
             Replicas = replicas,

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Wetware.Core;
+using Wetware.Host.Health;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
@@ -20,7 +22,7 @@ internal static class Gauges
             return One(node, node.Members());
         }),
         Create("wetware.membership.unreachable", "{node}", "1 while no other member can connect to the node.", node =>
-            One(node, node.IsUnreached() ? 1 : 0)
+            Any(node, static one => one.Kind == ConditionKind.Unreachable && one.Replica != NodeId.None)
         ),
         Create("wetware.connection.active", "{connection}", "Accepted connections that are open.", node => One(node, node.Connections())),
         WetwareTelemetry.Meter.CreateObservableUpDownCounter(
@@ -40,14 +42,18 @@ internal static class Gauges
             "wetware.log.blocked",
             "{node}",
             "1 while the node stores no commands, because its disk is full, hangs or has failed.",
-            node => One(node, node.IsBlocked() ? 1 : 0)
+            node => Any(node, BlocksLog)
         ),
         Create("wetware.log.damaged", "{node}", "1 while the stored state has damage that is not repaired.", node =>
-            One(node, node.IsDamaged() ? 1 : 0)
+            Any(node, static one => one.Kind == ConditionKind.StateDamaged)
         ),
         Create("wetware.raft.digest.mismatched", "{group}", "Raft groups in which the node knows replicas with different digests.", node =>
-            One(node, node.Groups().Count(static group => group.DigestState != Protocol.DigestState.Agreed))
+            One(node, node.Health().Conditions.Count(static one => one.Kind == ConditionKind.DigestMismatch))
         ),
+        Create("wetware.node.ready", "{node}", "1 while the node passes the readiness check for rollouts.", node =>
+            One(node, node.Health().IsReady ? 1 : 0)
+        ),
+        Create("wetware.node.conditions", "{condition}", "Health conditions of the node, by kind and severity.", CountConditions),
         Create("wetware.cluster.level", "{level}", "The cluster level of the node's state.", node =>
             One(node, node.Groups().First().Level)
         ),
@@ -71,6 +77,30 @@ internal static class Gauges
     ) => WetwareTelemetry.Meter.CreateObservableUpDownCounter(name, () => s_nodes.SelectMany(read).ToArray(), unit, description);
 
     private static Measurement<long>[] One(NodeReadings node, long value) => [new(value, node.Name)];
+
+    private static Measurement<long>[] Any(NodeReadings node, Func<HealthCondition, bool> holds) =>
+        One(node, node.Health().Conditions.Any(holds) ? 1 : 0);
+
+    private static bool BlocksLog(HealthCondition condition) =>
+        condition.Severity == ConditionSeverity.Critical
+        && (
+            HealthReport.RefusesWrites(condition)
+            || condition.Kind is ConditionKind.ConsensusStopped or ConditionKind.Superseded or ConditionKind.LogForked
+            || condition is { Kind: ConditionKind.DigestMismatch, Subject.Group.Value: 1, Replica.Value: > 0 }
+        );
+
+    /// <summary>A series that has appeared once returns to zero, because some exporters repeat the last value of one that vanishes.</summary>
+    private static IEnumerable<Measurement<long>> CountConditions(NodeReadings node)
+    {
+        var counts = node.Health().Conditions.CountBy(static one => (one.Kind, one.Severity)).ToDictionary();
+        node.ConditionSeries = node.ConditionSeries.Union(counts.Keys);
+        return node.ConditionSeries.Select(series => new Measurement<long>(
+            counts.GetValueOrDefault(series),
+            node.Name,
+            new("wetware.condition.kind", SpanErrors.Word(series.Kind)),
+            new("wetware.condition.severity", SpanErrors.Word(series.Severity))
+        ));
+    }
 
     private sealed class Removal(NodeReadings node) : IDisposable
     {

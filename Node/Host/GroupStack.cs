@@ -46,8 +46,8 @@ internal sealed class GroupStack : IAsyncDisposable
     )
     {
         var (loop, first) = (consensus.Loop, consensus.Group);
-        var proposer = NewProposer(first, () => consensus.Note);
-        var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
+        var proposer = NewProposer(first, () => consensus.Health.Note);
+        var peers = new GroupPeers(consensus.Health, first, pool, node => membership.Find(node, first.Directory));
         var sites = new GroupSites(first.Directory, () => handler.DescribeAsync(first.Id), options.ReplaceDeadAfter);
         (_consensus, Commands) = (consensus, new QueueSender(proposer, first.Id));
         var keys = KeysOf(GroupDirectory.Service);
@@ -65,7 +65,11 @@ internal sealed class GroupStack : IAsyncDisposable
         handler.WhyNeeded = Admin.WhyNeeded;
         _machines = new(() => new MachineStack(options, consensus, this, _directory, sites, logger));
         Router.Machines = new(() => Machines.Replicas);
-        _controller = new(() => new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger));
+        Surveyor = new GroupSurveyor(first, _directory, peers, sites, () => Machines.FindEligibleAsync());
+        Handover = new VoteHandover(loop, first, Surveyor, options.LeaveOnStop, logger);
+        Readiness = new ReadinessMonitor(options.Machines, consensus, this);
+        consensus.Health.Add(Readiness.ReadConditions);
+        _controller = new(() => new GroupController(loop, first, _directory, peers, Router, Surveyor, logger));
         _former = new(() => new FormerMember(first, peers));
         _following = new BackgroundJob("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, loop.Jobs);
         _placing = new BackgroundJob("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, loop.Jobs);
@@ -76,7 +80,7 @@ internal sealed class GroupStack : IAsyncDisposable
             Machines.Wake();
         }
 
-        Proposer NewProposer(RaftGroup group, Func<string> note) =>
+        Proposer NewProposer(RaftGroup group, Func<string?> note) =>
             new(
                 loop,
                 group,
@@ -119,6 +123,12 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public MachineStack Machines => _machines.Value;
 
+    public GroupSurveyor Surveyor { get; }
+
+    public VoteHandover Handover { get; }
+
+    public ReadinessMonitor Readiness { get; }
+
     public GroupHandler Handler { get; }
 
     public ClusterUpgrade Upgrade { get; }
@@ -140,6 +150,7 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Readiness.DisposeAsync().ConfigureAwait(false);
         await _following.DisposeAsync().ConfigureAwait(false);
         await Machines.DisposeAsync().ConfigureAwait(false);
         await _levels.DisposeAsync().ConfigureAwait(false);
@@ -155,6 +166,14 @@ internal sealed class GroupStack : IAsyncDisposable
         _consensus.Queues.Watch(change);
         _consensus.Machine.Observed += Observe;
         Observe(_consensus.Machine.Current);
+        Readiness.Observe(_revisions.Directory);
+        _consensus.Group.WatchMembers(() =>
+        {
+            if (_revisions.Directory > 0)
+            {
+                _placing.Wake();
+            }
+        });
     }
 
     private void Observe(QueueMachine machine)
@@ -177,6 +196,7 @@ internal sealed class GroupStack : IAsyncDisposable
             _following.Wake();
             _placing.Wake();
             _splitting.Wake();
+            Readiness.Observe(_revisions.Directory);
             Machines.Wake();
         }
     }

@@ -9,6 +9,7 @@ using Wetware.Host.Net;
 using Wetware.Host.Services.Digests;
 using Wetware.Host.Storage;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Host;
@@ -66,7 +67,11 @@ internal sealed class LogReplacement(
                 var kept = await start().ConfigureAwait(false);
                 kept.Loop.Find(diverged)?.Mismatch = new(
                     DigestState.Diverged,
-                    $"digest mismatch: {what}, so it serves no data until it is repaired"
+                    new(ConditionKind.DigestMismatch, new(diverged), $"digest mismatch: {what}, so it serves no data until it is repaired")
+                    {
+                        Severity = ConditionSeverity.Critical,
+                        Replica = kept.Self.Node,
+                    }
                 );
                 return kept;
             }

@@ -42,7 +42,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     private GossipLoop? _gossip;
     private IReadOnlyList<Multiaddr> _remembered = [];
 
-    public MembershipStack(WetwareOptions options, DataFolder folder, PeerKey key, IAdmission admission, ILogger logger)
+    public MembershipStack(WetwareOptions options, DataFolder folder, PeerKey key, IAdmission admission, JobSupervisor jobs, ILogger logger)
     {
         (_options, _folder, _peer, _admission, _logger) = (options, folder, key.Peer, admission, logger);
         // A key is not safe for concurrent use, so the search has its own.
@@ -52,7 +52,10 @@ internal sealed class MembershipStack : IAsyncDisposable
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
             admission,
             logger
-        );
+        )
+        {
+            Jobs = jobs,
+        };
     }
 
     /// <summary>The node's addresses.</summary>

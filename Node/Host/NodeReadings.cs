@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Host.Health;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
@@ -11,9 +14,7 @@ namespace Wetware.Host;
 /// <param name="ConnectionBytes">Returns the memory that the peers of its connections take.</param>
 /// <param name="Programs">Returns the number of running programs.</param>
 /// <param name="Groups">Gives its Raft groups.</param>
-/// <param name="IsBlocked">Whether it stores no commands, because of its disk.</param>
-/// <param name="IsDamaged">Whether its stored state has damage that is not repaired.</param>
-/// <param name="IsUnreached">Whether no other member can connect to it.</param>
+/// <param name="Health">Returns its conditions.</param>
 /// <param name="Queues">Returns the queues of the node's replica.</param>
 /// <param name="Keys">Returns the number of keys with values in the node's replica.</param>
 internal sealed record NodeReadings(
@@ -23,13 +24,15 @@ internal sealed record NodeReadings(
     Func<long> ConnectionBytes,
     Func<long> Programs,
     Func<IEnumerable<GroupStatus>> Groups,
-    Func<bool> IsBlocked,
-    Func<bool> IsDamaged,
-    Func<bool> IsUnreached,
+    Func<HealthReport> Health,
     Func<IReadOnlyList<QueueSum>> Queues,
     Func<long> Keys
 )
 {
+    /// <summary>The kinds of conditions that have been exported.</summary>
+    public ImmutableHashSet<(ConditionKind Kind, ConditionSeverity Severity)> ConditionSeries { get; set; } =
+    [(ConditionKind.NoLeader, ConditionSeverity.Critical)];
+
     /// <summary>The attribute that names the node.</summary>
     public KeyValuePair<string, object?> Name { get; } = new("wetware.node.name", NodeName.Of(Peer));
 }

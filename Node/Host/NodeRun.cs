@@ -16,6 +16,7 @@ using Wetware.Host.Repair;
 using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Storage;
+using Wetware.Protocol.Health;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host;
@@ -49,12 +50,17 @@ internal sealed class NodeRun : IAsyncDisposable
     private readonly PeerPool _pool;
     private readonly MembershipStack _membership;
     private readonly ServiceStack _services;
+    private readonly JobSupervisor _jobs;
     private readonly List<Task> _tasks = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ConsensusStack? _consensus;
     private IDisposable? _readings;
     private int _isStopping;
+    private bool _isHosted;
+
+    // Null until the start has succeeded.
+    private volatile Services.Groups.VoteHandover? _handover;
 
     // A fault that has ended consensus for good, and left the process up for an operator.
     private volatile Exception? _fatalAtStop;
@@ -65,6 +71,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _options = options;
         _session = session;
         _logger = logger;
+        _jobs = new JobSupervisor(logger);
         _folder = folder;
         _key = key;
         (_peerMemory, _heap) = (new PeerMemory(options.Budget), new Heap(options.TrimHeap));
@@ -92,7 +99,7 @@ internal sealed class NodeRun : IAsyncDisposable
             Gate = new(options.Release),
         };
         _pool = new PeerPool(_dialer, logger);
-        _membership = new MembershipStack(options, folder, key, _admission, logger);
+        _membership = new MembershipStack(options, folder, key, _admission, _jobs, logger);
         // A lambda, because the gossip does not exist yet.
         _policy = new PolicyWatch(options, folder, _admission.Rules, logger);
         _services = new ServiceStack(
@@ -190,6 +197,9 @@ internal sealed class NodeRun : IAsyncDisposable
         _certificate.Reload();
     }
 
+    /// <summary>Starts the handover of votes, so that it runs while the application drains.</summary>
+    public void AnnounceStop() => _handover?.Begin();
+
     public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(_fatalAtStop, cancellationToken);
 
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
@@ -226,7 +236,7 @@ internal sealed class NodeRun : IAsyncDisposable
 
         _membership.Listen();
         var relays = new Wetware.Host.Services.Relays.ReservationKeeper(Peer, _membership.Bound, _pool, _options.DialTimeout, _logger);
-        _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
+        Supervise("relay reservations", relays.RunAsync(Addresses, _stop.Token));
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
         var acceptor = new ConnectionAcceptor(_membership.Listeners, _security, repair, _peerMemory, _heap, _logger, _stop.Token);
@@ -234,15 +244,24 @@ internal sealed class NodeRun : IAsyncDisposable
         _consensus = await replacement
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
+        if (Exposure.FindPublic(_options) is { } open)
+        {
+            HealthCondition[] exposure =
+            [
+                new(ConditionKind.OpenAccess, default, Exposure.Describe(open)) { Replica = _consensus.Self.Node },
+            ];
+            _consensus.Health.Add(() => exposure);
+        }
+
         _services.Open(_key, Server, _consensus, _membership, _pool);
         var damage = WatchDamage(_consensus, repair);
         await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         var servers = acceptor.Servers;
-        _tasks.Add(acceptor.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
-        _tasks.Add(_consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
-        _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
-        _tasks.Add(_heap.WatchAsync(_stop.Token));
+        Supervise("connections", acceptor.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
+        Supervise("memory alarms", _consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
+        Supervise("admission", WatchAdmission(servers).RunAsync(_stop.Token));
+        Supervise("the heap", _heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
         var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
         {
@@ -250,7 +269,9 @@ internal sealed class NodeRun : IAsyncDisposable
         };
         _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
         _services.StartCrawls(_consensus);
-        _tasks.Add(_membership.FollowAsync(_stop.Token));
+        Supervise("addresses", _membership.FollowAsync(_stop.Token));
+        _isHosted = isHosted;
+        _handover = _services.Handover;
         _session.Owner.IsRecovering = false;
         _session.Attach(_services.OwnSession(_session.Current.Incarnation));
         Task[] ends =
@@ -271,15 +292,17 @@ internal sealed class NodeRun : IAsyncDisposable
         Array.ForEach(ends, end => _ = WatchAsync(end));
     }
 
+    private void Supervise(string name, Task job) => _tasks.Add(_jobs.WatchAsync(name, job, _stop.Token));
+
     /// <summary>Starts the scrubber, and the repair of the damage that it or any other reader finds.</summary>
     private DamageRepair WatchDamage(ConsensusStack consensus, StateRepair atStart)
     {
         var (loop, log, router) = (consensus.Loop, consensus.StoredLog, _services.Router);
         var repair = new DamageRepair(loop, log, consensus.Backups, consensus.Queues, router, _logger)
         {
-            StaysSuspect = atStart.Trouble.Length > 0,
+            StaysSuspect = atStart.Condition is not null,
         };
-        consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
+        consensus.Health.Add(() => [atStart.Condition is { } damage ? damage with { Replica = consensus.Self.Node } : repair.Condition]);
         var scrubber = new Scrubber(loop, log, router, _services.FindBlocks, repair, _logger)
         {
             BytesPerSecond = _options.ScrubBytesPerSecond,
@@ -287,8 +310,8 @@ internal sealed class NodeRun : IAsyncDisposable
             Level = consensus.Folder,
             HasKeyInFolder = _options.IdentityFile is null,
         };
-        _tasks.Add(repair.RunAsync(_stop.Token));
-        _tasks.Add(scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
+        Supervise("damaged entries", repair.RunAsync(_stop.Token));
+        Supervise("checksums", scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
         return repair;
     }
 
@@ -306,6 +329,7 @@ internal sealed class NodeRun : IAsyncDisposable
             hosts.ZoneOf,
             repair,
             _heap,
+            _jobs,
             _logger
         );
     }
@@ -318,9 +342,7 @@ internal sealed class NodeRun : IAsyncDisposable
             () => _peerMemory.All.Bytes,
             () => _services.Programs,
             () => Groups,
-            () => consensus.IsBlocked,
-            () => consensus.Damage().Length > 0,
-            () => consensus.Unreached.Length > 0,
+            _services.Readiness.Check,
             _services.Queues,
             () => consensus.Queues.Machines.Sum(static machine => machine.Keys)
         );
@@ -360,7 +382,6 @@ internal sealed class NodeRun : IAsyncDisposable
         }
         catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException or UnauthorizedAccessException)
         {
-            Consensus.Note = "consensus has stopped on this node: " + failure.Message;
             if (failure.InnerException is LogRemovedException)
             {
                 // A start could succeed with what is left, and hide the loss. An operator must decide.
@@ -410,14 +431,28 @@ internal sealed class NodeRun : IAsyncDisposable
         await _completion.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private async Task HandOverAsync(CancellationToken limit)
+    {
+        if (!limit.IsCancellationRequested)
+        {
+            AnnounceStop();
+        }
+
+        await (_handover?.FinishAsync(limit) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
     private async Task ShutDownAsync(Exception? failure, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(_options.StopTimeout);
         _readings?.Dispose();
+        _jobs.Stop();
+        var patience = _isHosted && cancellationToken.CanBeCanceled ? cancellationToken : limit.Token;
+        var handover = failure is null ? _jobs.WatchAsync("the handover", HandOverAsync(patience), patience) : Task.CompletedTask;
         await _services.DrainAsync(limit.Token).ConfigureAwait(false);
+        await handover.ConfigureAwait(false);
         if (_consensus is not null)
         {
-            await _consensus.TransferLeadershipAsync().WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _consensus.TransferLeadershipAsync().WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         // In this order, so that a call that is repeated after the loss of this run waits for the next one.

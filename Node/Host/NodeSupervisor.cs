@@ -41,7 +41,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     public NodeRun Run => _run ?? throw new InvalidOperationException(NotStarted);
 
     /// <summary>The run that serves calls; null before the first, between two, and after the last.</summary>
-    public NodeRun? Running => Session.Trouble.Length == 0 && _run is { Completion.IsCompleted: false } run ? run : null;
+    public NodeRun? Running => Session.IsAttached && _run is { Completion.IsCompleted: false } run ? run : null;
 
     /// <summary>Returns a task that completes with a signal of the latest run, or when the next run has started.</summary>
     public Task OrNextRun(Func<NodeRun, Task> signal)
@@ -64,7 +64,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
 
         Task changed = Task.WhenAny(next, Completion);
         await changed.WaitAsync(Session.OutageMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return Running ?? throw new WetwareException(FailureReason.Unavailable, Session.Trouble);
+        return Running ?? throw new WetwareException(FailureReason.Unavailable, Session.Reason);
     }
 
     /// <summary>Starts the first run. If that fails, there is no other.</summary>

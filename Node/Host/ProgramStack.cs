@@ -41,12 +41,7 @@ internal sealed class ProgramStack : IAsyncDisposable
         Blocks = new BlockFolder(blobFolder, options.BlobBytesMax);
         Pins = new PinStore(groups.KeysOf(ServiceNames.Blobs), groups.KeysOf("pins"), Blocks.BytesMax);
         Exchange = new BlockExchange(Blocks, hosts);
-        Processes = new ProcessTable(limits, logger)
-        {
-            PeerMemory = peers,
-            Server = server,
-            Jobs = groups.Jobs,
-        };
+        Processes = new ProcessTable(limits, logger, groups.Jobs) { PeerMemory = peers, Server = server };
         Bytecode = new BytecodeStore(limits, logger, Processes.Shares) { ReadBlob = Exchange.ReadAllAsync };
         _names = new NameBook(groups.KeysOf(ServiceNames.Names));
         _nameKeeper = new NameKeeper(_names, Processes, hosts);

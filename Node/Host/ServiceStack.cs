@@ -116,6 +116,12 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>Knows the replicas of this node. Valid once the services are open.</summary>
     public Services.Groups.GroupRouter Router => _groups!.Router;
 
+    /// <summary>Valid once the services are open.</summary>
+    public ReadinessMonitor Readiness => _groups!.Readiness;
+
+    /// <summary>Valid once the services are open.</summary>
+    public Services.Groups.VoteHandover Handover => _groups!.Handover;
+
     /// <summary>The blocks of blobs; null if the node has none.</summary>
     public BlockFolder? FindBlocks() => _programs is { IsValueCreated: true } ? _programs.Value.Blocks : null;
 
@@ -138,6 +144,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         );
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
         var handler = NewMemberHandler(consensus, membership, pool);
+        consensus.Health.Add(handler.ReadConditions);
         var groups = _groups = new GroupStack(_options, consensus, membership, pool, handler, _logger);
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
@@ -208,7 +215,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         }
 
         var admin = new Lazy<MemberAdminServer>(() =>
-            new(handler, consensus.Loop, groups.Backups, groups.Admin, groups.Upgrade, Security, Revocations)
+            new(handler, consensus.Loop, groups.Backups, groups.Admin, groups.Surveyor, groups.Upgrade, Security, Revocations)
         );
         return
         [
@@ -257,7 +264,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             node => membership.Find(node, consensus.Group.Directory),
             new GossipedHosts(membership.Gossip.Table),
             new DuplicateMemberDetector(TimeProvider.System, _logger),
-            () => consensus.Note,
+            consensus.Health,
             _options.RaftTick,
             _logger
         );
@@ -348,15 +355,15 @@ internal sealed class ServiceStack : IAsyncDisposable
     {
         var first = new FirstCrawl(consensus.Machine);
         _ = consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, consensus.Group.Id) { Subject = (Action)first.Watch });
-        _crawling = CrawlAsync(first.Seen);
+        _crawling = consensus.Loop.Jobs.WatchAsync("crawls", CrawlAsync(first.Seen, consensus.Loop.Jobs), CancellationToken.None);
     }
 
-    private async Task CrawlAsync(Task first)
+    private async Task CrawlAsync(Task first, JobSupervisor jobs)
     {
         if (await Task.WhenAny(_draining.Task, first).ConfigureAwait(false) == first)
         {
             var runner = _crawls!.Value.Runner;
-            runner.Start();
+            runner.Start(jobs);
             await _draining.Task.ConfigureAwait(false);
             await runner.DisposeAsync().ConfigureAwait(false);
         }

@@ -4,6 +4,8 @@ using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Health;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
@@ -60,8 +62,14 @@ public sealed class WetwareNode : IAsyncDisposable
     /// <summary>Checks requests to the HTTP API of an application.</summary>
     public BearerTokens Tokens => new(_supervisor);
 
-    /// <inheritdoc cref="ConsensusStack.Note"/>
-    internal string Note => Consensus.Note;
+    /// <summary>What is wrong with this node now, or worth knowing. Reading it never waits, and works before the start too.</summary>
+    public IReadOnlyList<HealthCondition> Conditions => CheckHealth().Conditions;
+
+    /// <summary>
+    /// Whether a rollout may stop the next copy, as the health check "wetware" says: this node has caught up, has all replicas and votes
+    /// that are planned for it, and its state machines run.
+    /// </summary>
+    public bool IsReady => CheckHealth().IsReady;
 
     /// <summary>The consensus of the current run.</summary>
     internal ConsensusStack Consensus => _supervisor.Run.Consensus;
@@ -95,7 +103,7 @@ public sealed class WetwareNode : IAsyncDisposable
 
     /// <summary>
     /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
-    /// commands wait, and queries may find no majority.
+    /// commands wait, and queries may find no majority. A rollout must wait for <see cref="IsReady"/> instead.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
@@ -105,7 +113,7 @@ public sealed class WetwareNode : IAsyncDisposable
             var changed = GroupsChanged;
             if (Completion.IsCompleted)
             {
-                throw new ObjectDisposedException(null, _supervisor.Session.Trouble);
+                throw new ObjectDisposedException(null, _supervisor.Session.Reason);
             }
 
             if (_supervisor.Running?.Groups.All(static group => group.IsReady) == true)
@@ -123,12 +131,15 @@ public sealed class WetwareNode : IAsyncDisposable
     /// </summary>
     public void Reload() => _supervisor.Running?.Reload();
 
-    /// <summary>Stops gracefully: leaves the cluster, waits for work in progress, and closes the log.</summary>
+    /// <summary>Stops gracefully: hands its votes to spares, waits for work in progress, and closes the log.</summary>
     /// <param name="cancellationToken">Cuts the grace short.</param>
     public Task StopAsync(CancellationToken cancellationToken = default) => _supervisor.StopAsync(cancellationToken);
 
     /// <summary>Stops the node.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
+
+    internal HealthReport CheckHealth() =>
+        Running?.Services.Readiness.Check() ?? new([new(ConditionKind.NotRunning, default, _supervisor.Session.Reason)]);
 
     /// <inheritdoc cref="ServiceStack.LogInAsync"/>
     internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>

@@ -300,9 +300,19 @@ public sealed record WetwareOptions
     [Setting("How long a voter can be silent before a learner replaces it. The leader's value applies.", Min = "2s", Max = "365d")]
     public TimeSpan ReplaceDeadAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long a graceful stop can take before connections are closed.</summary>
+    /// <summary>
+    /// How long a graceful stop can take before connections are closed. With <c>AddWetware</c>, the handover of votes has the host's
+    /// shutdown timeout instead.
+    /// </summary>
     [Setting("How long a graceful stop can take before connections are closed.", Min = "0s", Max = "1h")]
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Whether a graceful stop leaves the cluster for good, for hosts whose disk does not survive them. Other members take the votes and
+    /// replicas of this node, and a group without a substitute continues with fewer voters. The last voter stays a member.
+    /// </summary>
+    [Setting("Leave the cluster for good at a graceful stop, for hosts without stable disks.")]
+    public bool LeaveOnStop { get; init; }
 
     /// <summary>Whether this node takes part in the Raft groups. Without a vote, it still gossips, answers queries and crawls.</summary>
     [Setting("Take part in consensus. A node that joins with --votes=false gossips, answers queries and crawls only.")]

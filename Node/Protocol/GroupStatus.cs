@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Protocol;
 
@@ -56,6 +57,27 @@ public sealed record GroupStatus
     /// <summary>How the state compares with those of the other members. <see cref="Note"/> says what differs.</summary>
     public DigestState DigestState { get; init; }
 
+    /// <summary>
+    /// The conditions of this group, in an answer of <c>StatusAsync</c>. The first group also has those of the node, and of groups that
+    /// are not listed. Nodes up to release 0.3.3 report none.
+    /// </summary>
+    public ImmutableArray<HealthCondition> Conditions { get; init; } = [];
+
+    /// <summary>Whether the node is of a release without conditions and handovers.</summary>
+    internal bool IsLegacy { get; init; }
+
+    /// <summary>Whether the former voters still count too.</summary>
+    internal bool IsJoint { get; init; }
+
+    /// <summary>Whether this node has no vote, and its leader plans one for it. Only the node itself knows.</summary>
+    internal bool AwaitsVote { get; init; }
+
+    /// <summary>Whether the node is stopping. Only surveys have it.</summary>
+    internal Departure Departure { get; init; }
+
+    /// <summary>Whether the node leaves for good when it stops. Only surveys have it.</summary>
+    internal bool LeavesOnStop { get; init; }
+
     /// <summary>The build of the node. Only the first group of another node has it.</summary>
     internal Release? Release { get; init; }
 
@@ -64,6 +86,8 @@ public sealed record GroupStatus
 
     /// <summary>The room on the node's disk. Only surveys have it.</summary>
     internal long FreeBytes { get; init; } = long.MaxValue;
+
+    internal bool HasMember(NodeId node) => Voters.Contains(node) || Learners.Contains(node);
 
     internal static List<GroupStatus> ReadAll(Capnp.StructListReader<Wire.GroupStatus.Reader> list)
     {
@@ -91,6 +115,11 @@ public sealed record GroupStatus
                     Bytes = Math.Clamp(wire.Bytes, 0, 2 * Queues.QueueLimits.PayloadBytesTotalMax),
                     FreeBytes = Math.Max(0, wire.FreeBytes),
                     Note = wire.Note.ToString(),
+                    Conditions = ConditionCodec.Read(wire.Conditions),
+                    IsLegacy = !wire.HasConditions,
+                    IsJoint = wire.IsJoint,
+                    Departure = (Departure)wire.Departure,
+                    LeavesOnStop = wire.LeavesOnStop,
                 }
             );
         }

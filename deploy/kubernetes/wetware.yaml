@@ -36,12 +36,15 @@ spec:
   replicas: 3
   # After a restart of all pods, the first one cannot become ready alone.
   podManagementPolicy: Parallel
+  minReadySeconds: 15
   selector:
     matchLabels: { app.kubernetes.io/name: ww }
   template:
     metadata:
       labels: { app.kubernetes.io/name: ww }
     spec:
+      # Longer than WW_STOP_TIMEOUT.
+      terminationGracePeriodSeconds: 45
       automountServiceAccountToken: false
       # The variables of a service called ww would start with WW_, as options do.
       enableServiceLinks: false
@@ -66,8 +69,8 @@ spec:
               # A node refuses a key that its group can read. The link lets it see a renewed certificate.
               install -m 600 "/keys/$POD.pem" /tmp/identity.pem
               ln -sf "/keys/$POD.cert" /tmp/identity.cert
-              # A pod joins through any ready node. Only ww-0 founds a cluster, and only if none is ready.
-              if [ "$POD" != ww-0 ] || ww health http://ww:8823 --timeout 3; then
+              # A pod joins through any ready node. Only ww-0 founds a cluster, and only if none answers (exit code 3).
+              if [ "$POD" != ww-0 ] || ww health http://ww:8823 --timeout 3 || [ $? != 3 ]; then
                 export WW_JOIN=/dns4/ww/tcp/8822
               fi
               exec ww start --json
@@ -76,6 +79,7 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: WW_AUTHORITY, valueFrom: { secretKeyRef: { name: ww-keys, key: authority } } }
             - { name: WW_ADVERTISE, value: "/dns4/$(POD).ww-peers.$(NAMESPACE).svc/tcp/8822" }
+            - { name: WW_STOP_TIMEOUT, value: 30s }
             - { name: WW_DATA_FOLDER, value: /data/ww }
             - { name: WW_IDENTITY_FILE, value: /tmp/identity.pem }
             # Programs are outside the heap. A heap of 1.25 GiB, the programs and the runtime must fit in the limit together.

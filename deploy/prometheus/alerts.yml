@@ -18,6 +18,11 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations: { summary: "The group of queue {{ $labels.messaging_destination_name }} has no leader. See 'ww group ls'." }
+      - alert: WetwareCondition
+        expr: wetware_node_conditions{wetware_condition_severity=~"error|critical"} > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} reports {{ $labels.wetware_condition_kind }}. 'ww status' has the remedy." }
       - alert: WetwareLeaderFlaps
         expr: max by (job) (increase(wetware_raft_leader_changes_total[15m])) > 5
         labels: { severity: warning }

@@ -2,10 +2,11 @@ using Wetware.AspNetCore.Display;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Admission;
+using Wetware.Host.Health;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Routing;
 
@@ -18,6 +19,11 @@ internal static class ClusterRoutes
     {
         api.View("/api/cluster", ReadAsync);
         api.View("/api/machines", async (call, stop) => Rows.Of((await call.Session.Machines.ListAsync(stop)).Select(MachineDisplay.Row)));
+        api.View("/api/members/{member}/can-stop", async (call, stop) =>
+        {
+            var check = await call.Session.Members.CanStopAsync(await FindAsync(call, stop), stop);
+            return new { check.CanStop, risks = check.Risks.Select(ConditionDisplay.Row) };
+        });
         api.Action("/api/members/{member}/transfer", async (call, stop) =>
         {
             var member = await FindAsync(call, stop);
@@ -46,9 +52,16 @@ internal static class ClusterRoutes
             .OrderBy(static member => (member.Role == MemberRole.Learner, member.Node))
             .Select(member => Describe(member, peers.GetValueOrDefault(member.Peer)))
             .Concat(others.Select(peer => Describe(null, peers[peer])));
+        var health = call.Node.CheckHealth();
         return new
         {
-            problem = Readiness.WhyNot(call.Node.Groups),
+            problem = mayRead ? health.Problem : health.Faults.Select(ConditionText.PublicReason).FirstOrDefault(),
+            conditions = Rows.Of(
+                health
+                    .Conditions.Where(one => mayRead || one.Kind == ConditionKind.OpenAccess)
+                    .OrderByDescending(static one => one.Severity)
+                    .Select(ConditionDisplay.Row)
+            ),
             exposure = Exposure.FindPublic(call.Node.Options) is { } address ? Exposure.Describe(address) : null,
             mayChange = call.May(ServiceNames.MemberAdmin, GrantText.Change),
             up = members.Count(static member => member.IsLive) + others.Length,

@@ -2,7 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Wetware.AspNetCore.Requests;
-using Wetware.Host;
+using Wetware.Host.Health;
+using Wetware.Protocol.Health;
 
 namespace Wetware.AspNetCore.Dashboard;
 
@@ -15,12 +16,8 @@ internal static class PublicRoutes
     public static void MapProbes(IEndpointRouteBuilder routes, Func<ServedNode?> current)
     {
         Get(routes, "/healthz", static _ => Results.Text("ok\n"));
-        var whyNotReady = Readiness.NewProbe();
-        Get(routes, "/readyz", _ =>
-            (current()?.Node.Running is { } run ? whyNotReady(run.Groups) : "the node starts or stops") is { } why
-                ? Results.Text(why + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-                : Results.Text(Readiness.WhyNoWrites(current()?.Node.Note ?? "") is { } refusal ? $"ready\n{refusal}\n" : "ready\n")
-        );
+        Get(routes, "/readyz", request => Probe(request, current(), static report => report.RolloutFaults));
+        Get(routes, "/trafficz", request => Probe(request, current(), static report => report.TrafficFaults));
     }
 
     public static void MapPage(IEndpointRouteBuilder routes)
@@ -38,6 +35,20 @@ internal static class PublicRoutes
                     ? Results.LocalRedirect(path + "/")
                     : Results.Stream(assembly.GetManifestResourceStream(name)!, MediaType(file)));
         }
+    }
+
+    /// <summary>A node that only refuses writes passes, because the requests that free space come through this port.</summary>
+    private static IResult Probe(HttpRequest request, ServedNode? served, Func<HealthReport, IEnumerable<HealthCondition>> findFaults)
+    {
+        var report = served?.Node.CheckHealth() ?? new([new(ConditionKind.NotRunning, default, "the node starts or stops")]);
+        request.HttpContext.Response.Headers[HealthReport.Header] = report.State.ToString();
+        if (findFaults(report).FirstOrDefault(static fault => !HealthReport.RefusesWrites(fault)) is { } cause)
+        {
+            return Results.Text(ConditionText.PublicReason(cause) + "\n", statusCode: StatusCodes.Status503ServiceUnavailable);
+        }
+
+        var tolerated = ConditionText.Join(report.Faults.DistinctBy(static fault => fault.Kind).Select(ConditionText.PublicReason));
+        return Results.Text(tolerated is null ? "ready\n" : $"ready\n{tolerated}\n");
     }
 
     private static void Get(IEndpointRouteBuilder routes, string path, Func<HttpRequest, IResult> answer) =>

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
 using MemberOrder = Wetware.Protocol.Members.MemberOrder;
@@ -30,6 +31,22 @@ public sealed class MemberClient
             {
                 using var answer = members.List(s_group.Value, cancellationToken);
                 return MemberCodec.Read((await answer.ConfigureAwait(false)).View);
+            },
+            cancellationToken
+        );
+
+    /// <summary>
+    /// Asks whether a member can be stopped gracefully now: every group keeps a majority that has caught up, and every state machine a
+    /// working replica. Spares that would take its votes count.
+    /// </summary>
+    /// <param name="member">The member.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<StopCheck> CanStopAsync(NodeId member, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async members =>
+            {
+                using var answer = members.CanStop(member.Value, cancellationToken);
+                return new StopCheck(ConditionCodec.Read((await answer.ConfigureAwait(false)).Risks));
             },
             cancellationToken
         );

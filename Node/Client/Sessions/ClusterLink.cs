@@ -3,6 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Client;
 
@@ -77,13 +78,17 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>Whether only the loss of its node makes the link change to another.</summary>
     public bool KeepsNode { get; set; }
 
-    /// <summary>Why no write can commit through this link, as of its last check; empty if one can.</summary>
-    public string Trouble =>
+    /// <summary>Why no write can commit through this link, as of its last check; null if one can.</summary>
+    public HealthCondition? Outage =>
         _connected switch
         {
-            { Remote.Closed.IsCompleted: true } => $"there is no connection to the cluster: {_trouble}",
-            { IsLed: false } connected => $"the node at {connected.Remote.Address} knows no leader",
-            _ => "",
+            { Remote.Closed.IsCompleted: true } => new(
+                ConditionKind.Disconnected,
+                default,
+                $"there is no connection to the cluster: {_trouble}"
+            ),
+            { IsLed: false } connected => new(ConditionKind.NoLeader, default, $"the node at {connected.Remote.Address} knows no leader"),
+            _ => null,
         };
 
     public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken)

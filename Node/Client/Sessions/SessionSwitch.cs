@@ -20,9 +20,9 @@ internal sealed class SessionSwitch : ISessionSource
 
     private volatile State _state;
 
-    /// <param name="trouble">Why no source is attached yet.</param>
+    /// <param name="reason">Why no source is attached yet.</param>
     /// <param name="outageMax">How long a call waits for one.</param>
-    public SessionSwitch(string trouble, TimeSpan outageMax)
+    public SessionSwitch(string reason, TimeSpan outageMax)
     {
         OutageMax = outageMax;
         _standIn = HeldSession.Make(wire =>
@@ -30,7 +30,7 @@ internal sealed class SessionSwitch : ISessionSource
             Protocol.Release.Current.Write(wire.InitLocal().InitRelease());
             SessionParts.Fill(wire, service => Capability.Serve(new Waiting(this, service, isExtra: false)));
         });
-        _state = new State(null, new GrantedServices(_standIn, new Incarnation()), trouble, HasEnded: false);
+        _state = new State(null, new GrantedServices(_standIn, new Incarnation()), reason, HasEnded: false);
     }
 
     public GrantedServices Current => _state is var state && state.Target is { } target ? target.Current : state.Fallback;
@@ -40,7 +40,9 @@ internal sealed class SessionSwitch : ISessionSource
     public SessionOwner Owner { get; } = new();
 
     /// <summary>Why no source is attached; empty if one is.</summary>
-    public string Trouble => _state.Trouble;
+    public string Reason => _state.Reason;
+
+    public bool IsAttached => _state.Target is not null;
 
     /// <summary>Whether <see cref="End"/> was called.</summary>
     public bool HasEnded => _state.HasEnded;
@@ -49,14 +51,14 @@ internal sealed class SessionSwitch : ISessionSource
     public void Attach(ISessionSource target) => Change(state => new(target, state.Fallback, "", HasEnded: false));
 
     /// <summary>Lets later calls wait.</summary>
-    /// <param name="trouble">Why they wait.</param>
+    /// <param name="reason">Why they wait.</param>
     /// <param name="incarnation">The incarnation of the next source; null if it stays the same.</param>
-    public void Detach(string trouble, Incarnation? incarnation = null) =>
+    public void Detach(string reason, Incarnation? incarnation = null) =>
         Change(_ =>
         {
             var last = Current;
             var waiting = new GrantedServices(_standIn, incarnation ?? last.Incarnation) { Peer = last.Peer, Server = last.Server };
-            return new(null, waiting, trouble, HasEnded: false);
+            return new(null, waiting, reason, HasEnded: false);
         });
 
     /// <summary>Fails the waiting calls. Later ones throw <see cref="ObjectDisposedException"/>.</summary>
@@ -117,7 +119,7 @@ internal sealed class SessionSwitch : ISessionSource
             }
             catch (TimeoutException late)
             {
-                throw new WetwareException(FailureReason.Unavailable, $"waited {OutageMax.TotalSeconds:0.###} s, but {Trouble}", late);
+                throw new WetwareException(FailureReason.Unavailable, $"waited {OutageMax.TotalSeconds:0.###} s, but {Reason}", late);
             }
         }
 
@@ -152,9 +154,9 @@ internal sealed class SessionSwitch : ISessionSource
 
     /// <param name="Target">The attached source; null if there is none.</param>
     /// <param name="Fallback">The services without one.</param>
-    /// <param name="Trouble">Why there is none.</param>
+    /// <param name="Reason">Why there is none.</param>
     /// <param name="HasEnded">Whether this is the last state.</param>
-    private sealed record State(ISessionSource? Target, GrantedServices Fallback, string Trouble, bool HasEnded)
+    private sealed record State(ISessionSource? Target, GrantedServices Fallback, string Reason, bool HasEnded)
     {
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -165,7 +167,7 @@ internal sealed class SessionSwitch : ISessionSource
         public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
         {
             var target = await source.WaitAsync(call.Cancellation).ConfigureAwait(false)
-                ?? throw new WetwareException(FailureReason.Unavailable, source.Trouble);
+                ?? throw new WetwareException(FailureReason.Unavailable, source.Reason);
             var request = (isExtra ? target.FindExtra(service) : target.Current.Find(service)).NewRequest(interfaceId, methodId);
             request.Params.Set(call.Parameters);
             call.ReleaseParams();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Protocol.Health;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
@@ -29,14 +30,14 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     private long _ticks;
     private long _pause = PauseTicksMin;
     private LogIndex _commit;
-    private volatile string _refusal = "";
-    private volatile string _others = "";
+    private volatile HealthCondition? _refusal;
+    private volatile HealthCondition[] _others = [];
 
-    /// <summary>Why this member serves no client; empty if it does. Safe for concurrent use.</summary>
-    public string Refusal => _refusal;
+    /// <summary>Why this member serves no client; null if it does. Safe for concurrent use.</summary>
+    public HealthCondition? Refusal => _refusal;
 
     /// <summary>Which members refuse this leader, and what to do; empty if none does. Safe for concurrent use.</summary>
-    public string Others => _others;
+    public IReadOnlyList<HealthCondition> Others => _others;
 
     /// <summary>Passes a message to the core, unless it comes from the other side of a fork.</summary>
     /// <returns>Whether the core has used it.</returns>
@@ -62,7 +63,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
         // A heartbeat commits only entries that this member has compared with the leader's.
         if (
-            _refusal.Length > 0
+            _refusal is not null
             && message.Type == MessageType.MsgHeartbeat
             && message.From == node.SoftState.Leader
             && message.Commit >= _commit
@@ -90,9 +91,9 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
         (_avoided[leader], _commit) = (_ticks + _pause, node.HardState.Commit);
         _pause = Math.Min(2 * _pause, int.MaxValue);
-        _refusal = $"this node has diverged: leader {leader} lacks entries that it has committed, so it serves no data. {Advice}";
+        _refusal = Forked(node.Id, $"this node has diverged: leader {leader} lacks entries that it has committed, so it serves no data");
         node.ForgetLeader();
-        Log.Diverged(logger, group.Value, _refusal);
+        Log.Diverged(logger, group.Value, _refusal.Message);
     }
 
     public void Tick()
@@ -109,7 +110,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
             Describe();
         }
 
-        if (_refusal.Length > 0 && node.HardState.Commit > _commit)
+        if (_refusal is not null && node.HardState.Commit > _commit)
         {
             End();
         }
@@ -131,9 +132,9 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
     private void End()
     {
-        Invariant.Check(_refusal.Length > 0 && node.HardState.Commit >= _commit);
+        Invariant.Check(_refusal is not null && node.HardState.Commit >= _commit);
         _avoided.Clear();
-        (_refusal, _pause) = ("", PauseTicksMin);
+        (_refusal, _pause) = (null, PauseTicksMin);
         Log.AgreesAgain(logger, group.Value);
     }
 
@@ -168,14 +169,18 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
         if (isNew)
         {
             Describe();
-            Invariant.Check(_others.Length > 0);
-            Log.Diverged(logger, group.Value, _others);
+            Log.Diverged(logger, group.Value, ForkedOther(member).Message);
         }
     }
 
-    private void Describe() =>
-        _others = string.Join(
-            "; ",
-            _reported.Keys.Select(static member => $"member {member} has diverged: it has committed entries that this node lacks. {Advice}")
-        );
+    private void Describe() => _others = [.. _reported.Keys.Select(ForkedOther)];
+
+    private HealthCondition ForkedOther(NodeId member) =>
+        Forked(member, $"member {member} has diverged: it has committed entries that this node lacks") with
+        {
+            Severity = ConditionSeverity.Warning,
+        };
+
+    private HealthCondition Forked(NodeId member, string finding) =>
+        new(ConditionKind.LogForked, new(group), $"{finding}. {Advice}") { Replica = member };
 }

@@ -3,6 +3,7 @@ using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
@@ -57,6 +58,7 @@ internal sealed class Heartbeats(
                 Time = Time(now),
                 Index = applied,
                 LogTerm = term,
+                Hints = (byte)(members.PlansVoteFor(message.To) ? MemberHints.VotePlanned : 0),
                 Trouble = (byte)((byte)(reserve.IsInUse ? DiskFault.Full : DiskFault.None) | (byte)Alarms),
             },
             MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms) },
@@ -88,6 +90,7 @@ internal sealed class Heartbeats(
         {
             clock.Hear(message.Time, now);
             board.Hear(message.Index);
+            board.IsVotePlanned = ((MemberHints)message.Hints & MemberHints.VotePlanned) != 0;
             reserve.IsNeeded = trouble != DiskFault.None;
         }
         else if (message.Type == MessageType.MsgHeartbeatResp)

@@ -177,6 +177,15 @@ internal static partial class Log
     [LoggerMessage(204, LogLevel.Warning, "not a member of the cluster: {Reason}")]
     public static partial void NotAdmitted(ILogger logger, string reason);
 
+    [LoggerMessage(1691, LogLevel.Information, "group {Group}: member {Member} stops, and hands its vote to member {Spare}")]
+    public static partial void VoteHandedOver(ILogger logger, ulong group, string member, string spare);
+
+    [LoggerMessage(1692, LogLevel.Information, "group {Group}: a voter leaves and there is no spare, so member {Member} becomes a learner")]
+    public static partial void VotersShrink(ILogger logger, ulong group, string member);
+
+    [LoggerMessage(1693, LogLevel.Information, "group {Group}: member {Member} has left the cluster")]
+    public static partial void MemberLeft(ILogger logger, ulong group, string member);
+
     [LoggerMessage(205, LogLevel.Warning, "{Advice}")]
     public static partial void Leaderless(ILogger logger, string advice);
 

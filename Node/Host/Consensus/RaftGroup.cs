@@ -10,6 +10,7 @@ using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -42,7 +43,7 @@ internal sealed class RaftGroup
     private readonly DiskReserve _reserve;
     private readonly EntryMemory _memory = new();
     private readonly CommitNotices _notices;
-    private volatile string? _superseded;
+    private volatile HealthCondition? _superseded;
     private volatile DigestMismatch _mismatch = DigestMismatch.None;
     private LogIndex _applied;
     private Term _appliedTerm;
@@ -91,8 +92,9 @@ internal sealed class RaftGroup
 
     public ForkedHistory Fork { get; }
 
-    /// <summary>Why this member refuses commands and reads; empty if it does not. Safe for concurrent use.</summary>
-    public string Refusal => _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Finding : Fork.Refusal);
+    /// <summary>Why this member refuses commands and reads; null if it does not. Safe for concurrent use.</summary>
+    public HealthCondition? Refusal =>
+        _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Condition : Fork.Refusal);
 
     /// <summary>The digests after the latest entries. Must be used on the loop.</summary>
     public DigestHistory Digests { get; } = new();
@@ -126,7 +128,14 @@ internal sealed class RaftGroup
     public CancellationToken Leadership => _board.Leadership;
 
     /// <inheritdoc cref="QuorumMonitor.Hindrance"/>
-    public string Hindrance => _members.Hindrance;
+    public HealthCondition? Hindrance => _members.Hindrance;
+
+    /// <inheritdoc cref="Members.Departure"/>
+    public Departure Departure
+    {
+        get => _members.Departure;
+        set => _members.Departure = value;
+    }
 
     /// <inheritdoc cref="Heartbeats.Alarms"/>
     public MemoryAlarms Alarms => _heartbeats.Alarms;
@@ -167,8 +176,8 @@ internal sealed class RaftGroup
                 _idleTicks = 0;
                 _arrived.Add((Proposal)happened.Subject!);
                 break;
-            case RaftEventKind.Read when IsWitness || Refusal.Length > 0:
-                ((PendingRead)happened.Subject!).Fail(Refuse(IsWitness ? "this member is a witness and holds no state" : Refusal));
+            case RaftEventKind.Read when IsWitness || Refusal is not null:
+                ((PendingRead)happened.Subject!).Fail(Refuse(Refusal?.Message ?? "this member is a witness and holds no state"));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
@@ -212,7 +221,7 @@ internal sealed class RaftGroup
         }
 
         Fork.Tick();
-        if (_settings.QuiesceTicks > 0 && Hindrance.Length == 0 && ++_idleTicks >= _settings.QuiesceTicks)
+        if (_settings.QuiesceTicks > 0 && Hindrance is null && ++_idleTicks >= _settings.QuiesceTicks)
         {
             _ = _node.TryQuiesce();
         }
@@ -281,7 +290,11 @@ internal sealed class RaftGroup
     public Verdict Order(MemberOrder order) => _members.Order(order);
 
     /// <inheritdoc cref="VoterReconciler.Step"/>
-    public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted) => _members.Steering.Step(wanted);
+    public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted, params IReadOnlyList<MemberInfo> spares) =>
+        _members.Steering.Step(wanted, spares);
+
+    /// <summary>Sets <see cref="Members.Unsettled"/>. Must be called on the loop.</summary>
+    public void WatchMembers(Action unsettled) => _members.Unsettled = unsettled;
 
     /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
     /// <param name="tick">How long a tick is.</param>
@@ -302,11 +315,11 @@ internal sealed class RaftGroup
     public void LeadAlone() => _node.LeadAlone();
 
     /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
-    public void Supersede(string reason) => _superseded = reason;
+    public void Supersede(string reason) => _superseded = new(ConditionKind.Superseded, new(Id), reason) { Replica = _node.Id };
 
     /// <summary>The failure of a read that this replica does not serve. The node repairs a wrong digest, but no fork.</summary>
     public WetwareException Refuse(string reason) =>
-        new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal.Length > 0 };
+        new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal is not null };
 
     /// <summary>Whether a snapshot with these terms would replace applied entries by others. Must be called on the loop.</summary>
     public bool WouldLose(LogIndex snapshot, TermHistory terms) => _applied <= snapshot && terms.Contradicts(_applied, _appliedTerm);
@@ -319,7 +332,7 @@ internal sealed class RaftGroup
         _board.End();
     }
 
-    private void Publish() => _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0, _mismatch.State);
+    private void Publish() => _board.Publish(_applied, _appliedTerm, serves: Refusal is null, _mismatch.State);
 
     private void Take(Envelope envelope, long now)
     {
@@ -342,6 +355,7 @@ internal sealed class RaftGroup
             {
                 _notices.Hear(envelope.Message.From, (MemberHints)envelope.Message.Hints);
                 _members.HearStarved(envelope.Message.From, ((MemberHints)envelope.Message.Hints & MemberHints.Starved) != 0);
+                _members.Hear(envelope.Message.From, ((MemberHints)envelope.Message.Hints).ToDeparture());
             }
         }
 
@@ -355,7 +369,7 @@ internal sealed class RaftGroup
         // A member that holds back entries would answer no proposal as the leader.
         var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
         var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
-        return IsAnswer(message) ? message with { Hints = (byte)hints } : message;
+        return IsAnswer(message) ? message with { Hints = (byte)(hints | Departure.ToHints()) } : message;
     }
 
     /// <summary>Writes over open connections need no thread pool, but new connections, timers and snapshots do.</summary>

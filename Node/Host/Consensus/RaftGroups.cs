@@ -52,7 +52,7 @@ internal sealed class RaftGroups
         _ = (_ticked.Remove(slot), _pumped.Remove(slot));
         All = All.Remove(group);
         group.Supersede(Absence(group.Id));
-        group.Stop(group.Refusal);
+        group.Stop(Absence(group.Id));
         _changed.Raise();
     }
 

@@ -66,8 +66,11 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The time at the start of the loop's clock: that of the first group if it is known, or else that of the system.</summary>
     public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
-    /// <summary>Why commands cannot be written to the disk of this node now; empty if they can. Safe for concurrent use.</summary>
-    public string Trouble => DiskMonitor.Describe(_log.Trouble);
+    /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
+    public DiskFault DiskFault => _log.Trouble;
+
+    /// <summary>The room on the disk. Safe for concurrent use.</summary>
+    public long FreeBytes => _log.FreeBytes;
 
     /// <summary>The status of the first group, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>
@@ -80,13 +83,6 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public string WhyEnded => Failure is { } failure ? $"consensus has stopped on this node: {failure.Message}" : "the node is stopping";
 
     int ILoopBody<RaftEvent>.TickSpan => _pace.Span(Now, _groups.All.AsSpan());
-
-    /// <summary>Like <see cref="Status"/>, with the sizes of the states and the room on the disk.</summary>
-    public IEnumerable<GroupStatus> Survey()
-    {
-        var free = _log.FreeBytes;
-        return Status.Select(status => status with { Bytes = Find(status.Group)?.Bytes ?? 0, FreeBytes = free });
-    }
 
     /// <summary>Adds a group. Must be called before <see cref="Start"/>.</summary>
     public void Add(RaftGroup group)
@@ -167,8 +163,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     {
         ValueTask<Outcome> outcome;
         // The loop itself may be waiting for a disk that hangs.
-        if (_log.Trouble == DiskFault.Stalled && Trouble is { Length: > 0 } trouble)
+        if (_log.Trouble == DiskFault.Stalled)
         {
+            var trouble = DiskMonitor.Describe(DiskFault.Stalled);
             arrived = null;
             outcome = ValueTask.FromResult(Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {trouble}"));
         }

@@ -58,6 +58,9 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     /// </summary>
     public CancellationToken Leadership => _leadership.Token;
 
+    /// <summary>Whether the last heartbeat has said that this member is to vote.</summary>
+    public bool IsVotePlanned { get; set; }
+
     /// <summary>Called with the applied index in a heartbeat of the leader.</summary>
     public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
 
@@ -70,8 +73,11 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         // Only an entry of the leader's own term proves that all earlier ones are known.
         var isCurrent = applied >= _start && appliedTerm == node.HardState.Term && !node.IsRepairing;
         var isReady = serves && isCurrent && (soft.Role == Role.Leader || applied >= _goal?.Applied);
+        var awaitsVote = IsVotePlanned && !node.ConfState.Voters.Contains(node.Id);
         var isSame =
             before.IsReady == isReady
+            && before.AwaitsVote == awaitsVote
+            && before.IsJoint == node.ConfState.IsJoint
             && before.DigestState == digests
             && before.Leader == soft.Leader
             && before.IsLeader == (soft.Role == Role.Leader)
@@ -83,7 +89,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         }
 
         isSame &= before.Level == machine.Level && before.Voters == node.ConfState.Voters && before.Learners == node.ConfState.Learners;
-        var now = isSame ? before : Make(id, node, machine, applied, isReady, digests);
+        var now = isSame ? before : Make(id, node, machine, applied, isReady, digests) with { AwaitsVote = awaitsVote };
         Set(now, (node.HardState.Commit, applied, machine.Digest));
         if (now.IsReady && !before.IsReady)
         {
@@ -159,6 +165,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
             RepairsUpTo = node.RepairsUpTo,
             Voters = node.ConfState.Voters,
             Learners = node.ConfState.Learners,
+            IsJoint = node.ConfState.IsJoint,
             IsReady = isReady,
         };
 }

@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Membership.Routing;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Founding;
 
@@ -11,8 +12,8 @@ namespace Wetware.Host.Founding;
 /// data decides nothing.
 /// </summary>
 /// <param name="Kinship">The relation to the most important other cluster.</param>
-/// <param name="Advice">What an operator should know and do; empty if there is nothing.</param>
-internal readonly record struct ClusterEvidence(Kinship Kinship, string Advice)
+/// <param name="Condition">What an operator should know and do; null if there is nothing.</param>
+internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition? Condition)
 {
     /// <summary>Nodes that are named in an advice. Others are counted.</summary>
     private const int NamedMax = 3;
@@ -38,15 +39,23 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, string Advice)
         {
             var (kinship, id) = foreign.Max(static cluster => cluster.Key);
             var nodes = Name([.. foreign[(kinship, id)].Select(static node => node.Peer.ToString())]);
-            return new(kinship, ClusterAdvice.OtherCluster(kinship, own.ToString(), Lineage.Text(id), nodes));
+            return new(
+                kinship,
+                new(ConditionKind.OtherCluster, default, ClusterAdvice.OtherCluster(kinship, own.ToString(), Lineage.Text(id), nodes))
+            );
         }
 
         var isUnled = status.Leader == NodeId.None && status.Voters.Contains(status.Node);
-        return new(Kinship.Same, isUnled ? JudgeVoters(status, members, others, folder) : "");
+        return new(Kinship.Same, isUnled ? JudgeVoters(status, members, others, folder) : null);
     }
 
     /// <summary>Finds the voters whose machines came back without their data.</summary>
-    private static string JudgeVoters(GroupStatus status, MemberDirectory members, IReadOnlyCollection<PeerRecord> others, string folder)
+    private static HealthCondition? JudgeVoters(
+        GroupStatus status,
+        MemberDirectory members,
+        IReadOnlyCollection<PeerRecord> others,
+        string folder
+    )
     {
         var empty = others.Where(static other => other.Profile.Lineage is { Id: 0 }).ToArray();
         var lost = status
@@ -58,13 +67,17 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, string Advice)
             .ToArray();
         Invariant.Check(lost.Length < status.Voters.Length);
         return 2 * (status.Voters.Length - lost.Length) > status.Voters.Length || lost.Length == 0
-            ? ""
-            : ClusterAdvice.LostMajority(
-                lost.Length,
-                status.Voters.Length,
-                Name([.. lost.Select(static voter => string.Join(' ', voter.Addresses.Select(Endpoints.WithoutPeer)))]),
-                members.Find(status.Node)?.Peer.ToString() ?? status.Node.ToString(),
-                folder
+            ? null
+            : new(
+                ConditionKind.MajorityLost,
+                new(status.Group),
+                ClusterAdvice.LostMajority(
+                    lost.Length,
+                    status.Voters.Length,
+                    Name([.. lost.Select(static voter => string.Join(' ', voter.Addresses.Select(Endpoints.WithoutPeer)))]),
+                    members.Find(status.Node)?.Peer.ToString() ?? status.Node.ToString(),
+                    folder
+                )
             );
     }
 

@@ -50,6 +50,6 @@ internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger log
     {
         _isBegun = true;
         group.Supersede($"{advice}. Until then it refuses commands and reads");
-        Log.Superseded(logger, group.Refusal, _file);
+        Log.Superseded(logger, group.Refusal!.Message, _file);
     }
 }

@@ -59,11 +59,11 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
                 announce(own);
             }
 
-            var evidence = table.IsAlone ? new(Kinship.Same, "") : Judge(own);
-            consensus.Advice = evidence.Advice;
-            if (evidence.Kinship == Kinship.Predecessor)
+            var evidence = table.IsAlone ? new(Kinship.Same, null) : Judge(own);
+            consensus.Conditions.Cluster = evidence.Condition;
+            if (evidence is { Kinship: Kinship.Predecessor, Condition: not null })
             {
-                fencing.Begin(evidence.Advice);
+                fencing.Begin(evidence.Condition.Message);
             }
 
             if (evidence.Kinship == Kinship.Yields && await HasGivenWayAsync().ConfigureAwait(false))
@@ -72,7 +72,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             }
 
             Tell(evidence);
-            if (evidence.Advice.Length == 0 && table.IsAlone)
+            if (evidence.Condition is null && table.IsAlone)
             {
                 await Task.WhenAny(changed, news).WaitAsync(stop).ConfigureAwait(false);
             }
@@ -124,7 +124,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     /// <summary>Logs an advice once a minute, and at once if it is of another kind. Followers leave that to their leader.</summary>
     private void Tell(ClusterEvidence evidence)
     {
-        if (evidence.Advice.Length == 0 || (!_group.Status.IsLeader && _group.Status.Leader != NodeId.None))
+        if (evidence.Condition is null || (!_group.Status.IsLeader && _group.Status.Leader != NodeId.None))
         {
             return;
         }
@@ -137,7 +137,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
                 Metrics.OtherClusters.Add(1);
             }
 
-            Log.ClusterAdvice(logger, evidence.Advice);
+            Log.ClusterAdvice(logger, evidence.Condition.Message);
         }
     }
 

@@ -24,9 +24,6 @@ internal static partial class Log
     [LoggerMessage(223, LogLevel.Information, "founded a new cluster")]
     public static partial void Founded(ILogger logger);
 
-    [LoggerMessage(224, LogLevel.Error, "a part of this node's membership has failed; restart the node")]
-    public static partial void Failed(ILogger logger, Exception failure);
-
     [LoggerMessage(
         242,
         LogLevel.Error,

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Hosting;
 using Wetware.Host.Admission;
-using Wetware.Protocol;
+using Wetware.Host.Health;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Hosting;
 
@@ -14,7 +15,6 @@ internal sealed class HostedNode : HostedConnection
     private readonly ILogger _logger;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly NodeSupervisor _supervisor;
-    private readonly Func<IEnumerable<GroupStatus>, string?> _whyNotReady = Readiness.NewProbe();
 
     /// <param name="options">Creates the options. Called once, when the host starts.</param>
     /// <param name="logger">The logger of the node.</param>
@@ -29,7 +29,7 @@ internal sealed class HostedNode : HostedConnection
 
     public WetwareNode Node { get; }
 
-    protected override string? EndReason => _supervisor.Completion.IsCompleted ? _supervisor.Session.Trouble : null;
+    protected override string? EndReason => _supervisor.Completion.IsCompleted ? _supervisor.Session.Reason : null;
 
     /// <summary>
     /// Throws the failure of a node that has ended by itself. So the host's <c>Run</c> throws, and the process ends with a non-zero exit
@@ -41,6 +41,12 @@ internal sealed class HostedNode : HostedConnection
         await _supervisor.Completion.ConfigureAwait(false);
     }
 
+    public override Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _supervisor.Running?.AnnounceStop();
+        return Task.CompletedTask;
+    }
+
     public override ValueTask DisposeAsync() => Node.DisposeAsync();
 
     protected override async Task OpenAsync(CancellationToken cancellationToken)
@@ -49,36 +55,31 @@ internal sealed class HostedNode : HostedConnection
         _ = StopHostAtEndAsync();
     }
 
-    /// <remarks>
-    /// An open listener leaves the status healthy. Many hosts count a degraded instance as not ready, and all instances have the same
-    /// options.
-    /// </remarks>
-    protected override HealthCheckResult CheckWrites()
+    protected override HealthCheckResult CheckTraffic() => Check(static report => report.TrafficFaults);
+
+    protected override HealthCheckResult CheckRollout() => Check(static report => report.RolloutFaults);
+
+    private HealthCheckResult Check(Func<Health.HealthReport, IEnumerable<HealthCondition>> findFaults)
     {
-        if (_supervisor.Running is not { } run)
-        {
-            return HealthCheckResult.Unhealthy(_supervisor.Session.Trouble);
-        }
-
-        var (note, groups) = (run.Consensus.Note, run.Groups);
-        var why =
-            run.Consensus.IsBlocked || groups.Any(static group => group.DigestState >= DigestState.Disputed) ? note : _whyNotReady(groups);
-        var warning = note.Length > 0 ? note : Readiness.WhyNot(groups);
+        var report = Node.CheckHealth();
+        var faults = findFaults(report).ToList();
         var status =
-            why is not null ? HealthStatus.Unhealthy
-            : warning is not null ? HealthStatus.Degraded
+            faults.Count > 0 ? HealthStatus.Unhealthy
+            : report.Conditions.Any(static one => one.Severity > ConditionSeverity.Info) ? HealthStatus.Degraded
             : HealthStatus.Healthy;
-        if (Exposure.FindPublic(run.Options) is not { } address)
+        var data = new Dictionary<string, object>(StringComparer.Ordinal);
+        foreach (var kind in report.Conditions.GroupBy(static one => one.Kind))
         {
-            return new HealthCheckResult(status, why ?? warning);
+            data[kind.Key.ToString()] = kind.First().Remedy;
         }
 
-        var description = string.Join("; ", new[] { why ?? warning, Exposure.Describe(address) }.OfType<string>());
-        return new HealthCheckResult(
-            status,
-            description,
-            data: new Dictionary<string, object>(StringComparer.Ordinal) { ["open"] = address }
-        );
+        if (_supervisor.Running is { } run && Exposure.FindPublic(run.Options) is { } address)
+        {
+            data["open"] = address;
+        }
+
+        var shown = faults.Concat(report.Conditions).DistinctBy(static one => one.Kind);
+        return new(status, ConditionText.Join(shown.Select(static one => ConditionText.Reason(one, []))), data: data);
     }
 
     private async Task StopHostAtEndAsync()

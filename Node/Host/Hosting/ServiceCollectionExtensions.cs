@@ -15,7 +15,8 @@ public static class ServiceCollectionExtensions
     /// <summary>
     /// Runs a node together with the host. Its <see cref="WetwareNode"/> and <see cref="WetwareSession"/> can be injected anywhere, and
     /// calls wait for the start. After a transient fault the node restarts behind them. After a fatal one the host stops, and its
-    /// <c>Run</c> throws. Adds the health checks "wetware" with the tag "ready", and "wetware-live" with the tag "live".
+    /// <c>Run</c> throws. Adds the health checks "wetware", "wetware-traffic" and "wetware-live", with the tags "ready", "traffic" and
+    /// "live". A rollout must wait for "ready".
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Changes the default options. The result is checked at once.</param>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Placement;
 
@@ -12,11 +13,24 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 {
     private const int HeadWords = 5;
 
-    /// <summary>The members that were wanted at some time since the last move ended, and are not any more.</summary>
+    // The word of flags has the number of replicas in its first byte, and the number of spares in its third.
+    private const ulong PinnedFlag = 1 << 8;
+    private const int SparesShift = 16;
+
+    /// <summary>The members that were wanted or spares at some time since the last move ended, and are not any more.</summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
 
     /// <summary>The wanted members that were not voters when the last move ended.</summary>
     public ImmutableArray<NodeId> Coming { get; init; } = [];
+
+    /// <summary>The learners that stand by for a vote. Invariant: none is wanted, and there are none below cluster level 4.</summary>
+    public ImmutableArray<NodeId> Spares { get; init; } = [];
+
+    /// <summary>The spares that have caught up, and whose machine runs. Not stored.</summary>
+    public IReadOnlySet<NodeId> ReadySpares { get; init; } = ImmutableHashSet<NodeId>.Empty;
+
+    /// <summary>Whether each of its hosts without a vote is to be a spare. Not stored.</summary>
+    public bool KeepsSpares { get; init; }
 
     /// <summary>An index of the group's log at which the last move had ended; zero until the group has had a leader.</summary>
     public LogIndex Settled { get; init; }
@@ -40,7 +54,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     public bool IsMoving => !IsFounded || !Leaving.IsEmpty || !Coming.IsEmpty;
 
-    /// <summary>The members that may have a replica, those that have had one for longest first.</summary>
+    /// <summary>The members that may have a vote, those that have had one for longest first.</summary>
     public IEnumerable<NodeId> Holders => Wanted.Except(Coming).Concat(Leaving).Concat(Coming);
 
     /// <summary>Reads the output of <see cref="Encode"/>; null for other bytes.</summary>
@@ -66,26 +80,29 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
                     and var coming,
                     ..,
                 ]
-            || (int)(wanted + coming) > words.Length - HeadWords
+            || (int)(wanted + coming) + (byte)(flags >> SparesShift) > words.Length - HeadWords
         )
         {
             return null;
         }
 
         ImmutableArray<NodeId> nodes = [.. words.Skip(HeadWords).Select(static word => new NodeId(word))];
+        var spares = (byte)(flags >> SparesShift);
         return new GroupPlace(new GroupId(id), Math.Max(1, (int)(byte)flags), nodes[..(int)wanted])
         {
             Settled = new LogIndex(settled),
-            IsPinned = flags > byte.MaxValue,
+            IsPinned = (flags & PinnedFlag) != 0,
             Coming = nodes.Slice((int)wanted, (int)coming),
-            Leaving = nodes[(int)(wanted + coming)..],
+            Leaving = nodes[(int)(wanted + coming)..^spares],
+            Spares = nodes[^spares..],
         };
     }
 
     public byte[] Encode()
     {
-        ulong[] head = [Id.Value, Settled.Value, (ulong)Replicas + (IsPinned ? 256UL : 0), (ulong)Wanted.Length, (ulong)Coming.Length];
-        ulong[] words = [.. head, .. Wanted.Concat(Coming).Concat(Leaving).Select(static node => node.Value)];
+        var flags = (ulong)Replicas + (IsPinned ? PinnedFlag : 0) + ((ulong)Spares.Length << SparesShift);
+        ulong[] head = [Id.Value, Settled.Value, flags, (ulong)Wanted.Length, (ulong)Coming.Length];
+        ulong[] words = [.. head, .. Wanted.Concat(Coming).Concat(Leaving).Concat(Spares).Select(static node => node.Value)];
         var bytes = new byte[words.Length * sizeof(ulong)];
         for (var i = 0; i < words.Length; i++)
         {
@@ -95,16 +112,37 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         return bytes;
     }
 
-    public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node);
+    public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node) || Spares.Contains(node);
+
+    /// <summary>Adds which members have the code of its machine; null if it has none.</summary>
+    public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts, int level) =>
+        this with
+        {
+            Hosts = hosts,
+            KeepsSpares = hosts is not null && !IsPinned && level >= ClusterLevel.Fourth,
+        };
+
+    /// <summary>Changes the spares. Dropping one is a move, because its node deletes the replica only at the end of one.</summary>
+    public GroupPlace WithSpares(ImmutableArray<NodeId> spares)
+    {
+        Invariant.Check(IsFounded && !spares.Any(Wanted.Contains));
+        return this with { Spares = spares, Leaving = [.. Leaving.Union(Spares.Except(spares))] };
+    }
 
     /// <summary>Starts a move, or gives the current one another goal.</summary>
     public GroupPlace MoveTo(ImmutableArray<NodeId> wanted)
     {
         Invariant.Check(IsFounded && wanted.Length > 0 && wanted.Distinct().Count() == wanted.Length);
-        return this with { Wanted = wanted, Leaving = [.. Holders.Except(wanted)], Coming = [.. wanted.Except(Wanted.Except(Coming))] };
+        return this with
+        {
+            Wanted = wanted,
+            Leaving = [.. Holders.Except(wanted)],
+            Coming = [.. wanted.Except(Wanted.Except(Coming))],
+            Spares = [.. Spares.Except(wanted)],
+        };
     }
 
-    /// <summary>Ends a move, because the wanted voters were the only members at an index.</summary>
+    /// <summary>Ends a move, because the wanted voters and the spares were the only members at an index.</summary>
     public GroupPlace SettleAt(LogIndex index)
     {
         Invariant.Check(index > LogIndex.Zero);

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Placement;
 
 /// <summary>
-/// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, they are in different
-/// zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one with less traffic gets the next replica. Traffic
-/// alone moves nothing, so the placement comes to rest. A node gets a replica only if its disk has room for it. The planner has no clock
-/// and no randomness.
+/// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, none votes on a node
+/// that stops, they are in different zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one with less
+/// traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a replica only if its disk has
+/// room for it. The planner has no clock and no randomness.
 /// </summary>
 internal sealed class Planner
 {
@@ -68,7 +69,7 @@ internal sealed class Planner
         var (changes, isWhole) = (new List<GroupPlace>(), true);
         foreach (var place in _places)
         {
-            if (place.IsFounded && Repair(place) is { } wanted)
+            if (place.IsFounded && (Repair(place) ?? Relieve(place)) is { } wanted)
             {
                 isWhole = false;
                 Begin(place, wanted, changes);
@@ -80,24 +81,116 @@ internal sealed class Planner
             if (
                 place is { IsMoving: false, IsPinned: false, IsStuck: false }
                 && AreOpen(place.Wanted)
-                && (Balance(place.Wanted, Needs.Of(place)) ?? Lead(place.Wanted)) is { } wanted
+                && (Balance(place.Wanted, place.KeepsSpares ? Needs.Spare(place) : Needs.Of(place)) ?? Lead(place.Wanted)) is { } wanted
             )
             {
                 Begin(place, wanted, changes);
             }
         }
 
+        var moved = changes.Select(static place => place.Id).ToHashSet();
+        foreach (var place in _places)
+        {
+            if (place.IsFounded && !moved.Contains(place.Id) && PlanSpares(place) is { } changed)
+            {
+                Record(place, changed, changes);
+            }
+        }
+
         return changes;
     }
 
+    /// <summary>
+    /// The voters of a group after one of them has handed over at its stop; null if none does. A spare takes the vote. Data is copied only
+    /// for a member that leaves for good, or without which the group would lose its majority.
+    /// </summary>
+    public ImmutableArray<NodeId>? Relieve(GroupPlace place)
+    {
+        foreach (var member in place.IsStuck ? [] : place.Wanted)
+        {
+            if (DepartureOf(member) != Departure.None && Relieve(place, member) is { } wanted)
+            {
+                return wanted;
+            }
+
+            // A substitute that has gone down gives the vote back, so that the next round finds another one.
+            foreach (var former in place.Coming.Contains(member) && !IsUp(member) ? place.Leaving : [])
+            {
+                if (DepartureOf(former) != Departure.None && place.Hosts?.Contains(former) != false)
+                {
+                    return place.Wanted.Replace(member, former);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private ImmutableArray<NodeId>? Relieve(GroupPlace place, NodeId member)
+    {
+        var others = place.Wanted.Remove(member);
+        var staying = others.Count(other => IsUp(other) && DepartureOf(other) == Departure.None);
+        var leaves = DepartureOf(member) >= Departure.Leaving;
+        var mayCopy = leaves || (!place.IsPinned && staying <= place.Wanted.Length / 2);
+        if ((mayCopy ? Substitute(place, others) : Best(others, Needs.Spare(place))) is { } next)
+        {
+            return place.Wanted.Replace(member, next.Site.Node);
+        }
+
+        if ((leaves || (mayCopy && others.Length > 1)) && Keeper(place) is { } keeper)
+        {
+            return others.Add(keeper.Site.Node);
+        }
+
+        if (!leaves || staying == 0)
+        {
+            return null;
+        }
+
+        return others.Count(IsUp) > others.Length / 2 ? others : [.. others.Where(IsUp)];
+    }
+
+    /// <summary>A spare that is down keeps its replica until it counts as dead. Returns null if nothing changes.</summary>
+    private GroupPlace? PlanSpares(GroupPlace place)
+    {
+        if (!place.KeepsSpares)
+        {
+            return place.Spares.IsEmpty ? null : place.WithSpares([]);
+        }
+
+        ImmutableArray<NodeId> spares = [.. place.Hosts!.Except(place.Wanted).Where(StandsBy).Order()];
+        return spares.SequenceEqual(place.Spares) ? null : place.WithSpares(spares);
+
+        bool StandsBy(NodeId host) =>
+            _nodes.TryGetValue(host, out var node)
+            && !node.Site.IsDead
+            && (place.IsAt(host) || (node.Site.IsOpen && node.Arrivals < ArrivalsMax && node.Suits(Needs.Of(place))));
+    }
+
+    private Load? Substitute(GroupPlace place, ImmutableArray<NodeId> others) =>
+        (place.ReadySpares.Count > 0 ? Best(others, Needs.Spare(place)) : null) ?? Best(others, Needs.Of(place));
+
+    /// <summary>A node without the code of a machine can still vote and store its data, until a host takes over.</summary>
+    private Load? Keeper(GroupPlace place) => place.Hosts is null ? null : Best(place.Wanted, new(place.Bytes, Hosts: null));
+
+    private Departure DepartureOf(NodeId member) => _nodes.GetValueOrDefault(member)?.Site.Departure ?? Departure.None;
+
+    private bool IsUp(NodeId member) => _nodes.GetValueOrDefault(member) is { Site.IsUp: true };
+
     private void Begin(GroupPlace place, ImmutableArray<NodeId> wanted, List<GroupPlace> changes)
     {
-        if (wanted.Except(place.Wanted).All(node => _nodes[node].Arrivals < ArrivalsMax))
+        if (wanted.Except(place.Wanted).All(node => place.Spares.Contains(node) || _nodes[node].Arrivals < ArrivalsMax))
         {
-            Count(place, -1);
-            changes.Add(place.MoveTo(wanted));
-            Count(changes[^1], 1);
+            var moving = place.MoveTo(wanted);
+            Record(place, PlanSpares(moving) ?? moving, changes);
         }
+    }
+
+    private void Record(GroupPlace before, GroupPlace after, List<GroupPlace> changes)
+    {
+        Count(before, -1);
+        changes.Add(after);
+        Count(after, 1);
     }
 
     /// <summary>Replaces a lost member, or adds a missing one. A dead or unsuitable member stays while no other can take its place.</summary>
@@ -111,9 +204,14 @@ internal sealed class Planner
             }
 
             var others = place.Wanted.Remove(member);
-            if (Best(others, Needs.Of(place)) is { } next)
+            if (Substitute(place, others) is { } next)
             {
                 return place.Wanted.Replace(member, next.Site.Node);
+            }
+
+            if (node is not { Site.IsDead: false } && Keeper(place) is { } keeper)
+            {
+                return others.Add(keeper.Site.Node);
             }
 
             if (node is null && !others.IsEmpty)
@@ -122,7 +220,7 @@ internal sealed class Planner
             }
         }
 
-        return place.Wanted.Length < place.Replicas && Best(place.Wanted, Needs.Of(place)) is { } added
+        return place.Wanted.Length < place.Replicas && Substitute(place, place.Wanted) is { } added
             ? place.Wanted.Add(added.Site.Node)
             : null;
     }
@@ -189,6 +287,15 @@ internal sealed class Planner
 
     private void Count(GroupPlace place, int sign)
     {
+        foreach (var spare in place.IsStuck ? [] : place.Spares)
+        {
+            if (!place.ReadySpares.Contains(spare) && _nodes.TryGetValue(spare, out var loading))
+            {
+                loading.Arrivals += sign;
+                loading.ComingBytes += sign * place.Bytes;
+            }
+        }
+
         // A group without a running majority cannot move, and must not keep others from it.
         var canMove = !place.Coming.IsEmpty && !place.IsStuck;
         foreach (var member in place.Wanted)
@@ -216,6 +323,9 @@ internal sealed class Planner
     private readonly record struct Needs(long Bytes, IReadOnlySet<NodeId>? Hosts)
     {
         public static Needs Of(GroupPlace place) => new(place.Bytes, place.Hosts);
+
+        /// <summary>Only a ready spare suits. It has the data already.</summary>
+        public static Needs Spare(GroupPlace place) => new(0, place.ReadySpares);
     }
 
     private sealed class Load(Site site, Zone zone)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Placement;
 
@@ -7,8 +8,14 @@ namespace Wetware.Host.Placement;
 /// <param name="Zone">Its label "zone"; empty if it has none.</param>
 internal sealed record Site(NodeId Node, string Zone)
 {
-    /// <summary>Whether it answers and wants to vote.</summary>
+    /// <summary>Whether it answers, wants to vote, and is not stopping.</summary>
     public bool IsOpen { get; init; } = true;
+
+    /// <summary>Whether it answers.</summary>
+    public bool IsUp { get; init; } = true;
+
+    /// <summary>Whether it is stopping.</summary>
+    public Departure Departure { get; init; }
 
     /// <summary>Whether it has been silent for so long that others take its replicas.</summary>
     public bool IsDead { get; init; }

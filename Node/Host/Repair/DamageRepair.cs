@@ -7,6 +7,7 @@ using Wetware.Host.Loops;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -41,7 +42,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly ConcurrentDictionary<GroupId, LogIndex> _outdated = new();
     private HashSet<string> _loggedFiles = [];
     private HashSet<string> _loggedPayloads = [];
-    private volatile string _trouble = "";
+    private volatile HealthCondition? _condition;
 
     public DamageRepair(RaftLoop loop, WriteAheadLog log, Backups backups, QueueReplicas machines, GroupRouter router, ILogger logger)
     {
@@ -55,8 +56,8 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
     }
 
-    /// <summary>Which damage is not repaired, and what to do; empty if there is none.</summary>
-    public string Trouble => _trouble;
+    /// <summary>Which damage is not repaired, and what to do; null if there is none.</summary>
+    public HealthCondition? Condition => _condition;
 
     /// <summary>Fails with <see cref="RestartException"/> if a start can build the damaged data again.</summary>
     public Task Ended => _ended.Task;
@@ -108,6 +109,8 @@ internal sealed class DamageRepair : IAsyncDisposable
         : damaged.Key.IsEmpty ? "'ww queue drop' removes a message"
         : "set or delete the key";
 
+    private HealthCondition Damaged(string message) => new(ConditionKind.StateDamaged, default, message) { Replica = _router.Peers.Self };
+
     /// <summary>A query waits for the repair of the payload that it needs.</summary>
     private async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
     {
@@ -151,7 +154,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
 
         Tell(left);
-        _trouble = left.Count > 0 ? Advise(left) : _trouble;
+        _condition = left.Count > 0 ? Damaged(Advise(left)) : _condition;
         await RenewSnapshotsAsync(files, held, stop).ConfigureAwait(false);
         return Conclude(files, left, isHeld: held.Count > 0);
     }
@@ -267,12 +270,12 @@ internal sealed class DamageRepair : IAsyncDisposable
             Log.FilesReplaced(_logger, string.Join(", ", files.Take(NamedMax).Select(static file => file.Name)));
         }
 
-        _trouble =
-            left.Count > 0 ? Advise(left)
-            : needed is not null ? $"{needed.Reason}; a new snapshot replaces it when its group has a leader"
+        _condition =
+            left.Count > 0 ? Damaged(Advise(left))
+            : needed is not null ? Damaged($"{needed.Reason}; a new snapshot replaces it when its group has a leader")
             : _outdated.Any(static group => group.Value != LogIndex.Zero)
-                ? "an entry of the log is damaged; a new snapshot replaces it when its group has a leader"
-            : "";
+                ? Damaged("an entry of the log is damaged; a new snapshot replaces it when its group has a leader")
+            : null;
         return !isClean || left.Count > 0 || !_outdated.IsEmpty;
     }
 

@@ -7,6 +7,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
@@ -54,7 +55,7 @@ internal sealed class StateRepair(
     private bool _isTried;
     private bool _wasServed;
     private volatile string _work = "";
-    private volatile string _trouble = "";
+    private volatile HealthCondition? _condition;
 
     /// <summary>Called when a repair begins. It can take long.</summary>
     public Action? Begun { get; set; }
@@ -62,8 +63,8 @@ internal sealed class StateRepair(
     /// <summary>What the repair does at the moment. Safe for concurrent use.</summary>
     public string Work => _work;
 
-    /// <summary>Which damage is not repaired, and what to do; empty if there is none. Safe for concurrent use.</summary>
-    public string Trouble => _trouble;
+    /// <summary>Which damage is not repaired, and what to do; null if there is none. Safe for concurrent use.</summary>
+    public HealthCondition? Condition => _condition;
 
     /// <summary>The groups whose repair has failed at this start.</summary>
     public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
@@ -75,7 +76,7 @@ internal sealed class StateRepair(
     {
         // An earlier call may have failed with a log that was replaced since.
         _unrepaired.Clear();
-        (_isTried, _trouble, _damage) = (false, "", new(TaskCreationOptions.RunContinuationsAsynchronously));
+        (_isTried, _condition, _damage) = (false, null, new(TaskCreationOptions.RunContinuationsAsynchronously));
         try
         {
             return start();
@@ -112,13 +113,13 @@ internal sealed class StateRepair(
                 }
             }
 
-            if (_trouble.Length == 0)
+            if (_condition is null)
             {
                 log.Snapshots.Parts.Trust();
             }
         }
 
-        _work = _trouble.Length == 0 ? "loading its state" : "starting with damage that no member could repair; see its log";
+        _work = _condition is null ? "loading its state" : "starting with damage that no member could repair; see its log";
         return start();
     }
 
@@ -141,7 +142,7 @@ internal sealed class StateRepair(
     /// <exception cref="RestartException">There are some.</exception>
     public async Task RestartAsync(RaftGroup group, CancellationToken stop)
     {
-        if (_trouble.Length == 0)
+        if (_condition is null)
         {
             return;
         }
@@ -200,10 +201,11 @@ internal sealed class StateRepair(
 
     private void GiveUp(string why)
     {
-        _trouble =
+        var message =
             $"the stored state is damaged, and not repaired yet ({why}). The node runs until it needs the damaged data, and tries again "
             + "when other members have a leader. If none has the data, see docs/damage.md";
-        Log.NotRepaired(logger, _trouble);
+        _condition = new(ConditionKind.StateDamaged, default, message);
+        Log.NotRepaired(logger, message);
     }
 
     /// <returns>Why no member has provided its state; null if one has.</returns>

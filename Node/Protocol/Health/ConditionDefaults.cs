@@ -7,6 +7,7 @@ internal static class ConditionDefaults
         kind switch
         {
             ConditionKind.NotRunning => (ConditionSeverity.Critical, "wait for its start, or read its log"),
+            ConditionKind.Disconnected => (ConditionSeverity.Critical, "check the addresses, and that the nodes run"),
             ConditionKind.Stopping => (ConditionSeverity.Critical, "wait until it has stopped"),
             ConditionKind.ConsensusStopped => (ConditionSeverity.Critical, "repair the disk; see docs/disks.md"),
             ConditionKind.NoLeader => (ConditionSeverity.Error, "start a majority of the voters; see docs/recovery.md"),
@@ -28,6 +29,8 @@ internal static class ConditionDefaults
             ConditionKind.Unreachable => (ConditionSeverity.Warning, "start it with another '--advertise'"),
             ConditionKind.MemberFailed => (ConditionSeverity.Warning, "run 'ww status' on that member"),
             ConditionKind.DuplicateMember => (ConditionSeverity.Warning, "give each process its own data folder and key"),
+            // A warning would degrade all other copies during each restart.
+            ConditionKind.VoterDown => (ConditionSeverity.Info, "start it; if it is gone for good, run 'ww member remove'"),
             ConditionKind.OpenAccess => (ConditionSeverity.Info, "set an authority or an allow list; see docs/security.md"),
             ConditionKind.JobFailed => (ConditionSeverity.Error, "read the node's log; a restart starts the job again"),
             ConditionKind.StopUnsafe => (ConditionSeverity.Error, "start the missing members or a spare, and wait until they are ready"),

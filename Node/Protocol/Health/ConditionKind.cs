@@ -110,4 +110,10 @@ public enum ConditionKind
 
     /// <summary>All replicas have a newer version, and the switch waits for an order.</summary>
     MachineUpgradeHeld = 35,
+
+    /// <summary>A client has no connection to a node.</summary>
+    Disconnected = 36,
+
+    /// <summary>Another voter of one of the node's groups does not run.</summary>
+    VoterDown = 37,
 }

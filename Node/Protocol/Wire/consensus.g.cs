@@ -145,7 +145,7 @@ public static class Consensus
 
         /// <summary>
         /// Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns
-        /// the applied index once they are the only members. Otherwise, zero and what the leader waits for.
+        /// the applied index once they are the only voters, and the spares the only learners. Otherwise, zero and what the leader waits for.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.SteerParams.Builder, global::Wetware.Protocol.Wire.Consensus.SteerResults.Reader, global::Wetware.Rpc.NoPipeline> SteerRequest() => new(Capability.NewRequest(TypeId, 11));
 
@@ -318,7 +318,7 @@ public static class Consensus
 
         /// <summary>
         /// Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns
-        /// the applied index once they are the only members. Otherwise, zero and what the leader waits for.
+        /// the applied index once they are the only voters, and the spares the only learners. Otherwise, zero and what the leader waits for.
         /// </summary>
         global::System.Threading.Tasks.ValueTask SteerAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.SteerParams.Reader, global::Wetware.Protocol.Wire.Consensus.SteerResults.Builder> call) => call.UnimplementedAsync();
 
@@ -2322,6 +2322,12 @@ public static class Consensus
             /// <summary>The field members.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Members => _raw.GetPointer(0).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
 
+            /// <summary>Whether spares is set.</summary>
+            public bool HasSpares => _raw.HasPointer(1);
+
+            /// <summary>The field spares.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Spares => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2363,14 +2369,32 @@ public static class Consensus
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownMembers() => _raw.GetPointer(0).Disown();
 
+            /// <summary>Whether spares is set.</summary>
+            public bool HasSpares => _raw.HasPointer(1);
+
+            /// <summary>The field spares.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> Spares => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetSpares(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> InitSpares(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSpares(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSpares() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.SteerParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
         }
     }
 
@@ -3633,7 +3657,8 @@ public static class Message
 
         /// <summary>
         /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-        /// Bit 1: its thread pool is starved, so it should not lead.
+        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
+        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
         /// </summary>
         public byte Hints => _raw.GetUInt8(3);
 
@@ -3782,7 +3807,8 @@ public static class Message
 
         /// <summary>
         /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-        /// Bit 1: its thread pool is starved, so it should not lead.
+        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
+        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
         /// </summary>
         public byte Hints
         {

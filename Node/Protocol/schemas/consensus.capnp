@@ -45,9 +45,9 @@ interface Consensus {
   # A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method, or 255 for a stale query.
   # The caller has checked the rights of its client.
 
-  steer @11 (group :UInt64, members :List(Data)) -> (index :UInt64, note :Text);
+  steer @11 (group :UInt64, members :List(Data), spares :List(Data)) -> (index :UInt64, note :Text);
   # Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns
-  # the applied index once they are the only members. Otherwise, zero and what the leader waits for.
+  # the applied index once they are the only voters, and the spares the only learners. Otherwise, zero and what the leader waits for.
 
   copy @12 (group :UInt64) -> (backup :Member.Backup, size :UInt64);
   # Opens a copy of a placement group, for a member that makes a backup of all groups.
@@ -112,7 +112,8 @@ struct Message {
 
   hints @15 :UInt8;
   # Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-  # Bit 1: its thread pool is starved, so it should not lead.
+  # Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
+  # Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
 }
 
 struct Entry {

@@ -44,6 +44,9 @@ interface MemberAdmin {
   upgrade @12 (finalizes :Bool) -> (status :UpgradeStatus);
   # The cluster level, and the release of each member. With `finalizes`, the cluster first goes to the highest level that a member supports.
   # That is refused unless all members support it.
+
+  canStop @13 (node :UInt64) -> (risks :List(HealthCondition));
+  # What a graceful stop of a member would put at risk now; empty if nothing.
 }
 
 struct Release {
@@ -201,4 +204,33 @@ struct GroupStatus {
 
   release @17 :Release;
   # The build of the node. Only its first group has it.
+
+  conditions @18 :List(HealthCondition);
+  # Those of this group. The first group also has those of the node, and of groups that are not listed. Null up to release 0.3.3.
+
+  isJoint @19 :Bool;
+  # Whether the former voters still count too.
+
+  departure @20 :UInt8;
+  # 0 while the node runs, 1 if it stops and may return, 2 if it leaves for good, 3 if it only waits for its removal.
+
+  leavesOnStop @21 :Bool;
+}
+
+struct HealthCondition {
+  kind @0 :UInt16;
+  # A number of `ConditionKind`.
+
+  severity @1 :UInt8;
+  # 0 info, 1 warning, 2 error, 3 critical.
+
+  group @2 :UInt64;
+  name @3 :Text;
+  # The subject: a group, a state machine or a job. Zero and null for the node.
+
+  replica @4 :UInt64;
+  # The member at fault; zero if no single one is.
+
+  message @5 :Text;
+  remedy @6 :Text;
 }

@@ -43,12 +43,14 @@ public sealed class ContainerTests : IDisposable
         await CheckAsync(variables, arguments[1..]);
     }
 
-    [Fact]
+    [Theory]
     [Long]
-    public async Task A_pod_accepts_its_options_and_fits_in_its_memory_limit()
+    [InlineData("kubernetes/wetware.yaml")]
+    [InlineData("kubernetes/ephemeral.yaml")]
+    public async Task A_pod_accepts_its_options_and_fits_in_its_memory_limit(string file)
     {
         const long RuntimeBytes = 256 << 20;
-        var container = ((List<object>)Find(Read("kubernetes/wetware.yaml")[^1], "spec", "template", "spec", "containers"))[0];
+        var container = ((List<object>)Find(Read(file)[^1], "spec", "template", "spec", "containers"))[0];
         var variables = ((List<object>)Find(container, "env"))
             .Cast<Dictionary<object, object>>()
             .ToDictionary(
@@ -58,6 +60,7 @@ public sealed class ContainerTests : IDisposable
         var heap = long.Parse(variables["DOTNET_GCHeapHardLimit"][2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         var programs = SizeText.Parse<long>(variables["WW_PROCESSES_TOTAL_MEMORY_BYTES_MAX"]);
         Assert.InRange(heap + programs + RuntimeBytes, 0, SizeText.Parse<long>((string)Find(container, "resources", "limits", "memory")));
+        variables.Remove("WW_JOIN");
         variables.Remove("WW_IDENTITY_FILE");
         await CheckAsync(variables.Select(static pair => (pair.Key, pair.Value)), []);
     }

@@ -44,6 +44,7 @@ public sealed class ApiAccessTests
         await web.ExpectAsync(404, "GET /ops/v1/keys");
         await web.ExpectAsync(404, "GET /healthz");
         await web.ExpectAsync(200, "GET /ops/readyz");
+        await web.ExpectAsync(200, "GET /ops/trafficz");
         await web.ExpectAsync(200, "GET /all/api/keys");
         Assert.True((await web.ExpectAsync(200, "GET /ops")).Headers.Contains("Content-Security-Policy"));
         Assert.False((await web.ExpectAsync(200, "GET /v1/own")).Headers.Contains("Content-Security-Policy"));
@@ -52,6 +53,7 @@ public sealed class ApiAccessTests
         web.Host.Lifetime.StopApplication();
         Assert.Contains("reset", await Patience.For(watch.Content.ReadAsStringAsync(), "the end of the watch"), StringComparison.Ordinal);
         await web.ExpectAsync(503, "GET /ops/readyz");
+        await web.ExpectAsync(503, "GET /ops/trafficz");
     }
 
     [Fact]

@@ -36,6 +36,29 @@ public class LostMachineTests
     }
 
     [Fact]
+    public async Task The_commands_say_who_can_stop_and_why_a_node_is_not_ready()
+    {
+        using var trio = await Trio.StartAsync();
+        string[] join = ["--join", trio.Nodes[0].Address];
+        await Patience.Until(() => Ww.RunAsync(["member", "can-stop", .. join]), static ran => ran.Code == 0, "three ready voters");
+        trio.Nodes[2].Kill();
+        var refused = await Ww.RunAsync(["member", "can-stop", trio.Nodes[1].Peer, .. join]);
+        Assert.Equal(1, refused.Code);
+        Assert.Contains("group 1 needs 2 of its 3 voters", refused.Output, StringComparison.Ordinal);
+
+        trio.Nodes[1].Kill();
+        await Patience.Until(() => Ww.RunAsync(["health", .. join]), static ran => ran.Code == 5, "the loss of the leader");
+        var status = await Ww.RunAsync(["status", "--json", .. join]);
+        Assert.Equal(5, status.Code);
+        Assert.Contains("\"kind\":\"noLeader\",\"severity\":\"critical\"", status.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"canStop\":false",
+            (await Ww.RunAsync(["member", "can-stop", "--json", .. join])).Output,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public async Task The_members_are_listed_and_changed_from_the_command_line()
     {
         using var trio = await Trio.StartAsync();

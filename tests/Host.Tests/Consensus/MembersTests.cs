@@ -113,7 +113,7 @@ public class MembersTests
 
         lab.SetDisk(others[0], DiskFault.None);
         lab.Until(() => lab.WhyRefused() is null, "a majority");
-        Assert.Equal("", lab.Leader.Group.Hindrance);
+        Assert.Null(lab.Leader.Group.Hindrance);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -55,7 +56,7 @@ public sealed class RepairTests
             Damage(cluster.Log(node), group: node + 1);
             Array.ForEach(node == 2 ? Directory.GetFiles(cluster.Log(node), $"{3:x16}-*.snapshot") : [], File.Delete);
             await cluster.StartAsync(node);
-            while (cluster[node].Consensus.Damage().Length > 0)
+            while (cluster[node].Conditions.Any(static one => one.Kind == ConditionKind.StateDamaged))
             {
                 await Assert.ThrowsAsync<RestartException>(() => cluster[node].Completion);
                 await cluster.StartAsync(node);

@@ -17,17 +17,16 @@ function memberActions({ name, member, role, live }) {
 export const cluster = {
   title: () => "Cluster",
   route: () => "cluster",
-  render({ problem, exposure, mayChange, up, count: all, nodes, groups }, memory) {
+  render({ problem, conditions, mayChange, up, count: all, nodes, groups }, memory) {
     const first = groups.items[0];
     // Without a leader, this node cannot tell which of the others are up.
     const isBlind = first && !first.leader;
     const stateOf = ({ state, live }) => (isBlind && live ? badge("last seen up") : badge(state, state === "up" ? "good" : live ? "warn" : "bad"));
-    const notes = new Set(groups.items.map((group) => group.note).filter((note) => note && !problem?.includes(note)));
-    const isExplained = [...notes].some((note) => note.startsWith(problem));
+    const isFault = ({ severity }) => severity === "error" || severity === "critical";
+    const describe = ({ subject, nodeName, message, remedy }) => `${subject}${nodeName ? `, member ${nodeName}` : ""}: ${message}. Remedy: ${remedy}`;
     return [
-      problem && !isExplained && notice(problem, "bad"),
-      [...notes].map((note) => notice(note, problem && note.startsWith(problem) ? "bad" : "warn")),
-      exposure && notice(exposure, "warn"),
+      problem && !conditions.items.some(isFault) && notice(problem, "bad"),
+      conditions.items.map((condition) => notice(describe(condition), isFault(condition) ? "bad" : "warn")),
       tiles(
         problem ? tile("This node", "Not ready", null, "bad") : tile("This node", "Ready", "caught up, knows a leader", "good"),
         tile("Nodes up", `${isBlind ? "?" : up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),

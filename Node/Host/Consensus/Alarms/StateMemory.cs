@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Budget;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Consensus.Alarms;
@@ -57,8 +58,8 @@ internal sealed class StateMemory(MemoryBudget budget)
         : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({_clientsBytesMax >> 20} MiB); "
             + "delete some, or give all nodes more memory";
 
-    /// <summary>The refusal while it applies; otherwise empty.</summary>
-    public string Trouble => IsShort ? Refusal : "";
+    /// <summary>The refusal while it applies; otherwise null.</summary>
+    public HealthCondition? Condition => IsShort ? new(ConditionKind.MemoryFull, default, Refusal) : null;
 
     private long BytesWithCrawls => Volatile.Read(ref _bytes) + Volatile.Read(ref _packedBytes);
 

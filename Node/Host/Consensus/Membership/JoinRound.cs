@@ -6,14 +6,14 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>The result of asking every known node once whether this one can become a member.</summary>
 /// <param name="IsHeard">Whether a node answered.</param>
 /// <param name="IsWorthWaiting">Whether a node that did not answer may do so later.</param>
-/// <param name="Why">Why no node answered, or why the node that answered does not admit this one; empty if it does.</param>
-internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, string Why)
+/// <param name="Why">Why no node answered, or why the node that answered does not admit this one; null if it does.</param>
+internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, string? Why)
 {
     /// <summary>The result before any node was asked.</summary>
     public static JoinRound Empty => new(false, false, "there is no node to ask");
 
     /// <summary>Whether a node answered but does not admit this one.</summary>
-    public bool IsRefused => IsHeard && Why.Length > 0;
+    public bool IsRefused => IsHeard && Why is not null;
 
     /// <summary>Whether nodes answered, but none of them knows a leader.</summary>
     public bool IsUnled { get; init; }
@@ -22,8 +22,8 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     public bool HasMetOther { get; init; }
 
     /// <summary>Adds an answer.</summary>
-    /// <param name="why">Why this node is not admitted; empty if it is.</param>
-    public JoinRound Heard(string why) => this with { IsHeard = true, Why = why };
+    /// <param name="why">Why this node is not admitted; null if it is.</param>
+    public JoinRound Heard(string? why) => this with { IsHeard = true, Why = why };
 
     /// <summary>Adds a failed question.</summary>
     public JoinRound Failed(WetwareException failure) =>

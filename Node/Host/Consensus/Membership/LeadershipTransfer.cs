@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
@@ -10,16 +11,21 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
     /// <summary>The delay after a failed transfer. It ends with the term, so that a member that leads again can leave at once.</summary>
     private (Term Term, int Ticks) _backoff;
 
-    /// <summary>Transfers the leadership if the leader's disk is full or hangs, because another voter may be able to write.</summary>
+    /// <summary>Transfers the leadership if the leader is stopping, or its disk is full or hangs.</summary>
     public void Tick()
     {
         _backoff.Ticks = _backoff.Term == node.HardState.Term ? Math.Max(0, _backoff.Ticks - 1) : 0;
         // If most disks are full, another leader would not help, and the changes would disturb the removal of data.
-        var isFutile = log.Trouble == DiskFault.Full && members.Hindrance.Length > 0;
+        var isFutile = log.Trouble == DiskFault.Full && members.Hindrance is not null;
         if (log.Trouble != DiskFault.None && !isFutile && node.SoftState.Role == Role.Leader)
         {
             // A full disk can still remove data, so it is better than one that hangs.
             _ = TryLeave(log.Trouble == DiskFault.Full ? VoterHealth.Starved : VoterHealth.Unfit);
+        }
+        else if (members.Departure != Departure.None && node.SoftState.Role == Role.Leader)
+        {
+            // Only another leader can take the vote of this one.
+            _ = TryLeave(VoterHealth.Starved);
         }
     }
 

@@ -14,4 +14,10 @@ internal enum MemberChangeReason
 
     /// <summary>A learner is in a zone with too few voters.</summary>
     Zones,
+
+    /// <summary>A member stops gracefully.</summary>
+    Handover,
+
+    /// <summary>A member has left for good.</summary>
+    Left,
 }

@@ -5,6 +5,8 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Net;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
 
@@ -18,7 +20,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="self">This node.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
 /// <param name="learn">Learns from a node what this one must know before it is a member.</param>
-/// <param name="note">Receives the reason why this node is not a member or has no leader; empty when it is a member with a leader.</param>
+/// <param name="report">Receives why this node is not a member or has no leader; null when it is a member with a leader.</param>
 /// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
 /// <param name="logger">The log.</param>
 internal sealed class MemberJoiner(
@@ -26,7 +28,7 @@ internal sealed class MemberJoiner(
     MemberInfo self,
     Dialer dialer,
     Func<RemoteNode, CancellationToken, Task> learn,
-    Action<string> note,
+    Action<HealthCondition?> report,
     Func<bool> isExplained,
     ILogger logger
 )
@@ -119,7 +121,7 @@ internal sealed class MemberJoiner(
                 );
             }
 
-            Log.JoinUnanswered(logger, round.Why, (int)left.TotalSeconds);
+            Log.JoinUnanswered(logger, round.Why!, (int)left.TotalSeconds);
             await Task.Delay(wait, cancellationToken).ConfigureAwait(false);
             // With a constant timeout of five seconds, an answer that takes ten would never arrive.
             patience *= 2;
@@ -138,14 +140,20 @@ internal sealed class MemberJoiner(
         CancellationToken cancellationToken
     )
     {
-        var (retry, said, saidAt, unled) = (new Retry(s_pauseMin), "", 0L, 0);
+        var (retry, said, saidAt, unled) = (new Retry(s_pauseMin), (string?)null, 0L, 0);
         while (true)
         {
             if (IsMember)
             {
                 retry.Reset();
-                said = group.Status.Leader != NodeId.None ? "" : said;
+                said = group.Status.Leader != NodeId.None ? null : said;
                 await UntilLeaderlessAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            if (group.Departure != Departure.None)
+            {
+                // A node that has just left must not ask to come back.
+                return;
             }
 
             var round = await AskAsync(addresses(), find, dialer.Timeout, cancellationToken).ConfigureAwait(false);
@@ -156,13 +164,14 @@ internal sealed class MemberJoiner(
 
             unled = round.IsUnled ? unled + 1 : 0;
             var reason =
-                isExplained() ? ""
+                isExplained() ? null
                 : !IsMember && round.IsUnled && unled >= UnledRoundsMax ? Unfounded
                 : round.IsRefused || !IsMember ? round.Why
                 : group.Status.Leader == NodeId.None ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
-                : "";
-            note(reason.Length == 0 || (IsMember && !round.IsRefused) ? reason : $"not a member of the cluster: {reason}");
-            if (reason.Length > 0 && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
+                : null;
+            var prefix = IsMember && !round.IsRefused ? "" : "not a member of the cluster: ";
+            report(reason is null ? null : new(ConditionKind.NotJoined, new(group.Id), prefix + reason) { Replica = self.Node });
+            if (reason is not null && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
             {
                 (said, saidAt) = (reason, TimeProvider.System.GetTimestamp());
                 Tell(reason, round.IsRefused);
@@ -198,7 +207,7 @@ internal sealed class MemberJoiner(
             var changed = group.MembersChanged;
             if (group.Status.Leader != NodeId.None)
             {
-                note("");
+                report(null);
                 if (
                     !self.Votes
                     && group.Status.Voters.Length > 1
@@ -246,8 +255,8 @@ internal sealed class MemberJoiner(
                 if (leader == NodeId.None)
                 {
                     // The node can be reached, and may know more when it is asked again. Another one may know why there is no leader.
-                    round = note.Length > 0 || !round.IsHeard ? round.Heard(note) : round;
-                    round = round with { IsUnled = round.Why.Length == 0 };
+                    round = note is not null || !round.IsHeard ? round.Heard(note) : round;
+                    round = round with { IsUnled = round.Why is null };
                     continue;
                 }
 
@@ -281,7 +290,7 @@ internal sealed class MemberJoiner(
 
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
-    private async Task<(NodeId Leader, string Note)> AskAtAsync(Dialer dialer, Multiaddr address, CancellationToken cancellationToken)
+    private async Task<(NodeId Leader, string? Note)> AskAtAsync(Dialer dialer, Multiaddr address, CancellationToken cancellationToken)
     {
         var remote = await dialer.DialAsync(address, PeerId.None, cancellationToken).ConfigureAwait(false);
         await using (remote.ConfigureAwait(false))
@@ -316,7 +325,7 @@ internal sealed class MemberJoiner(
         }
     }
 
-    private async Task<(NodeId Leader, string Note)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
+    private async Task<(NodeId Leader, string? Note)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
     {
         var request = remote.Consensus.JoinRequest();
         request.Params.SetPeer(self.Peer.Bytes);
@@ -331,6 +340,6 @@ internal sealed class MemberJoiner(
 
         using var answer = request.Send(limit);
         var results = await answer.ConfigureAwait(false);
-        return (new NodeId(results.Leader), results.Note.ToString());
+        return (new NodeId(results.Leader), results.Note.Utf8.IsEmpty ? null : results.Note.ToString());
     }
 }

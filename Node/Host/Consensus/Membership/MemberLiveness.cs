@@ -1,18 +1,47 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// Tracks how long each member has been silent, in ticks, and which members have lost acknowledged entries. Used on the leader. A new
-/// leader starts from zero. Owned by the loop.
+/// Tracks how long each member has been silent, in ticks, and which members stop or have lost acknowledged entries. Used on the leader.
+/// A new leader starts from zero. Owned by the loop.
 /// </summary>
 internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger)
 {
     private readonly HashSet<NodeId> _repairing = [];
     private readonly Dictionary<NodeId, int> _silent = [];
+    private readonly Dictionary<NodeId, Departure> _departures = [];
+    private volatile Departure _own;
+
+    /// <summary>Whether this node is stopping. Safe for concurrent use.</summary>
+    public Departure Own
+    {
+        get => _own;
+        set => _own = value;
+    }
+
+    /// <summary>Whether any member has announced its stop.</summary>
+    public bool HasDepartures => _own != Departure.None || _departures.Count > 0;
+
+    /// <summary>What a member has last said about its stop.</summary>
+    public Departure DepartureOf(NodeId member) => member == node.Id ? _own : _departures.GetValueOrDefault(member);
+
+    /// <summary>Each answer repeats a departure, so a new leader learns it, and a restart ends it.</summary>
+    public void Hear(NodeId member, Departure departure)
+    {
+        if (departure != Departure.None && node.ConfState.Contains(member))
+        {
+            _departures[member] = departure;
+        }
+        else
+        {
+            _departures.Remove(member);
+        }
+    }
 
     /// <summary>The number of ticks since the member's last message; zero for this node itself.</summary>
     public int SilentTicks(NodeId member) => _silent.GetValueOrDefault(member);
@@ -26,6 +55,7 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
         if (node.SoftState.Role != Role.Leader)
         {
             _silent.Clear();
+            _departures.Clear();
             LeadingTicks = 0;
             return;
         }
@@ -71,6 +101,7 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
             if (!config.Contains(member))
             {
                 _silent.Remove(member);
+                _departures.Remove(member);
             }
         }
     }

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 
@@ -39,7 +41,17 @@ internal sealed class Members
     public VoterReconciler Steering { get; }
 
     /// <inheritdoc cref="QuorumMonitor.Hindrance"/>
-    public string Hindrance => Quorum.Hindrance;
+    public HealthCondition? Hindrance => Quorum.Hindrance;
+
+    /// <inheritdoc cref="MemberLiveness.Own"/>
+    public Departure Departure
+    {
+        get => _watch.Own;
+        set => _watch.Own = value;
+    }
+
+    /// <summary>Called on the leader at each tick while a member is stopping, and on all when the members have changed.</summary>
+    public Action? Unsettled { get; set; }
 
     /// <inheritdoc cref="QuorumMonitor.CanDrain"/>
     public bool CanDrain => Quorum.CanDrain;
@@ -49,6 +61,12 @@ internal sealed class Members
 
     /// <inheritdoc cref="QuorumMonitor.HearStarved"/>
     public void HearStarved(NodeId member, bool isStarved) => Quorum.HearStarved(member, isStarved);
+
+    /// <inheritdoc cref="MemberLiveness.Hear"/>
+    public void Hear(NodeId member, Departure departure) => _watch.Hear(member, departure);
+
+    /// <inheritdoc cref="MembershipPlanner.PlansVoteFor"/>
+    public bool PlansVoteFor(NodeId member) => !IsPlaced && _plan.PlansVoteFor(member);
 
     /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
     public void Admit(MemberInfo member)
@@ -68,6 +86,11 @@ internal sealed class Members
         {
             _asking.Clear();
             return;
+        }
+
+        if (_plan.HasStoppingMember)
+        {
+            Unsettled?.Invoke();
         }
 
         if (IsPlaced || _node.IsChangingMembers || AdmitOne())
@@ -94,7 +117,11 @@ internal sealed class Members
     }
 
     /// <summary>Applies a committed configuration change, and its data about the member.</summary>
-    public void Apply(in Entry entry) => _directory.Apply(entry, _node);
+    public void Apply(in Entry entry)
+    {
+        _directory.Apply(entry, _node);
+        Unsettled?.Invoke();
+    }
 
     private MemberStatus Describe(NodeId id, TimeSpan tick)
     {
@@ -146,6 +173,15 @@ internal sealed class Members
                 break;
             case MemberChangeReason.Zones:
                 Log.VoteMoves(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());
+                break;
+            case MemberChangeReason.Handover when planned.Comes == NodeId.None:
+                Log.VotersShrink(_logger, _group.Value, planned.Leaves.ToString());
+                break;
+            case MemberChangeReason.Handover:
+                Log.VoteHandedOver(_logger, _group.Value, planned.Leaves.ToString(), planned.Comes.ToString());
+                break;
+            case MemberChangeReason.Left:
+                Log.MemberLeft(_logger, _group.Value, planned.Leaves.ToString());
                 break;
             case MemberChangeReason.NewDisk:
                 Log.MemberReturns(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
@@ -11,9 +12,18 @@ namespace Wetware.Host.Consensus.Membership;
 /// </summary>
 internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory, MemberLiveness watch, MemberPolicy policy)
 {
-    /// <summary>The next change and its reason; null if there is nothing to change. Each change involves a learner.</summary>
+    /// <summary>The next change and its reason; null if there is nothing to change.</summary>
     public PlannedChange? Next() =>
-        node.ConfState.Learners.IsEmpty ? null : TakePlaces() ?? ReplaceDead() ?? Grow() ?? Spread() ?? ForgetDead();
+        node.ConfState.Learners.IsEmpty && !watch.HasDepartures
+            ? null
+            : TakePlaces() ?? ReplaceDead() ?? HandOver() ?? Grow() ?? Spread() ?? ForgetDead();
+
+    /// <summary>Whether a running member is stopping.</summary>
+    public bool HasStoppingMember => watch.HasDepartures && node.ConfState.Voters.Concat(node.ConfState.Learners).Any(IsStopping);
+
+    /// <summary>Whether a member votes, or gets a vote once it has caught up. Otherwise, it is a spare.</summary>
+    public bool PlansVoteFor(NodeId member) =>
+        node.ConfState.Voters.Contains(member) || (directory.Find(member) is { Votes: true } learner && HasPlaceFor(learner));
 
     /// <summary>
     /// Finds a learner that can replace a voter now: preferably in the zone with the fewest other voters, then in the voter's own zone.
@@ -82,6 +92,10 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
         );
     }
 
+    /// <summary>Creates a change in which a voter and a learner exchange their roles.</summary>
+    public static ConfChangeV2 Exchange(NodeId voter, NodeId learner) =>
+        new(ConfChangeTransition.Auto, [new(ConfChangeType.AddNode, learner), new(ConfChangeType.AddLearnerNode, voter)], default);
+
     /// <summary>Creates a change of one member, with its data.</summary>
     public static ConfChangeV2 Change(ConfChangeType type, NodeId member, MemberInfo? info = null) =>
         new(ConfChangeTransition.Auto, [new ConfChangeSingle(type, member)], info?.Encode() ?? default);
@@ -130,16 +144,14 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
     private PlannedChange? Grow()
     {
         var voters = node.ConfState.Voters.Length;
-        var needed = voters < 3 || voters % 2 == 0 ? 1 : 2;
-        // While a voter is down, learners are reserved to replace it.
-        if (voters + needed > Limits.VotersMax || !node.ConfState.Voters.All(IsUp))
+        if (CountVacancies() is not (> 0 and var needed))
         {
             return null;
         }
 
         // A node whose old member still votes waits for that place. Otherwise, there would be an additional dead voter.
         var chosen = Fit()
-            .Where(learner => !directory.Members.Any(other => node.ConfState.Voters.Contains(other.Node) && IsSameMachine(other, learner)))
+            .Where(learner => !SucceedsVoter(learner))
             .OrderBy(learner => node.ConfState.Voters.Count(voter => ZoneOf(voter) == policy.ZoneOf(learner)))
             .Take(needed);
         ImmutableArray<ConfChangeSingle> changes =
@@ -150,6 +162,67 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
         return changes.Length == needed
             ? new(MemberChangeReason.Growth, new(ConfChangeTransition.Auto, changes, default), default, changes[0].NodeId)
             : null;
+    }
+
+    /// <summary>The voters that the next step of growth adds. While a voter is down or stops, learners are reserved to replace it.</summary>
+    private int CountVacancies()
+    {
+        var voters = node.ConfState.Voters;
+        var needed = voters.Length < 3 || voters.Length % 2 == 0 ? 1 : 2;
+        return voters.Length + needed <= Limits.VotersMax && (voters.Length == 1 || voters.All(Stays)) ? needed : 0;
+    }
+
+    private bool HasPlaceFor(MemberInfo learner) =>
+        SucceedsVoter(learner)
+        || CountVacancies() switch
+        {
+            0 => false,
+            1 => true,
+            _ => Fit().Any(other => other.Node != learner.Node),
+        };
+
+    private bool SucceedsVoter(MemberInfo learner) =>
+        node.ConfState.Voters.Any(voter => directory.Find(voter) is { } other && IsSameMachine(other, learner));
+
+    private bool Stays(NodeId member) => IsUp(member) && watch.DepartureOf(member) == Departure.None;
+
+    private bool IsStopping(NodeId member) => IsUp(member) && watch.DepartureOf(member) != Departure.None;
+
+    /// <summary>
+    /// Takes the vote of a member that stops. It stays as a learner, so that it serves its application to the end, and returns as a spare.
+    /// </summary>
+    private PlannedChange? HandOver()
+    {
+        var voters = node.ConfState.Voters;
+        foreach (var voter in voters)
+        {
+            if (voter == node.Id || !IsStopping(voter))
+            {
+                continue;
+            }
+
+            if (FindSubstitute(voter) is { } spare)
+            {
+                return new(MemberChangeReason.Handover, Exchange(voter, spare.Node), voter, spare.Node);
+            }
+
+            if (watch.DepartureOf(voter) >= Departure.Leaving && Stays(node.Id) && KnowsWhoIsUp)
+            {
+                // Of three voters with one down, the other two would be no majority. So the one that is down goes first.
+                var demoted = HasMajorityUp(voters.Remove(voter)) ? voter : voters.First(other => !IsUp(other));
+                return new(MemberChangeReason.Handover, Change(ConfChangeType.AddLearnerNode, demoted), demoted, default);
+            }
+        }
+
+        foreach (var learner in node.ConfState.Learners)
+        {
+            if (watch.DepartureOf(learner) == Departure.Released)
+            {
+                return new(MemberChangeReason.Left, Change(ConfChangeType.RemoveNode, learner), learner, default);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Moves a vote to a zone with at least two voters less. The former voter stays as a learner.</summary>
@@ -171,8 +244,7 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
 
         var leaves = crowded.First(voter => voter != node.Id);
         Invariant.Check(leaves != learner.Node);
-        ImmutableArray<ConfChangeSingle> changes = [new(ConfChangeType.AddNode, learner.Node), new(ConfChangeType.AddLearnerNode, leaves)];
-        return new(MemberChangeReason.Zones, new(ConfChangeTransition.Auto, changes, default), leaves, learner.Node);
+        return new(MemberChangeReason.Zones, Exchange(leaves, learner.Node), leaves, learner.Node);
     }
 
     /// <summary>Removes dead learners, so that others can take their places. A learner that returns asks to be admitted again.</summary>
@@ -180,7 +252,9 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            if (watch.SilentTicks(learner) >= policy.DeadTicks)
+            // Its machine may have returned with another disk, and got a vote before this member counted as gone.
+            var silent = watch.SilentTicks(learner);
+            if (silent >= policy.DeadTicks || (silent >= policy.GoneTicks && IsSucceeded(learner)))
             {
                 return new(MemberChangeReason.Dead, Change(ConfChangeType.RemoveNode, learner), learner, default);
             }
@@ -189,12 +263,18 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
         return null;
     }
 
+    private bool IsSucceeded(NodeId learner) =>
+        directory.Find(learner) is { } member
+        && node.ConfState.Voters.Any(voter =>
+            watch.SilentTicks(voter) == 0 && directory.Find(voter) is { } other && IsSameMachine(other, member)
+        );
+
     /// <summary>The learners that can become voters at once.</summary>
     private IEnumerable<MemberInfo> Fit()
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            if (directory.Find(learner) is { Votes: true } member && IsCaughtUp(learner))
+            if (directory.Find(learner) is { Votes: true } member && IsCaughtUp(learner) && watch.DepartureOf(learner) == Departure.None)
             {
                 yield return member;
             }
@@ -227,7 +307,7 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
     /// Whether two members are the same peer, or have exactly the same addresses, where two processes cannot listen. Some common addresses
     /// prove nothing, because many machines have the same addresses in virtual networks.
     /// </summary>
-    private static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
+    public static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
         one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));
 
     private string ZoneOf(NodeId member) => directory.Find(member) is { } info ? policy.ZoneOf(info) : "";

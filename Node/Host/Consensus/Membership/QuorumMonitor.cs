@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
@@ -21,10 +23,10 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     private readonly HashSet<NodeId> _starved = [];
     private readonly HashSet<NodeId> _reported = [];
     private ConfState? _config;
-    private volatile string _hindrance = "";
+    private volatile HealthCondition? _hindrance;
 
-    /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
-    public string Hindrance => _hindrance;
+    /// <summary>Why no majority of the voters can store commands; null if one can, or on a follower. Safe for concurrent use.</summary>
+    public HealthCondition? Hindrance => _hindrance;
 
     /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
     public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
@@ -53,6 +55,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>How well another voter could lead.</summary>
     public VoterHealth HealthOf(NodeId voter) =>
         !_reported.Contains(voter) || !CanStore(voter) ? VoterHealth.Unfit
+        : watch.DepartureOf(voter) != Departure.None ? VoterHealth.Stopping
         : _starved.Contains(voter) ? VoterHealth.Starved
         : VoterHealth.Healthy;
 
@@ -73,19 +76,22 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         }
 
         var isHindered = _troubles.Count > 0 && (IsShort(config.Voters) || IsShort(config.VotersOutgoing));
-        if (isHindered == (_hindrance.Length > 0))
+        if (isHindered == (_hindrance is not null))
         {
             return;
         }
 
         _hindrance = isHindered
-            ? string.Join("; ", config.Voters.Union(config.VotersOutgoing).Where(voter => !CanStore(voter)).Order().Select(Describe))
-            : "";
-        Invariant.Check(isHindered == (_hindrance.Length > 0));
-        if (isHindered)
+            ? new(
+                ConditionKind.QuorumCannotStore,
+                new(group),
+                string.Join("; ", config.Voters.Union(config.VotersOutgoing).Where(voter => !CanStore(voter)).Order().Select(Describe))
+            )
+            : null;
+        if (_hindrance is { } hindrance)
         {
             Invariant.Check(node.SoftState.Role == Role.Leader);
-            Log.QuorumHindered(logger, group.Value, _hindrance);
+            Log.QuorumHindered(logger, group.Value, hindrance.Message);
         }
         else
         {

@@ -4,6 +4,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Net;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Consensus.Membership;
 
@@ -15,14 +16,14 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="addresses">Returns the addresses that this node announces.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="pool">The connections to other nodes.</param>
-/// <param name="note">Receives what an operator should know; empty if there is nothing.</param>
+/// <param name="report">Receives the condition; null if there is none.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ReachabilityProbe(
     RaftGroup group,
     Func<IReadOnlyList<Multiaddr>> addresses,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     PeerPool pool,
-    Action<string> note,
+    Action<HealthCondition?> report,
     ILogger logger
 )
 {
@@ -47,37 +48,38 @@ internal sealed class ReachabilityProbe(
         {
             // The leader checks a new node itself, and refuses it.
             var isMember = group.Status is var status && (status.Voters.Contains(status.Node) || status.Learners.Contains(status.Node));
-            var why = isMember ? await AskAsync(status, stop).ConfigureAwait(false) : "";
-            if (why is not null)
+            var result = isMember ? await AskAsync(status, stop).ConfigureAwait(false) : new Reachability.Reached();
+            if (result is not Reachability.Uncertain)
             {
-                Tell(why, isMember);
+                Tell(result as Reachability.Failed, isMember);
             }
 
-            await Task.Delay(isMember && why is { Length: 0 } ? s_calm : s_alert, stop).ConfigureAwait(false);
+            await Task.Delay(isMember && result is Reachability.Reached ? s_calm : s_alert, stop).ConfigureAwait(false);
         }
     }
 
-    private void Tell(string why, bool isMember)
+    private void Tell(Reachability.Failed? failed, bool isMember)
     {
-        var (own, isUnreached) = (string.Join(" or ", addresses()), why.Length > 0);
-        note(isUnreached ? $"no other member can connect to this node at {own}; restart it with another '--advertise'" : "");
-        if (isUnreached && !_isTold)
+        var own = string.Join(" or ", addresses());
+        var message = $"no other member can connect to this node at {own}; restart it with another '--advertise'";
+        report(failed is null ? null : new(ConditionKind.Unreachable, default, message) { Replica = group.Topology.Node });
+        if (failed is not null && !_isTold)
         {
-            Log.Unreached(logger, own, why);
+            Log.Unreached(logger, own, failed.Reason);
         }
-        else if (!isUnreached && _isTold && isMember)
+        else if (failed is null && _isTold && isMember)
         {
             Log.ReachedAgain(logger);
         }
 
-        _isTold = isUnreached;
+        _isTold = failed is not null;
     }
 
     /// <summary>Asks the leader first, and then other members until one can connect.</summary>
-    /// <returns>Why none can; empty if one can; null if none has tried.</returns>
-    private async Task<string?> AskAsync(GroupStatus status, CancellationToken stop)
+    private async Task<Reachability> AskAsync(GroupStatus status, CancellationToken stop)
     {
-        var (why, failures) = ((string?)null, 0);
+        Reachability result = new Reachability.Uncertain();
+        var failures = 0;
         foreach (var member in status.Voters.Concat(status.Learners).OrderByDescending(member => member == status.Leader))
         {
             if (member == status.Node || find(member) is not { } target)
@@ -86,24 +88,24 @@ internal sealed class ReachabilityProbe(
             }
 
             var answer = await AskAsync(target.Peer, target.Addresses, stop).ConfigureAwait(false);
-            if (answer is { Length: 0 })
+            if (answer is Reachability.Reached)
             {
-                return "";
+                return answer;
             }
 
-            why = answer ?? why;
-            failures += answer is null ? 0 : 1;
+            result = answer as Reachability.Failed ?? result;
+            failures += answer is Reachability.Failed ? 1 : 0;
             if (failures == FailuresMax)
             {
                 break;
             }
         }
 
-        Invariant.Check(failures <= FailuresMax && (failures > 0) == (why is not null));
-        return why;
+        Invariant.Check(failures <= FailuresMax && (failures > 0) == (result is Reachability.Failed));
+        return result;
     }
 
-    private async Task<string?> AskAsync(PeerId peer, IReadOnlyList<Multiaddr> at, CancellationToken stop)
+    private async Task<Reachability> AskAsync(PeerId peer, IReadOnlyList<Multiaddr> at, CancellationToken stop)
     {
         using var limit = stop.WithTimeout(s_patience);
         try
@@ -119,15 +121,15 @@ internal sealed class ReachabilityProbe(
 
             using var answer = request.Send(limit.Token);
             var results = await answer.ConfigureAwait(false);
-            return results.Reached ? ""
-                : results.Note.ToString() is { Length: > 0 } why ? why
-                : null;
+            return results.Reached ? new Reachability.Reached()
+                : results.Note.Utf8.IsEmpty ? new Reachability.Uncertain()
+                : new Reachability.Failed(results.Note.ToString());
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
             // The member is away, or of an earlier version.
             stop.ThrowIfCancellationRequested();
-            return null;
+            return new Reachability.Uncertain();
         }
     }
 }

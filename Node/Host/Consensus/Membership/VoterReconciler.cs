@@ -13,12 +13,12 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
     // A learner must have the entry that added it. Then its node knows that it must keep the replica.
     private (ConfState? Members, LogIndex Applied) _seen;
 
-    /// <summary>Takes the next step towards some voters, the first of which is to lead. Must be called on the loop.</summary>
+    /// <summary>Takes the next step towards some voters, the first of which is to lead, and some learners. Must be called on the loop.</summary>
     /// <returns>The applied index once they are the only members. Otherwise, zero and what the leader waits for.</returns>
-    public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted) =>
-        Judge(wanted) is { Kind: VerdictKind.Waits } verdict ? (LogIndex.Zero, verdict.Reason) : (node.Applied, "");
+    public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted, IReadOnlyList<MemberInfo> spares) =>
+        Judge(wanted, spares) is { Kind: VerdictKind.Waits } verdict ? (LogIndex.Zero, verdict.Reason) : (node.Applied, "");
 
-    private Verdict Judge(IReadOnlyList<MemberInfo> wanted)
+    private Verdict Judge(IReadOnlyList<MemberInfo> wanted, IReadOnlyList<MemberInfo> spares)
     {
         Invariant.Check(wanted.Count > 0);
         var members = node.ConfState;
@@ -30,35 +30,48 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
         node.Wake();
         _seen = ReferenceEquals(_seen.Members, members) ? _seen : (members, node.Applied);
         NodeId[] ids = [.. wanted.Select(static member => member.Node)];
-        if (members.Learners.Except(ids).FirstOrDefault() is var stray && stray != NodeId.None)
+        if (
+            members.Learners.Except(ids).Except(spares.Select(static spare => spare.Node)).FirstOrDefault() is var stray
+            && stray != NodeId.None
+        )
         {
             return Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, stray));
         }
 
         if (wanted.FirstOrDefault(member => !members.Contains(member.Node)) is { } missing)
         {
-            // The mark of a deleted replica takes the index after the last move. The new state must come after it.
-            return node.Propose(ReadOnlyMemory<byte>.Empty) == StepResult.Ok
-                ? Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, missing.Node, missing))
-                : Verdict.Waits("its leader does not accept proposals now");
+            return AddLearner(missing);
         }
 
         var leaves = members.Voters.Except([.. ids, node.Id]).OrderBy(plan.IsUp).FirstOrDefault();
-        if (!members.Learners.IsEmpty)
+        var staysAsSpare = spares.Any(spare => spare.Node == leaves);
+        var coming = wanted.Where(member => members.Learners.Contains(member.Node)).ToList();
+        if (coming.Find(member => IsCurrent(member.Node)) is { } learner)
         {
-            return wanted.FirstOrDefault(member => members.Learners.Contains(member.Node) && IsCurrent(member.Node)) is { } learner
-                ? Propose(
-                    leaves == NodeId.None
-                        ? MembershipPlanner.Change(ConfChangeType.AddNode, learner.Node, learner)
-                        : MembershipPlanner.Swap(leaves, learner)
-                )
-                : Verdict.Waits($"member {members.Learners[0]} has not caught up");
+            return Propose(
+                leaves == NodeId.None ? MembershipPlanner.Change(ConfChangeType.AddNode, learner.Node, learner)
+                : staysAsSpare ? MembershipPlanner.Exchange(leaves, learner.Node)
+                : MembershipPlanner.Swap(leaves, learner)
+            );
         }
 
-        return leaves == NodeId.None ? HandOver(ids)
-            : plan.HasMajorityUp(members.Voters.Remove(leaves)) ? Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, leaves))
+        if (spares.FirstOrDefault(spare => !members.Contains(spare.Node)) is { } added)
+        {
+            return AddLearner(added);
+        }
+
+        var removal = staysAsSpare ? ConfChangeType.AddLearnerNode : ConfChangeType.RemoveNode;
+        return coming.Count > 0 ? Verdict.Waits($"member {coming[0].Node} has not caught up")
+            : leaves == NodeId.None ? HandOver(ids)
+            : plan.HasMajorityUp(members.Voters.Remove(leaves)) ? Propose(MembershipPlanner.Change(removal, leaves))
             : Verdict.Waits($"no majority would be running without member {leaves}");
     }
+
+    /// <summary>The mark of a deleted replica takes the index after the last move. The new state must come after it.</summary>
+    private Verdict AddLearner(MemberInfo member) =>
+        node.Propose(ReadOnlyMemory<byte>.Empty) == StepResult.Ok
+            ? Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, member.Node, member))
+            : Verdict.Waits("its leader does not accept proposals now");
 
     private Verdict HandOver(NodeId[] wanted)
     {

@@ -23,7 +23,7 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     public bool IsNeeded { get; set; }
 
     /// <summary>Whether any command may be refused.</summary>
-    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance.Length > 0 || machine.MemoryRefusal is not null;
+    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || machine.MemoryRefusal is not null;
 
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
     /// <param name="command">The command.</param>
@@ -35,8 +35,8 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
         var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
         return log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits)
                 ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
-            : members.Hindrance.Length > 0 && (effect == SpaceEffect.Fills || !members.CanDrain)
-                ? $"no majority can store commands: {members.Hindrance}"
+            : members.Hindrance is { } hindrance && (effect == SpaceEffect.Fills || !members.CanDrain)
+                ? $"no majority can store commands: {hindrance.Message}"
             : effect == SpaceEffect.Fills ? machine.MemoryRefusal
             : null;
     }

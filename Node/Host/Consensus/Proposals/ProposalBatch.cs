@@ -1,5 +1,6 @@
 using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Proposals;
@@ -28,12 +29,12 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
 
     /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
     /// <param name="time">What all of them are stamped with.</param>
-    /// <param name="refusal">Why this member serves no client; empty if it does.</param>
-    public void Propose(ulong time, string refusal)
+    /// <param name="refusal">Why this member serves no client; null if it does.</param>
+    public void Propose(ulong time, HealthCondition? refusal)
     {
-        if (refusal.Length > 0)
+        if (refusal is not null)
         {
-            End(Outcome.Refused(refusal));
+            End(Outcome.Refused(refusal.Message));
         }
         else if (reserve.IsInUse)
         {

@@ -58,6 +58,9 @@ internal sealed class GroupSnapshots(
     /// <summary>Whether work on the state is in progress or due.</summary>
     public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0;
 
+    /// <summary>Whether the last snapshot could not be stored. Other threads may read an old value.</summary>
+    public bool HasFailed { get; private set; }
+
     // The state has become smaller, but the machine still uses the old amount of memory.
     private bool IsSlack =>
         _policy.IsAtRest
@@ -241,6 +244,7 @@ internal sealed class GroupSnapshots(
         {
             capture?.Dispose();
             _isStoring = false;
+            HasFailed = stored is null;
             if (stored is not null)
             {
                 var needed = NeededNext();

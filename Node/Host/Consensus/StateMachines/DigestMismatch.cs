@@ -1,11 +1,12 @@
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Consensus.StateMachines;
 
 /// <summary>How a replica compares with the others.</summary>
 /// <param name="State">Where it stands.</param>
-/// <param name="Finding">What differs, for an operator; empty if nothing does.</param>
-internal sealed record DigestMismatch(DigestState State, string Finding)
+/// <param name="Condition">What differs; null if nothing does.</param>
+internal sealed record DigestMismatch(DigestState State, HealthCondition? Condition)
 {
-    public static DigestMismatch None { get; } = new(DigestState.Agreed, "");
+    public static DigestMismatch None { get; } = new(DigestState.Agreed, null);
 }

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>What a follower tells its leader with each answer. Release 0.1.0 sets none, and ignores all.</summary>
+/// <summary>What a follower tells its leader with each answer, and a leader with each heartbeat. Release 0.1.0 sets none, and ignores all.</summary>
 [Flags]
 internal enum MemberHints : byte
 {
@@ -11,4 +11,12 @@ internal enum MemberHints : byte
 
     /// <summary>Its thread pool runs no work, so it should not lead.</summary>
     Starved = 2,
+
+    /// <summary>With the next bit, its <see cref="Protocol.Departure"/>.</summary>
+    Stopping = 4,
+
+    Leaving = 8,
+
+    /// <summary>From the leader: the receiver votes, or will once it has caught up.</summary>
+    VotePlanned = 16,
 }

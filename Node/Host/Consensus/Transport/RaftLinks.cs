@@ -7,6 +7,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Net;
+using Wetware.Protocol.Health;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
@@ -55,8 +56,11 @@ internal sealed class RaftLinks(
     public bool Uses(NodeId node, Route route) => ReferenceEquals(Find(node).Current, route);
 
     /// <summary>Why members take no messages, although they answer. They say so themselves.</summary>
-    public IEnumerable<(NodeId Node, string Reason)> Troubles =>
-        _links.Where(static link => link.Value.Trouble.Length > 0).Select(static link => (link.Key, link.Value.Trouble));
+    public IEnumerable<HealthCondition> Conditions =>
+        from link in _links
+        let failure = link.Value.Failure
+        where failure is not null
+        select new HealthCondition(ConditionKind.MemberFailed, default, $"member {link.Key}: {failure.Message}") { Replica = link.Key };
 
     /// <summary>Fails if this process must stop, because another one is the same member.</summary>
     public Task Refused => _refused.Task;
@@ -83,7 +87,7 @@ internal sealed class RaftLinks(
     {
         private volatile Route? _own;
         private volatile Route? _attached;
-        private volatile string _trouble = "";
+        private volatile Exception? _failure;
         private readonly Retry _snapshotRetry = new(Limits.SnapshotRetryFirst) { DelayMax = Limits.SnapshotRetryMost, HasJitter = false };
         private LogThrottle? _snapshotFailures;
 
@@ -100,10 +104,10 @@ internal sealed class RaftLinks(
             }
         }
 
-        /// <summary>Why the member takes no messages; empty if it does.</summary>
-        public string Trouble => _trouble;
+        /// <summary>Why the member takes no messages; null if it does.</summary>
+        public Exception? Failure => _failure;
 
-        public void Attach(Route route) => (_attached, _trouble) = (route, "");
+        public void Attach(Route route) => (_attached, _failure) = (route, null);
 
         public SendOutcome Carry(MessageBatch batch)
         {
@@ -217,7 +221,7 @@ internal sealed class RaftLinks(
 
             if (route is not null)
             {
-                (_own, _trouble) = (route, "");
+                (_own, _failure) = (route, null);
                 await ObserveAsync(route, SendAsync(route, batch)).ConfigureAwait(false);
             }
         }
@@ -283,7 +287,7 @@ internal sealed class RaftLinks(
 
                 if (failure.Reason == FailureReason.Storage)
                 {
-                    _trouble = failure.Message;
+                    _failure = failure;
                 }
 
                 if (failure.Reason == FailureReason.Conflict)

@@ -76,8 +76,12 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _ns = ns;
         _seed = seed;
         _logger = logger;
+        Jobs = new(logger);
         _admission = admission;
     }
+
+    /// <summary>Watches the search.</summary>
+    public JobSupervisor Jobs { get; init; }
 
     /// <summary>Called on the loop with every found address.</summary>
     public Action<Multiaddr>? WhenFound { get; set; }
@@ -146,10 +150,11 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _founding = new FoundingRule(_key.Peer, _ns, window, Now);
         foreach (var (_, socket) in _places)
         {
-            _tasks.Add(socket.ReceiveAsync(Deliver, _stop.Token));
+            _tasks.Add(Jobs.WatchAsync("discovery", socket.ReceiveAsync(Deliver, _stop.Token), _stop.Token));
         }
 
         loop.Start();
+        _ = Jobs.WatchAsync("discovery", loop.Ended, CancellationToken.None);
         if (_addresses is not null)
         {
             loop.Post(new BootEvent { Addresses = _addresses });

@@ -37,10 +37,10 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
 
     public Network Network { get; } = NewNetwork(book, logger);
 
-    public void Start()
+    public void Start(JobSupervisor jobs)
     {
         Invariant.Check(_loop.IsCompleted && _works.Count == 0);
-        _loop = Task.Run(RunAsync);
+        _loop = jobs.WatchAsync("crawls", Task.Run(RunAsync), _stop.Token);
     }
 
     public async ValueTask DisposeAsync()

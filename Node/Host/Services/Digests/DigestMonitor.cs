@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Digests;
 
@@ -154,9 +156,10 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
             _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.TransferLeadership });
         }
 
-        if (verdict.Finding != group.Mismatch.Finding)
+        var mismatch = Describe(status, verdict, replica.Comparisons);
+        if (mismatch != group.Mismatch)
         {
-            group.Mismatch = new(verdict.State, verdict.Finding);
+            group.Mismatch = mismatch;
             _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = static () => { } });
         }
 
@@ -164,6 +167,26 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         {
             Report(group.Id, before, verdict);
         }
+    }
+
+    private static DigestMismatch Describe(GroupStatus status, DigestVerdict verdict, DigestComparison[] comparisons)
+    {
+        if (verdict.State == DigestState.Agreed)
+        {
+            return DigestMismatch.None;
+        }
+
+        var condition = new HealthCondition(ConditionKind.DigestMismatch, new(status.Group), verdict.Finding)
+        {
+            Severity = verdict.State == DigestState.OthersDiffer ? ConditionSeverity.Error : ConditionSeverity.Critical,
+            Replica = verdict.State switch
+            {
+                DigestState.OthersDiffer => comparisons.First(static one => one.Differs).Member,
+                DigestState.Diverged => status.Node,
+                _ => NodeId.None,
+            },
+        };
+        return new(verdict.State, condition);
     }
 
     private void Report(GroupId group, DigestState before, DigestVerdict verdict)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
@@ -19,8 +20,7 @@ namespace Wetware.Host.Services.Groups;
 /// <param name="directory">The places of the other groups.</param>
 /// <param name="peers">The other members.</param>
 /// <param name="groups">Carries out commands in any group.</param>
-/// <param name="sites">Describes the members as places.</param>
-/// <param name="eligible">Returns the members that can have a replica, for the groups that cannot be on any.</param>
+/// <param name="surveyor">Finds out where the groups are.</param>
 /// <param name="logger">Learns of moves.</param>
 internal sealed class GroupController(
     RaftLoop loop,
@@ -28,8 +28,7 @@ internal sealed class GroupController(
     GroupDirectory directory,
     GroupPeers peers,
     GroupRouter groups,
-    GroupSites sites,
-    Func<Task<Dictionary<GroupId, IReadOnlySet<NodeId>>>> eligible,
+    GroupSurveyor surveyor,
     ILogger logger
 )
 {
@@ -39,37 +38,29 @@ internal sealed class GroupController(
     private long _progressAt = TimeProvider.System.GetTimestamp();
 
     /// <summary>Takes a step with this node's replica. The read proves that it leads, and wakes it if it does not.</summary>
-    /// <returns>The index at which the wanted voters are the only members. Otherwise, zero and the reason.</returns>
+    /// <returns>The index at which the wanted voters and the spares are the only members. Otherwise, zero and the reason.</returns>
     /// <exception cref="WetwareException">The node has no replica, or the group no leader.</exception>
-    public static async Task<(LogIndex Index, string Note)> SteerAsync(RaftLoop loop, GroupId id, IReadOnlyList<MemberInfo> wanted)
+    public static async Task<(LogIndex Index, string Note)> SteerAsync(
+        RaftLoop loop,
+        GroupId id,
+        IReadOnlyList<MemberInfo> wanted,
+        IReadOnlyList<MemberInfo> spares
+    )
     {
         Invariant.Check(id != GroupInfo.First);
         await loop.ReadAsync(id, GroupPeers.Patience / 3, onLoop: null).ConfigureAwait(false);
-        return await loop.CallAsync(id, () => loop.Find(id)?.Steer(wanted) ?? (LogIndex.Zero, "its replica has moved"))
+        return await loop.CallAsync(id, () => loop.Find(id)?.Steer(wanted, spares) ?? (LogIndex.Zero, "its replica has moved"))
             .ConfigureAwait(false);
     }
 
     /// <returns>Whether groups are on their way, so that the next round should follow soon.</returns>
     public async Task<bool> RunRoundAsync(CancellationToken stop)
     {
-        var places = await directory.ReadAsync().ConfigureAwait(false);
-        var survey = await peers
-            .SurveyAsync(places.SelectMany(static place => place.Leaving.Concat(place.Wanted)), stop)
-            .ConfigureAwait(false);
-        var (replicas, members) = (
-            survey.ToLookup(static replica => replica.Group),
-            await sites.DescribeAsync(survey).ConfigureAwait(false)
-        );
-        places = places.ConvertAll(place =>
-            GroupPeers.LeaderAmong(replicas[place.Id]) is { } leader ? place with { Bytes = leader.Bytes } : place with { IsStuck = true }
-        );
-        var hosts = await eligible().ConfigureAwait(false);
-        places = places.ConvertAll(place => place with { Hosts = hosts.GetValueOrDefault(place.Id) });
-        var changes = new Planner(members, places).Plan();
+        var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
+        var changes = new Planner(survey.Sites, survey.Places).Plan();
         var planned = changes.Select(static place => place.Id).ToHashSet();
-        var up = survey.Select(static replica => replica.Node).ToHashSet();
-        var astray = places.FindAll(place => !planned.Contains(place.Id) && IsAstray(place, replicas[place.Id], up));
-        var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, replicas[place.Id], stop))).ConfigureAwait(false);
+        var astray = survey.Places.FindAll(place => !planned.Contains(place.Id) && survey.IsAstray(place));
+        var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, survey.Replicas[place.Id], stop))).ConfigureAwait(false);
         var settled = astray
             .Zip(steps)
             .Where(static step => step.First.IsMoving && step.Second.Index > LogIndex.Zero)
@@ -94,14 +85,13 @@ internal sealed class GroupController(
         return changes.Count + settled.Count + waiting.Length > 0;
     }
 
-    private static bool IsAstray(GroupPlace place, IEnumerable<GroupStatus> replicas, HashSet<NodeId> up) =>
-        place.IsMoving
-        || GroupPeers.LeaderAmong(replicas) is not { Learners.IsEmpty: true } leader
-        || leader.Voters.Length != place.Wanted.Length
-        || !leader.Voters.All(place.Wanted.Contains)
-        // A sleeping leader does not notice that a member has lost its replica.
-        || place.Wanted.Any(node => up.Contains(node) && !replicas.Any(replica => replica.Node == node && replica.IsReady))
-        || (leader.Node != place.Wanted[0] && replicas.Any(replica => replica.Node == place.Wanted[0]));
+    private static void Write(PointerListBuilder<DataBuilder> wire, MemberInfo[] members)
+    {
+        for (var i = 0; i < members.Length; i++)
+        {
+            wire.SetData(i, members[i].Encode());
+        }
+    }
 
     /// <summary>Leaves the <see cref="NumberGaps"/> in a group through a member. Clients cannot reach it until it is founded.</summary>
     private async Task LeaveGapsAsync(GroupId group, NodeId member, CancellationToken stop)
@@ -136,10 +126,11 @@ internal sealed class GroupController(
         [
             .. place.Wanted.Select(id => first.Directory.Find(id) ?? first.Directory.Members.First() with { Node = id, Addresses = [] }),
         ];
+        MemberInfo[] spares = [.. place.Spares.Select(first.Directory.Find).OfType<MemberInfo>()];
         try
         {
             var step = await (
-                node == peers.Self ? SteerAsync(loop, place.Id, wanted) : peers.CallAsync(node, GroupPeers.Patience, AskAsync, stop)
+                node == peers.Self ? SteerAsync(loop, place.Id, wanted, spares) : peers.CallAsync(node, GroupPeers.Patience, AskAsync, stop)
             ).ConfigureAwait(false);
             if (!place.IsFounded && step.Index > LogIndex.Zero)
             {
@@ -157,12 +148,8 @@ internal sealed class GroupController(
         {
             var request = remote.SteerRequest();
             request.Params.Group = place.Id.Value;
-            var wire = request.Params.InitMembers(wanted.Length);
-            for (var i = 0; i < wanted.Length; i++)
-            {
-                wire.SetData(i, wanted[i].Encode());
-            }
-
+            Write(request.Params.InitMembers(wanted.Length), wanted);
+            Write(request.Params.InitSpares(spares.Length), spares);
             using var answer = request.Send(limit);
             var results = await answer.ConfigureAwait(false);
             return (new LogIndex(results.Index), results.Note.ToString());

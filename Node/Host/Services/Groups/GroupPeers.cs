@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Health;
 using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wire = Wetware.Protocol.Wire;
@@ -10,12 +11,12 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Groups;
 
 /// <summary>Calls other members about their replicas. Safe for concurrent use.</summary>
-/// <param name="loop">The groups of this node.</param>
+/// <param name="health">The replicas of this node.</param>
 /// <param name="first">The first group, which contains all members.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 internal sealed class GroupPeers(
-    RaftLoop loop,
+    NodeHealth health,
     RaftGroup first,
     PeerPool pool,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find
@@ -77,7 +78,7 @@ internal sealed class GroupPeers(
         await Task.WhenAll(awaited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         var answers = await Task.WhenAll(asked.Where(static answer => answer.IsCompleted)).ConfigureAwait(false);
-        return [.. answers.SelectMany(static answer => answer), .. loop.Survey()];
+        return [.. answers.SelectMany(static answer => answer), .. health.Survey(all: true)];
     }
 
     /// <summary>The state of the leader with the latest term; null if no replica leads.</summary>

@@ -163,7 +163,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private ReplicaQueues? FindDirect(GroupRequest request) =>
         request.Group == GroupInfo.First ? (request.Kind is RequestKind.Command or RequestKind.Query ? First : null)
         : request.Kind == RequestKind.Command
-        && First.Group.Refusal.Length == 0
+        && First.Group.Refusal is null
         && directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } place
         && FindServing(request) is { } own
         && IsHome(own, place)
@@ -174,7 +174,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     private ReplicaQueues? FindServing(GroupRequest request) =>
         _local.TryGetValue(request.Group, out var replica)
-        && replica.Group is { Refusal: "", Topology: var status }
+        && replica.Group is { Refusal: null, Topology: var status }
         && (status.Leader != NodeId.None || request.Kind == RequestKind.StaleQuery)
         && status.Voters.Contains(status.Node)
             ? replica

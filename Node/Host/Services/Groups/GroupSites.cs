@@ -34,11 +34,14 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
             var zone = member.Zone.Length > 0 ? member.Zone : _last.Find(site => site.Node == member.Node)?.Zone ?? "";
             var isDead = member.Silent >= deadAfter;
             var isUp = replicas.Contains(member.Node);
+            var departure = replicas[member.Node].FirstOrDefault()?.Departure ?? Departure.None;
             sites.Add(
                 new Site(member.Node, zone)
                 {
                     IsDead = isDead,
-                    IsOpen = isUp && !isDead && members.Find(member.Node) is { Votes: true },
+                    IsUp = isUp,
+                    Departure = departure,
+                    IsOpen = isUp && departure == Departure.None && !isDead && members.Find(member.Node) is { Votes: true },
                     FreeBytes = replicas[member.Node].FirstOrDefault()?.FreeBytes ?? 0,
                     Traffic = traffic,
                 }

@@ -157,7 +157,7 @@ internal sealed class ConsensusServer(
             throw new WetwareException(FailureReason.Denied, $"member {node} of group {group} is unknown here");
         }
 
-        if (loop.Find(group)?.Refusal is { Length: > 0 })
+        if (loop.Find(group)?.Refusal is not null)
         {
             throw new WetwareException(FailureReason.Unavailable, "its state is not that of the cluster");
         }
@@ -218,15 +218,19 @@ internal sealed class ConsensusServer(
             }
 
             call.Results.Leader = status.Leader.Value;
-            var note = WhyNotAdmitted(status, member);
-            if (note is null && status.IsLeader && !IsMember(status, node))
-            {
-                note = await handler.DialBackCheck.WhyNotAsync(member).ConfigureAwait(false);
-            }
-
-            if (note is not null)
+            if (WhyNotAdmitted(status, member) is { } note)
             {
                 call.Results.SetNote(note);
+                continue;
+            }
+
+            if (
+                status.IsLeader
+                && !IsMember(status, node)
+                && await handler.DialBackCheck.CheckAsync(member).ConfigureAwait(false) is var result and not Reachability.Reached
+            )
+            {
+                call.Results.SetNote((result as Reachability.Failed)?.Reason);
                 continue;
             }
 
@@ -236,9 +240,9 @@ internal sealed class ConsensusServer(
 
     public async ValueTask ReachAsync(CallContext<Wire.Consensus.ReachParams.Reader, Wire.Consensus.ReachResults.Builder> call)
     {
-        var note = await handler.DialBackCheck.WhyNotAsync(peer, ReadAddresses(call.Params.Addrs)).ConfigureAwait(false);
-        call.Results.Reached = note is null;
-        call.Results.SetNote(note);
+        var result = await handler.DialBackCheck.CheckAsync(peer, ReadAddresses(call.Params.Addrs)).ConfigureAwait(false);
+        call.Results.Reached = result is Reachability.Reached;
+        call.Results.SetNote((result as Reachability.Failed)?.Reason);
     }
 
     public async ValueTask MembersAsync(CallContext<Wire.Consensus.MembersParams.Reader, Wire.Consensus.MembersResults.Builder> call) =>
@@ -252,7 +256,7 @@ internal sealed class ConsensusServer(
 
     public ValueTask StatusAsync(CallContext<Wire.Consensus.StatusParams.Reader, Wire.Consensus.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Note, upgrade.Release, call.Params.All);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Health.Survey(call.Params.All), upgrade.Release);
         return ValueTask.CompletedTask;
     }
 
@@ -340,9 +344,9 @@ internal sealed class ConsensusServer(
         if (status.Leader == NodeId.None)
         {
             // A node that is no member either knows nothing. A voter may know more than the number of voters.
-            return status.Voters.IsEmpty ? ""
-                : handler.Note is { Length: > 0 } known ? known
-                : "the cluster has " + QuorumAdvice.WithoutLeader(status.Voters.Length);
+            return status.Voters.IsEmpty
+                ? ""
+                : handler.Health.Note ?? $"the cluster has {QuorumAdvice.WithoutLeader(status.Voters.Length)}";
         }
 
         return directory.IsRetired(member.Node) ? $"an operator removed this node; 'ww member add {member.Peer}' lets it back in"

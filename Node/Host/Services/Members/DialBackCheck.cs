@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Members;
 
@@ -29,38 +30,41 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
     private readonly ConcurrentDictionary<PeerId, Way> _ways = new();
 
     /// <summary>What to do about the nodes that asked, but cannot be reached.</summary>
-    public IEnumerable<string> Unreached =>
-        _ways.Values.Where(way => way.Note.Length > 0 && clock.GetElapsedTime(way.AskedAt) < s_shown).Select(static way => way.Note);
+    public IEnumerable<HealthCondition> Conditions =>
+        _ways
+            .Values.Where(way => clock.GetElapsedTime(way.AskedAt) < s_shown)
+            .Select(static way => way.Condition)
+            .OfType<HealthCondition>();
 
     /// <summary>Tries to reach a node that wants to become a member, and keeps the connection.</summary>
-    /// <returns>Why the node cannot be reached; empty while this is uncertain; null if it can be reached.</returns>
-    public async Task<string?> WhyNotAsync(MemberInfo joiner)
+    public async Task<Reachability> CheckAsync(MemberInfo joiner)
     {
         var way = Find(joiner.Peer);
-        var why = await WhyNotAsync(way, pool.GetAsync(joiner.Peer, joiner.Addresses)).ConfigureAwait(false);
-        if (why is not { Length: > 0 })
+        var result = await CheckAsync(way, pool.GetAsync(joiner.Peer, joiner.Addresses)).ConfigureAwait(false);
+        if (result is not Reachability.Failed(var why))
         {
-            return why;
+            return result;
         }
 
         var addresses = string.Join(" or ", joiner.Addresses);
         Tell(way, $"node {joiner.Peer} does not become a member, because it cannot be reached at {addresses}", "start", why);
-        return $"the leader cannot reach this node at {addresses} ({why}); set its reachable address or a relay with '--advertise'";
+        return new Reachability.Failed(
+            $"the leader cannot reach this node at {addresses} ({why}); set its reachable address or a relay with '--advertise'"
+        );
     }
 
     /// <summary>Tries to reach a member at its addresses, even if there is a connection to it.</summary>
-    /// <returns>Why it cannot be reached; empty while this is uncertain; null if it can be reached.</returns>
-    public async Task<string?> WhyNotAsync(PeerId member, IReadOnlyList<Multiaddr> addresses)
+    public async Task<Reachability> CheckAsync(PeerId member, IReadOnlyList<Multiaddr> addresses)
     {
         var way = Find(member);
-        var why = await WhyNotAsync(way, way.Check(() => pool.TryAsync(member, addresses), clock)).ConfigureAwait(false);
-        if (why is { Length: > 0 })
+        var result = await CheckAsync(way, way.Check(() => pool.TryAsync(member, addresses), clock)).ConfigureAwait(false);
+        if (result is Reachability.Failed(var why))
         {
             var text = $"member {member} cannot be reached at {string.Join(" or ", addresses)}, and relies on connections that it opens";
             Tell(way, text, "restart", why);
         }
 
-        return why;
+        return result;
     }
 
     private Way Find(PeerId peer)
@@ -75,35 +79,35 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
         return way;
     }
 
-    private async Task<string?> WhyNotAsync(Way way, Task connecting)
+    private async Task<Reachability> CheckAsync(Way way, Task connecting)
     {
         way.Since ??= clock.GetTimestamp();
         var isSilent = clock.GetElapsedTime(way.Since.Value) > s_silenceMax;
         try
         {
             await connecting.WaitAsync(s_wait, clock).ConfigureAwait(false);
-            (way.Since, way.Note) = (null, "");
-            return null;
+            (way.Since, way.Condition) = (null, null);
+            return new Reachability.Reached();
         }
         catch (Exception failure) when (failure is TimeoutException or UnansweredException && !isSilent)
         {
-            return "";
+            return new Reachability.Uncertain();
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException)
         {
-            return failure is TimeoutException ? "no answer" : failure.Message;
+            return new Reachability.Failed(failure is TimeoutException ? "no answer" : failure.Message);
         }
     }
 
     private void Tell(Way way, string what, string verb, string reason)
     {
-        if (way.Note.Length == 0 || clock.GetElapsedTime(way.ToldAt) >= s_shown)
+        if (way.Condition is null || clock.GetElapsedTime(way.ToldAt) >= s_shown)
         {
             way.ToldAt = clock.GetTimestamp();
             Log.NodeUnreached(logger, what, reason, verb);
         }
 
-        way.Note = $"{what}; {verb} it with another '--advertise'";
+        way.Condition = new(ConditionKind.Unreachable, default, $"{what}; {verb} it with another '--advertise'");
     }
 
     /// <summary>What this node knows about the way to another one. Requests of one node may overlap, and the last one counts.</summary>
@@ -120,7 +124,7 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
 
         public long ToldAt { get; set; }
 
-        public string Note { get; set; } = "";
+        public HealthCondition? Condition { get; set; }
 
         /// <summary>Starts a check, unless one is in progress or has just ended.</summary>
         public Task Check(Func<Task> start, TimeProvider clock)

@@ -1,3 +1,4 @@
+using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
@@ -33,17 +34,14 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     public async ValueTask SteerAsync(PeerId peer, CallContext<Wire.Consensus.SteerParams.Reader, Wire.Consensus.SteerResults.Builder> call)
     {
         var (group, wire) = (Require(peer, call.Params.Group), call.Params.Members);
-        var read = Enumerable.Range(0, Math.Min(wire.Count, Consensus.Limits.VotersMax)).Select(i => MemberInfo.Decode(wire[i].Span));
-        var wanted = read.OfType<MemberInfo>()
-            .Where(static member => member.Node != NodeId.None)
-            .DistinctBy(static member => member.Node)
-            .ToArray();
+        var wanted = ReadMembers(wire, Consensus.Limits.VotersMax);
         if (wanted.Length == 0 || wanted.Length != wire.Count)
         {
             throw new WetwareException(FailureReason.Invalid, $"a group has from 1 to {Consensus.Limits.VotersMax} different voters");
         }
 
-        var (index, note) = await GroupController.SteerAsync(loop, group, wanted).ConfigureAwait(false);
+        var spares = ReadMembers(call.Params.Spares, Raft.Limits.MembersMax - wanted.Length);
+        var (index, note) = await GroupController.SteerAsync(loop, group, wanted, spares).ConfigureAwait(false);
         call.Results.Index = index.Value;
         call.Results.SetNote(note);
     }
@@ -93,6 +91,16 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
             wire.SetData(i, places[i].Encode());
         }
     }
+
+    private static MemberInfo[] ReadMembers(PointerListReader<DataReader> wire, int countMax) =>
+        [
+            .. Enumerable
+                .Range(0, Math.Min(wire.Count, countMax))
+                .Select(i => MemberInfo.Decode(wire[i].Span))
+                .OfType<MemberInfo>()
+                .Where(static member => member.Node != NodeId.None)
+                .DistinctBy(static member => member.Node),
+        ];
 
     /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>
     private GroupId Require(PeerId peer, ulong group)

@@ -1,6 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
@@ -10,18 +11,15 @@ internal static class GroupStatusCodec
 {
     /// <param name="list">Creates the list in the message, with the given length.</param>
     /// <param name="loop">The loop of the groups.</param>
-    /// <param name="note">What an operator should know about the node.</param>
+    /// <param name="groups">Their status.</param>
     /// <param name="release">The build of the node.</param>
-    /// <param name="all">Whether to write more than the first group.</param>
     public static void Write(
         Func<int, StructListBuilder<GroupStatus.Builder>> list,
         RaftLoop loop,
-        string note,
-        Protocol.Release release,
-        bool all
+        Protocol.GroupStatus[] groups,
+        Protocol.Release release
     )
     {
-        var groups = (all ? loop.Survey() : loop.Status.Take(1)).ToArray();
         var wire = list(groups.Length);
         for (var i = 0; i < groups.Length; i++)
         {
@@ -43,12 +41,11 @@ internal static class GroupStatusCodec
             entry.Ready = status.IsReady;
             entry.History = loop.Find(status.Group)?.Directory.History ?? 0;
             entry.RepairsUpTo = status.RepairsUpTo.Value;
-            entry.SetNote(
-                i == 0 ? note
-                : loop.Find(status.Group) is { } group
-                    ? (group.Refusal.Length > 0 ? group.Refusal : group.Mismatch.Finding) + group.Fork.Others
-                : ""
-            );
+            entry.IsJoint = status.IsJoint;
+            entry.Departure = (byte)status.Departure;
+            entry.LeavesOnStop = status.LeavesOnStop;
+            entry.SetNote(status.Note);
+            ConditionCodec.Write(entry.InitConditions(status.Conditions.Length), status.Conditions);
             MessageCodec.Write(entry.InitVoters(status.Voters.Length), status.Voters);
             MessageCodec.Write(entry.InitLearners(status.Learners.Length), status.Learners);
         }

@@ -2,9 +2,11 @@ using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Placement;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
 using Wetware.Raft.Log;
@@ -18,6 +20,7 @@ internal sealed class MemberAdminServer(
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
+    GroupSurveyor surveyor,
     ClusterUpgrade upgrade,
     SecurityBook security,
     RevocationBook revocations
@@ -35,12 +38,25 @@ internal sealed class MemberAdminServer(
             await handler.OrderAsync(MemberCodec.Read(call.Params.Order), call.Cancellation).ConfigureAwait(false)
         );
 
+    public async ValueTask CanStopAsync(CallContext<MemberAdmin.CanStopParams.Reader, MemberAdmin.CanStopResults.Builder> call)
+    {
+        var member = new NodeId(call.Params.Node);
+        var survey = await surveyor.TakeAsync(isLinear: false, call.Cancellation).ConfigureAwait(false);
+        if (!survey.Knows(member))
+        {
+            throw new WetwareException(FailureReason.NotFound, $"there is no member {member}; 'ww member ls' lists them");
+        }
+
+        var risks = new StopAssessment(survey, member).FindRisks(countsHandover: true);
+        ConditionCodec.Write(call.Results.InitRisks(risks.Count), risks);
+    }
+
     public async ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
         await revocations.AddAsync(call.Params.Revocation.Memory, call.Cancellation).ConfigureAwait(false);
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Note, upgrade.Release, all: true);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Health.Survey(all: true), upgrade.Release);
         return ValueTask.CompletedTask;
     }
 

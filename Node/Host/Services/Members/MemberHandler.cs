@@ -6,7 +6,9 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Health;
 using Wetware.Host.Net;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
 
@@ -21,7 +23,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="find">Returns the peer id and the addresses of a member.</param>
 /// <param name="hosts">The nodes that gossip knows.</param>
 /// <param name="runs">The processes of the members.</param>
-/// <param name="note">Returns why this node is not a member or has no leader; empty if it is a member with a leader.</param>
+/// <param name="health">The conditions of this node.</param>
 /// <param name="tick">How long a Raft tick is.</param>
 /// <param name="logger">Learns which nodes cannot be reached.</param>
 internal sealed class MemberHandler(
@@ -30,7 +32,7 @@ internal sealed class MemberHandler(
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     IMemberHosts hosts,
     DuplicateMemberDetector runs,
-    Func<string> note,
+    NodeHealth health,
     TimeSpan tick,
     ILogger logger
 )
@@ -46,16 +48,49 @@ internal sealed class MemberHandler(
     /// <summary>The processes of the members.</summary>
     public DuplicateMemberDetector Runs => runs;
 
-    /// <summary>What an operator should know about this node and the members that it hears; empty if there is nothing.</summary>
-    public string Note =>
-        string.Join(
-            "; ",
-            runs.Doubles.Select(static member => $"two processes run as member {member}, from copies of one data folder")
-                .Prepend(runs.HasRefusedTwin ? "another process with the identity of this node tried to start; it was told to stop" : "")
-                .Prepend(note())
-                .Concat(DialBackCheck.Unreached)
-                .Where(static one => one.Length > 0)
-        );
+    public NodeHealth Health => health;
+
+    /// <summary>The conditions of the nodes that this one hears.</summary>
+    public IEnumerable<HealthCondition> ReadConditions()
+    {
+        if (runs.HasRefusedTwin)
+        {
+            yield return new(
+                ConditionKind.DuplicateMember,
+                default,
+                "another process with the identity of this node tried to start; it was told to stop"
+            );
+        }
+
+        foreach (var member in runs.Doubles)
+        {
+            yield return new(
+                ConditionKind.DuplicateMember,
+                default,
+                $"two processes run as member {member}, from copies of one data folder"
+            )
+            {
+                Replica = member,
+            };
+        }
+
+        foreach (var unreached in DialBackCheck.Conditions)
+        {
+            yield return unreached;
+        }
+
+        var first = Find(GroupInfo.First);
+        foreach (var member in first.Directory.Members.Where(member => member.Node != first.Topology.Node && !hosts.IsUp(member.Peer)))
+        {
+            if (loop.Groups.All.Any(group => group.Topology.Voters.Contains(member.Node)))
+            {
+                yield return new(ConditionKind.VoterDown, default, $"voter {member.Node} is not among the running nodes")
+                {
+                    Replica = member.Node,
+                };
+            }
+        }
+    }
 
     /// <summary>Returns the status of the members, as this node sees it.</summary>
     /// <exception cref="RpcException">The node has no such group.</exception>
@@ -127,7 +162,7 @@ internal sealed class MemberHandler(
         var status = Find(order.Group).Status;
         if (status.Leader == NodeId.None)
         {
-            return Verdict.Waits(note() is { Length: > 0 } reason ? reason : QuorumAdvice.WithoutLeader(status.Voters.Length));
+            return Verdict.Waits(health.Note ?? QuorumAdvice.WithoutLeader(status.Voters.Length));
         }
 
         using var limit = Limited(cancellationToken);

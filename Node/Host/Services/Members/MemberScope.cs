@@ -25,6 +25,14 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
         return members.StatusAsync(call);
     }
 
+    public async ValueTask CanStopAsync(CallContext<MemberAdmin.CanStopParams.Reader, MemberAdmin.CanStopResults.Builder> call)
+    {
+        Require(GrantText.Read);
+        using var order = rights.Life.Limiter.ForOrder();
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        await members.CanStopAsync(call).ConfigureAwait(false);
+    }
+
     public ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call)
     {
         Require(GrantText.Change);

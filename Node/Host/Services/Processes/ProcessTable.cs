@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Processes;
 /// The programs of a node, as a tree whose root is the node itself. When a program ends, its children are killed. Invariant: every parent
 /// is the root or is running. Safe for concurrent use.
 /// </summary>
-internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAsyncDisposable
+internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSupervisor? jobs = null) : IAsyncDisposable
 {
     /// <summary>The pid of the node itself.</summary>
     public const uint Root = 1;
@@ -40,10 +40,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
     /// <summary>Watches the background jobs of programs.</summary>
-    public JobSupervisor Jobs { get; init; } = new(logger);
+    public JobSupervisor Jobs { get; } = jobs ?? new(logger);
 
     /// <summary>Divides the processors among the accounts that run or compile programs.</summary>
-    public ProcessorShares Shares { get; } = new(options.ReservedProcessors);
+    public ProcessorShares Shares { get; } = new(options.ReservedProcessors, jobs ?? new(logger));
 
     /// <summary>How many live.</summary>
     public int Count

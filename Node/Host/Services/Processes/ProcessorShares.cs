@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Host.Loops;
 
 namespace Wetware.Host.Services.Processes;
 
@@ -9,7 +10,8 @@ namespace Wetware.Host.Services.Processes;
 /// processors, whichever thread starts it. Safe for concurrent use.
 /// </summary>
 /// <param name="reserved">The number of processors that the node wants for itself.</param>
-internal sealed class ProcessorShares(int reserved)
+/// <param name="jobs">Watches the sampling.</param>
+internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
 {
     // The part of a load that the next sample keeps, so that a short pause does not free an account.
     private const double Decay = 0.7;
@@ -47,7 +49,11 @@ internal sealed class ProcessorShares(int reserved)
             if (!_isSampling)
             {
                 _isSampling = true;
-                ThreadPool.UnsafeQueueUserWorkItem(static shares => _ = shares.SampleAsync(), this, preferLocal: false);
+                ThreadPool.UnsafeQueueUserWorkItem(
+                    shares => _ = jobs.WatchAsync("processor shares", shares.SampleAsync(), CancellationToken.None),
+                    this,
+                    preferLocal: false
+                );
             }
         }
     }

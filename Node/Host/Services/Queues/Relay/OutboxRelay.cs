@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -11,7 +12,7 @@ namespace Wetware.Host.Services.Queues.Relay;
 /// <summary>
 /// Delivers the outboxes of a group while this node leads it. Each has its own task while it has messages, so a full queue delays no other.
 /// </summary>
-internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, ILogger logger, CancellationToken ended)
+internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSupervisor jobs, ILogger logger, CancellationToken ended)
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
@@ -42,7 +43,11 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, ILogger 
         {
             if (!_running.ContainsKey(outbox.Id))
             {
-                ThreadPool.UnsafeQueueUserWorkItem(one => _ = RunAsync(one), outbox, preferLocal: false);
+                ThreadPool.UnsafeQueueUserWorkItem(
+                    one => _ = jobs.WatchAsync("outboxes", RunAsync(one), ended),
+                    outbox,
+                    preferLocal: false
+                );
             }
 
             _running[outbox.Id] = true;

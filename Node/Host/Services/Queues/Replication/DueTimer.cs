@@ -54,7 +54,12 @@ internal sealed class DueTimer : IDisposable
         var tick = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(QueueCommand.Tick, session: 0, sequence: 0, tick);
         _tick = tick.WrittenSpan.ToArray();
-        _timer = TimeProvider.System.CreateTimer(_ => _ = TickAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = TimeProvider.System.CreateTimer(
+            _ => _ = loop.Jobs.WatchAsync("leases and delays", TickAsync(), CancellationToken.None),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
     }
 
     /// <summary>Sets the timer after a command. Must be called on the machine's thread.</summary>

@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol;
@@ -18,8 +19,8 @@ namespace Wetware.Host.Services.Queues.Replication;
 /// <param name="group">The group.</param>
 /// <param name="forwarder">Sends commands to the leader if it is another node.</param>
 /// <param name="timeout">How long a command may take.</param>
-/// <param name="note">Returns why there is no leader; empty if it is unknown.</param>
-internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forwarder, TimeSpan timeout, Func<string> note) : ICommandTarget
+/// <param name="note">Returns why there is no leader; null if it is unknown.</param>
+internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forwarder, TimeSpan timeout, Func<string?> note) : ICommandTarget
 {
     /// <summary>Then the sender learns the reason, and decides by its own deadline whether to try again.</summary>
     private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
@@ -100,9 +101,9 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     /// <exception cref="WetwareException">The state of this replica is not that of the cluster.</exception>
     public void RequireServing()
     {
-        if (group.Refusal is { Length: > 0 } refusal)
+        if (group.Refusal is { } refusal)
         {
-            throw group.Refuse(refusal);
+            throw group.Refuse(refusal.Message);
         }
     }
 
@@ -184,12 +185,10 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
         return Explain(await TryAsync(command, recipient).ConfigureAwait(false));
     }
 
-    private bool IsElecting => group is { Topology.Leader.Value: 0, Refusal: "" } && !loop.IsStopping && loop.Trouble.Length == 0;
+    private bool IsElecting => group is { Topology.Leader.Value: 0, Refusal: null } && !loop.IsStopping && loop.DiskFault == DiskFault.None;
 
     private Outcome Explain(in Outcome outcome) =>
-        outcome.Kind == OutcomeKind.Dropped && group.Topology.Leader == NodeId.None && note() is { Length: > 0 } why
-            ? Outcome.Dropped(why)
-            : outcome;
+        outcome.Kind == OutcomeKind.Dropped && group.Topology.Leader == NodeId.None && note() is { } why ? Outcome.Dropped(why) : outcome;
 
     private bool Post(Action action) => loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = action });
 
@@ -198,9 +197,9 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     {
         var status = group.Topology;
         return loop.Failure is not null ? ValueTask.FromResult(Outcome.Refused(loop.WhyEnded))
-            : group.Refusal is { Length: > 0 } refusal ? ValueTask.FromResult(Outcome.Refused(refusal))
-            : status.Leader == NodeId.None && loop.Trouble is { Length: > 0 } trouble
-                ? ValueTask.FromResult(Outcome.Refused($"no leader is known, and this node cannot lead: {trouble}"))
+            : group.Refusal is { } refusal ? ValueTask.FromResult(Outcome.Refused(refusal.Message))
+            : status.Leader == NodeId.None && loop.DiskFault is not DiskFault.None and var fault
+                ? ValueTask.FromResult(Outcome.Refused($"no leader is known, and this node cannot lead: {DiskMonitor.Describe(fault)}"))
             : status.Leader == NodeId.None ? ValueTask.FromResult(Outcome.Dropped("no leader is known"))
             : status.Leader == status.Node ? loop.ProposeAsync(group.Id, command, timeout, recipient)
             : forwarder.SendAsync(command, recipient);

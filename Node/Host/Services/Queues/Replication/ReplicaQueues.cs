@@ -36,7 +36,7 @@ internal sealed class ReplicaQueues : IDisposable
         (Proposer, _machine, _loop, Group) = (proposer, machine, loop, group);
         _polls = new LongPolls(loop, group.Id, machine, TimeProvider.System);
         _timer = new DueTimer(loop, group);
-        _courier = new OutboxRelay(group, others, logger, _ended.Token);
+        _courier = new OutboxRelay(group, others, loop.Jobs, logger, _ended.Token);
         proposer.EndProposalsWithLeadership();
     }
 

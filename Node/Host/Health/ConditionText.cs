@@ -1,0 +1,58 @@
+using Wetware.Core;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Health;
+
+/// <summary>Renders conditions for people.</summary>
+internal static class ConditionText
+{
+    /// <summary>How the reason starts if the node knows no leader.</summary>
+    public const string NoLeader = "no leader";
+
+    /// <summary>What an operator should know beside the progress of the groups; null if there is nothing.</summary>
+    /// <param name="conditions">The conditions.</param>
+    /// <param name="context">A group that needs no mention.</param>
+    public static string? Note(IEnumerable<HealthCondition> conditions, GroupId context = default) =>
+        Join(
+            conditions
+                .Where(IsNoted)
+                .Select(one => NeedsGroup(one) && one.Subject.Group != context ? $"{one.Subject}: {one.Message}" : one.Message)
+        );
+
+    /// <summary>One condition as the reason for a verdict. The others may explain why there is no leader.</summary>
+    public static string Reason(HealthCondition cause, IEnumerable<HealthCondition> all) =>
+        NeedsGroup(cause) ? $"{cause.Message} ({cause.Subject})"
+        : cause.Kind == ConditionKind.NoLeader && Note(all) is { } note
+            ? $"{NoLeader}: {note.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"
+        : cause.Message;
+
+    /// <summary>The reason for a caller without a login. Other messages can have names, paths and exceptions of the application.</summary>
+    public static string PublicReason(HealthCondition cause) =>
+        cause switch
+        {
+            { Kind: ConditionKind.NotRunning } => "the node starts or stops",
+            { Kind: ConditionKind.DigestMismatch } => $"digest mismatch in {cause.Subject}; see 'ww status'",
+            { Subject.Name: null } when IsProgress(cause) || HealthReport.RefusesWrites(cause) => Reason(cause, []),
+            _ => $"{cause.Kind}; see 'ww status'",
+        };
+
+    /// <summary>Returns null for no parts.</summary>
+    public static string? Join(IEnumerable<string> parts) => parts.ToList() is [_, ..] all ? string.Join("; ", all) : null;
+
+    public static bool IsNoted(HealthCondition condition) =>
+        !IsProgress(condition)
+        && condition is { Severity: > ConditionSeverity.Info, Kind: not (ConditionKind.JobFailed or ConditionKind.SnapshotFailed) };
+
+    private static bool IsProgress(HealthCondition condition) =>
+        condition.Kind
+            is ConditionKind.NoLeader
+                or ConditionKind.CatchingUp
+                or ConditionKind.LogRepairing
+                or ConditionKind.ReplicaPending
+                or ConditionKind.MachineBehind
+                or ConditionKind.Stopping;
+
+    private static bool NeedsGroup(HealthCondition condition) =>
+        condition.Subject.Name is null && condition.Subject.Group > GroupInfo.First;
+}

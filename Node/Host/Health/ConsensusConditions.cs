@@ -1,0 +1,80 @@
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Transport;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Health;
+
+/// <summary>The conditions of a node's disk, its membership and its Raft groups. Safe for concurrent use.</summary>
+internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLinks links, StateMemory memory)
+{
+    private volatile HealthCondition? _joining;
+    private volatile HealthCondition? _cluster;
+    private volatile HealthCondition? _unreachable;
+
+    /// <summary>Why the node is not a member, or has no leader.</summary>
+    public HealthCondition? Joining
+    {
+        get => _joining;
+        set => _joining = value;
+    }
+
+    /// <summary>Another cluster, or lost voters.</summary>
+    public HealthCondition? Cluster
+    {
+        get => _cluster;
+        set => _cluster = value;
+    }
+
+    /// <summary>That no other member can connect to the node.</summary>
+    public HealthCondition? Unreachable
+    {
+        get => _unreachable;
+        set => _unreachable = value;
+    }
+
+    /// <summary>The first group, and the others of which the node is a member.</summary>
+    public IEnumerable<RaftGroup> Groups => loop.Groups.All.Where(group => group == first || group.Topology.HasMember(group.Topology.Node));
+
+    public IEnumerable<HealthCondition?> Read() =>
+        [
+            ReadDisk(),
+            first.Departure == Departure.None ? null : Own(ConditionKind.Stopping, "the node is stopping"),
+            .. GroupConditions.Of(first),
+            ReadMembership(),
+            .. Groups.Skip(1).SelectMany(GroupConditions.Of),
+            Unreachable,
+            memory.Condition is { } alarm ? alarm with { Replica = first.Topology.Node } : null,
+            .. links.Conditions.Where(other => first.Topology.Voters.Contains(other.Replica)),
+            .. loop.Jobs.Conditions.Select(job => job with { Replica = first.Topology.Node }),
+        ];
+
+    private HealthCondition? ReadDisk() =>
+        loop.Failure is not null ? Own(ConditionKind.ConsensusStopped, loop.WhyEnded)
+        : loop.DiskFault is not DiskFault.None and var fault
+            ? Own(
+                fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled,
+                $"this node stores no commands: {DiskMonitor.Describe(fault)}"
+            )
+        : null;
+
+    /// <summary>Only the most specific explanation is given, because their remedies contradict each other.</summary>
+    private HealthCondition? ReadMembership()
+    {
+        if (first.Refusal is not null || loop.Failure is not null)
+        {
+            return null;
+        }
+
+        return first.Status is { RepairsUpTo.Value: > 0, Voters: [var only], Learners.IsEmpty: true } alone && only == alone.Node
+            ? Own(
+                ConditionKind.StateDamaged,
+                $"entry {alone.Applied.Next} or a later one of the log is damaged, and no other member is known to have it; "
+                    + "'ww recover' continues before the damaged entry, and 'ww restore' from a backup"
+            )
+            : Cluster ?? Joining;
+    }
+
+    private HealthCondition Own(ConditionKind kind, string message) => new(kind, default, message) { Replica = first.Topology.Node };
+}

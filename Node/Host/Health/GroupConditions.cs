@@ -1,0 +1,58 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Health;
+
+/// <summary>The conditions of one replica of a Raft group.</summary>
+internal static class GroupConditions
+{
+    /// <summary>Committed entries that a ready node may not have applied. A busy node is a few batches behind at any moment.</summary>
+    private const ulong UnappliedEntriesMax = 50_000;
+
+    /// <summary>Safe for concurrent use.</summary>
+    public static IEnumerable<HealthCondition> Of(RaftGroup group)
+    {
+        var status = group.Status;
+        HealthCondition?[] found =
+        [
+            Escalate(
+                group.Hindrance is { } hindrance
+                    ? hindrance with
+                    {
+                        Message = $"this cluster stores no commands: {hindrance.Message}",
+                    }
+                    : null
+            ),
+            Escalate(group.Refusal),
+            .. group.Fork.Others,
+            group.Mismatch.Condition,
+            OfProgress(status),
+            status.Group == GroupInfo.First && (status.AwaitsVote || status.IsJoint)
+                ? New(status, ConditionKind.ReplicaPending, "waiting for a change of the voters")
+                : null,
+            group.Snapshots.HasFailed ? New(status, ConditionKind.SnapshotFailed, "the last snapshot could not be stored") : null,
+        ];
+        return found.OfType<HealthCondition>().Distinct();
+    }
+
+    /// <summary>Why a replica is not current; null if it is.</summary>
+    public static HealthCondition? OfProgress(GroupStatus status) =>
+        Escalate(
+            status.Leader == NodeId.None ? new(ConditionKind.NoLeader, new(status.Group), QuorumAdvice.NoLeader(status.Voters.Length))
+            : status.RepairsUpTo > LogIndex.Zero
+                ? New(status, ConditionKind.LogRepairing, $"repairing the log up to entry {status.RepairsUpTo}")
+            : !status.IsReady || status.Commit.Value > status.Applied.Value + UnappliedEntriesMax
+                ? New(status, ConditionKind.CatchingUp, $"catching up: {status.Applied} of {status.Commit} entries are applied")
+            : null
+        );
+
+    private static HealthCondition New(GroupStatus status, ConditionKind kind, string message) =>
+        new(kind, new(status.Group), message) { Replica = status.Node };
+
+    /// <summary>A node serves nothing without the first group. For another group, it passes calls on.</summary>
+    private static HealthCondition? Escalate(HealthCondition? condition) =>
+        condition?.Subject.Group == GroupInfo.First ? condition with { Severity = ConditionSeverity.Critical } : condition;
+}

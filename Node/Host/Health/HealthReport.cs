@@ -1,0 +1,60 @@
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Health;
+
+/// <summary>The conditions of a node at one moment, and all verdicts that follow from them.</summary>
+internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
+{
+    /// <summary>The HTTP header with the <see cref="State"/>.</summary>
+    public const string Header = "Wetware-Health";
+
+    public IReadOnlyList<HealthCondition> Conditions => conditions;
+
+    /// <summary>Whether an error keeps the node from being ready. See <see cref="ReadinessGate"/>.</summary>
+    public Func<HealthCondition, bool> Blocks { get; init; } = static _ => true;
+
+    /// <summary>The errors and critical conditions, the most telling one first.</summary>
+    public IEnumerable<HealthCondition> Faults =>
+        conditions
+            .Where(static one => one.Severity >= ConditionSeverity.Error)
+            .OrderByDescending(StateOf)
+            .ThenByDescending(static one => one.Severity)
+            .ThenBy(static one => one.Kind == ConditionKind.ReplicaPending);
+
+    /// <summary>Why the node should get no traffic.</summary>
+    public IEnumerable<HealthCondition> TrafficFaults => Faults.Where(static one => one.Severity == ConditionSeverity.Critical);
+
+    /// <summary>Why a rollout must not stop the next copy.</summary>
+    public IEnumerable<HealthCondition> RolloutFaults => Faults.Where(one => one.Severity == ConditionSeverity.Critical || Blocks(one));
+
+    public bool IsReady => !RolloutFaults.Any();
+
+    public HealthState State => Faults.Select(StateOf).FirstOrDefault();
+
+    /// <summary>The reason for the <see cref="State"/>; null if there is no fault.</summary>
+    public string? Problem =>
+        State switch
+        {
+            HealthState.Ready => null,
+            HealthState.RefusingWrites => ConditionText.Note(Faults),
+            _ => ConditionText.Reason(Faults.First(), conditions),
+        };
+
+    /// <summary>The report of another node, from its status.</summary>
+    public static HealthReport Of(IEnumerable<GroupStatus> groups) =>
+        new([.. groups.SelectMany(static group => group.IsLegacy ? LegacyHealth.ConditionsOf(group) : group.Conditions)]);
+
+    /// <summary>Whether a condition stops only writes. Reads, and the commands that free space, must still reach the node.</summary>
+    public static bool RefusesWrites(HealthCondition condition) =>
+        condition.Kind
+            is ConditionKind.DiskFull
+                or ConditionKind.DiskStalled
+                or ConditionKind.QuorumCannotStore
+                or ConditionKind.MemoryFull;
+
+    private static HealthState StateOf(HealthCondition fault) =>
+        fault.Kind == ConditionKind.NoLeader ? HealthState.NoLeader
+        : RefusesWrites(fault) ? HealthState.RefusingWrites
+        : HealthState.NotReady;
+}

@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Wetware.Host.Consensus;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Health;
+
+/// <summary>All conditions of a node. They are read from their sources on demand, and none of these waits. Safe for concurrent use.</summary>
+internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, bool leavesOnStop)
+{
+    private ImmutableArray<Func<IEnumerable<HealthCondition?>>> _sources = [consensus.Read];
+
+    /// <inheritdoc cref="ConditionText.Note"/>
+    public string? Note => ConditionText.Note(Read());
+
+    /// <summary>Adds a source. It may return null in place of a condition that does not hold.</summary>
+    public void Add(Func<IEnumerable<HealthCondition?>> source) =>
+        ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
+
+    public List<HealthCondition> Read() => [.. _sources.SelectMany(static source => source()).OfType<HealthCondition>()];
+
+    /// <summary>The node's replicas as others see them, with their conditions and sizes.</summary>
+    /// <param name="all">Whether to list more than the first group.</param>
+    public GroupStatus[] Survey(bool all)
+    {
+        // The status is read first. So a replica that is reported as ready has its machine's conditions from no earlier moment.
+        var groups = consensus.Groups.Take(all ? int.MaxValue : 1).Select(static group => (Group: group, group.Status)).ToArray();
+        var (first, conditions, free) = (groups[0].Group, Read(), loop.FreeBytes);
+        var listed = groups.Select(static one => one.Group.Id).ToHashSet();
+        var byGroup = conditions.ToLookup(one => listed.Contains(one.Subject.Group) ? one.Subject.Group : first.Id);
+        return Array.ConvertAll(groups, one =>
+            one.Status with
+            {
+                Bytes = one.Group.Bytes,
+                FreeBytes = free,
+                Departure = first.Departure,
+                LeavesOnStop = leavesOnStop,
+                Conditions = [.. byGroup[one.Group.Id]],
+                Note = ConditionText.Note(one.Group == first ? conditions : byGroup[one.Group.Id], one.Group.Id) ?? "",
+            }
+        );
+    }
+}

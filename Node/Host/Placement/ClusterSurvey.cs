@@ -1,0 +1,95 @@
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>The plan for the groups, beside what the members have just said about their replicas.</summary>
+internal sealed class ClusterSurvey
+{
+    private readonly Dictionary<NodeId, GroupStatus> _nodes = [];
+
+    /// <param name="replicas">The replicas of the nodes that have answered.</param>
+    /// <param name="sites">The members.</param>
+    /// <param name="places">The directory, with the hosts of machines.</param>
+    public ClusterSurvey(IEnumerable<GroupStatus> replicas, List<Site> sites, IEnumerable<GroupPlace> places)
+    {
+        Replicas = replicas.ToLookup(static replica => replica.Group);
+        Sites = sites;
+        foreach (var first in Replicas[GroupInfo.First])
+        {
+            _nodes[first.Node] = first;
+        }
+
+        Places = [.. places.Select(Describe)];
+    }
+
+    public ILookup<GroupId, GroupStatus> Replicas { get; }
+
+    public List<Site> Sites { get; }
+
+    public List<GroupPlace> Places { get; }
+
+    /// <summary>Whether a replica has caught up, and nothing is wrong with it or its machine.</summary>
+    public static bool IsSound(GroupStatus replica) =>
+        replica.IsReady
+        && !replica.Conditions.Any(one =>
+            one is { Severity: >= ConditionSeverity.Error, Kind: not ConditionKind.ReplicaPending }
+            && one.Subject.Group == replica.Group
+            && (one.Replica == replica.Node || one.Replica == NodeId.None)
+        );
+
+    /// <summary>Whether a replica is sound, and does not only store the data of a machine whose code it lacks.</summary>
+    public static bool Works(GroupStatus replica) => IsSound(replica) && !OnlyStores(replica);
+
+    public static bool OnlyStores(GroupStatus replica) =>
+        replica.Conditions.Any(one => one.Kind == ConditionKind.MachineUnregistered && one.Subject.Group == replica.Group);
+
+    public bool Knows(NodeId node) => Sites.Exists(site => site.Node == node) || Places.Exists(place => place.IsAt(node));
+
+    /// <summary>A node's status in the first group; null if it has not answered.</summary>
+    public GroupStatus? Find(NodeId node) => _nodes.GetValueOrDefault(node);
+
+    public bool IsUp(NodeId node) => _nodes.ContainsKey(node);
+
+    /// <summary>Whether a node answers, and its disk takes writes.</summary>
+    public bool CanStore(NodeId node) =>
+        Find(node)
+            ?.Conditions.Any(static one =>
+                one.Kind is ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.ConsensusStopped
+            ) == false;
+
+    /// <summary>The leader with the latest term; null if no replica leads.</summary>
+    public GroupStatus? LeaderOf(GroupId group) => Replicas[group].Where(static one => one.IsLeader).MaxBy(static one => one.Term);
+
+    /// <summary>The replica that knows the latest members; null if none has answered.</summary>
+    public GroupStatus? LatestOf(GroupId group) => Replicas[group].MaxBy(static one => one.Applied);
+
+    /// <summary>Whether the leader of a group has a step to take towards its place.</summary>
+    public bool IsAstray(GroupPlace place)
+    {
+        var replicas = Replicas[place.Id];
+        return place.IsMoving
+            || LeaderOf(place.Id) is not { } leader
+            || !leader.Voters.Order().SequenceEqual(place.Wanted.Order())
+            || !leader.Learners.Order().SequenceEqual(place.Spares.Order())
+            // A sleeping leader does not notice that a member has lost its replica.
+            || place.Wanted.Concat(place.Spares).Any(node => IsUp(node) && !replicas.Any(one => one.Node == node && one.IsReady))
+            || (
+                leader.Node != place.Wanted[0]
+                && replicas.Any(one => one.Node == place.Wanted[0] && one.Departure == Departure.None && IsSound(one))
+            );
+    }
+
+    private GroupPlace Describe(GroupPlace place)
+    {
+        var leader = LeaderOf(place.Id);
+        var ready =
+            from replica in Replicas[place.Id]
+            where place.Spares.Contains(replica.Node) && place.Hosts?.Contains(replica.Node) != false
+            where IsSound(replica) && CanStore(replica.Node)
+            select replica.Node;
+        return place with { IsStuck = leader is null, Bytes = leader?.Bytes ?? 0, ReadySpares = ready.ToHashSet() };
+    }
+}

@@ -1,0 +1,93 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>
+/// The part of a stopping node in the handover of its votes. It announces its stop, and stays until the leaders have acted on that.
+/// </summary>
+/// <param name="loop">The groups of this node.</param>
+/// <param name="first">The first group.</param>
+/// <param name="surveyor">Finds out how far the handover is.</param>
+/// <param name="leaves">Whether the node leaves for good.</param>
+/// <param name="logger">Learns what is at risk.</param>
+internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor surveyor, bool leaves, ILogger logger)
+{
+    /// <summary>Groups that a warning names.</summary>
+    private const int NamedMax = 10;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>If all members vote in all its groups, none could take over.</summary>
+    private bool MayMove =>
+        leaves || loop.Status.Any(group => group.IsJoint || first.Directory.Members.Any(member => !group.Voters.Contains(member.Node)));
+
+    /// <summary>Announces the stop. The node continues to serve calls.</summary>
+    public void Begin()
+    {
+        if (first.Departure == Departure.None)
+        {
+            first.Departure = leaves ? Departure.Leaving : Departure.Stopping;
+        }
+    }
+
+    /// <summary>Waits until nothing more will move. If that takes too long, or a group still needs this node, it logs the risk.</summary>
+    public async Task FinishAsync(CancellationToken limit)
+    {
+        if (first.Departure == Departure.None || !MayMove)
+        {
+            return;
+        }
+
+        StopAssessment? last = null;
+        var hasWaited = false;
+        try
+        {
+            while (true)
+            {
+                last = new(await surveyor.TakeAsync(isLinear: false, limit).WaitAsync(limit).ConfigureAwait(false), first.Topology.Node);
+                var step = last.NextStep();
+                if (step == StopStep.Stop)
+                {
+                    break;
+                }
+
+                if (!hasWaited)
+                {
+                    Log.HandingOver(logger);
+                    hasWaited = true;
+                }
+
+                first.Departure = step == StopStep.AwaitRemoval ? Departure.Released : first.Departure;
+                await Task.Delay(s_pause, limit).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or WetwareException)
+        {
+            Warn(last, failure is WetwareException ? failure.Message : "the timeout of the stop has ended the handover");
+            return;
+        }
+
+        if (leaves || (hasWaited && last.FindRisks(countsHandover: false).Count > 0))
+        {
+            Warn(last, "no other member can take over");
+        }
+    }
+
+    private void Warn(StopAssessment? last, string cause)
+    {
+        var votes = last?.FindVotes() ?? [.. from one in loop.Status where one.Voters.Contains(one.Node) select one.Group];
+        var risks = last?.FindRisks(countsHandover: false) ?? [];
+        if (votes.Count + risks.Count > 0)
+        {
+            var risk =
+                risks.Count > 0
+                    ? string.Join("; ", risks.Take(NamedMax).Select(static one => one.Message))
+                    : "each tolerates one failure less";
+            Log.HandoverIncomplete(logger, cause, votes.Count, string.Join(' ', votes.Take(NamedMax)), risk);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+# Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods. docs/deploy.md has the first start.
+apiVersion: v1
+kind: Service
+metadata: { name: ww }
+spec:
+  selector: { app.kubernetes.io/name: ww }
+  ports:
+    - { name: rpc, port: 8822 }
+    - { name: http, port: 8823 }
+---
+# The pods have no keys that could be issued ahead, so only this policy closes the cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: ww }
+spec:
+  podSelector:
+    matchLabels: { app.kubernetes.io/name: ww }
+  ingress:
+    - from:
+        - podSelector: { matchLabels: { app.kubernetes.io/name: ww } }
+        - podSelector: { matchLabels: { ww-client: "true" } }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: ww }
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: ww }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ww }
+spec:
+  minReadySeconds: 15
+  strategy:
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  selector:
+    matchLabels: { app.kubernetes.io/name: ww }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: ww }
+    spec:
+      # Longer than WW_STOP_TIMEOUT.
+      terminationGracePeriodSeconds: 330
+      automountServiceAccountToken: false
+      # The variables of a service called ww would start with WW_, as options do.
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1654
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: ww }
+      containers:
+        - name: ww
+          image: wetware:0.4.0
+          args: [start, --json]
+          env:
+            # The first pod starts before this map exists, and founds the cluster.
+            - { name: WW_JOIN, valueFrom: { configMapKeyRef: { name: ww-join, key: address, optional: true } } }
+            - { name: WW_OPEN, value: "true" }
+            - { name: WW_LEAVE_ON_STOP, value: "true" }
+            - { name: WW_STOP_TIMEOUT, value: 5m }
+            - { name: WW_DATA_FOLDER, value: /data/ww }
+            - { name: DOTNET_GCHeapHardLimit, value: "0x50000000" }
+            - { name: WW_PROCESSES_TOTAL_MEMORY_BYTES_MAX, value: 384MiB }
+          ports:
+            - { name: rpc, containerPort: 8822, protocol: TCP }
+            - { name: gossip, containerPort: 8822, protocol: UDP }
+            - { name: http, containerPort: 8823 }
+          livenessProbe: { httpGet: { path: /healthz, port: http }, timeoutSeconds: 5, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /readyz, port: http }, timeoutSeconds: 3, periodSeconds: 3 }
+          resources:
+            requests: { cpu: 500m, memory: 1Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: data, emptyDir: {} }
+        - { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
