@@ -11,6 +11,8 @@ internal sealed record Transfer(string From, string To, long Cents, TimeSpan Del
 
 internal sealed record Books(Dictionary<string, long> Balances, Dictionary<string, Transfer> Scheduled);
 
+// With these options, a command that lacks a property fails before it reaches the machine.
+[JsonSourceGenerationOptions(RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(Books))]
 internal sealed partial class Json : JsonSerializerContext;
 
@@ -44,7 +46,7 @@ internal sealed class Ledger() : ReplicatedMachine<Transfer, string, long>(Contr
             context.Reject($"{command.From} has only {Query(command.From)} cents");
         }
 
-        return Query(command.From ?? "");
+        return Query(command.From);
     }
 
     public override void OnTimer(MachineContext context, string timer)
@@ -61,6 +63,10 @@ internal sealed class Ledger() : ReplicatedMachine<Transfer, string, long>(Contr
     public override void Save(Stream output, int version) => JsonSerializer.Serialize(output, _books, Json.Default.Books);
 
     public override void Load(Stream input, int version) => _books = JsonSerializer.Deserialize(input, Json.Default.Books)!;
+
+    /// <summary>A sum, because the order of a dictionary can change in a load.</summary>
+    public override ulong? Digest() =>
+        _books.Balances.Values.Aggregate((ulong)_books.Scheduled.Count, static (sum, cents) => sum + (ulong)(cents * cents));
 
     private bool TryMove(Transfer transfer)
     {

@@ -52,6 +52,21 @@ public sealed class MixedBuildTests : ShopCluster
     }
 
     [Fact]
+    public async Task A_second_copy_that_differs_from_the_only_other_one_is_blamed()
+    {
+        await DeployAsync(new Shop());
+        await SellAsync(5);
+        await DeployAsync(new Shop(), 1);
+        await Eventually.TrueAsync(async () => await Session.Groups.ListAsync(Limit) is [_, { Voters.Length: 2, IsMoving: false }]);
+        await CheckedAsync(1);
+        await new Shop().At(Session).ExecuteAsync(new Buy(77), Limit);
+        await DeployAsync(new Shop { DoubledSeat = 77 }, 1);
+        Assert.Equal(ConditionSeverity.Error, (await CheckedAsync(1)).Severity);
+        Assert.Null((await CheckedAsync()).Condition);
+        Assert.Equal(6, await SoldAsync(1));
+    }
+
+    [Fact]
     public async Task Calls_through_a_hung_replica_reach_the_others_also_beyond_its_backlog()
     {
         using var gate = new ManualResetEventSlim();

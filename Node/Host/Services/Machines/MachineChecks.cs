@@ -108,11 +108,17 @@ internal sealed class MachineChecks : IDisposable
             return true;
         }
 
-        var outcome = await ProposeAsync(NewCheckpoint(), stop).ConfigureAwait(false);
         var retry = new Retry(s_interval / 10) { Timeout = s_reportTimeout };
+        var outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
         while (outcome.Kind == OutcomeKind.Committed && Working == runner && runner.Latest.Decided < outcome.Index && !retry.HasExpired)
         {
             await retry.DelayAsync(stop).ConfigureAwait(false);
+            if (Abstains(runner) && runner.Latest is var now && now.Checkpoint > outcome.Index && now.Decided < outcome.Index)
+            {
+                // The other voter's checkpoint has replaced this one, and waits for two reports.
+                await Task.Delay(s_interval, stop).ConfigureAwait(false);
+                outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
+            }
         }
 
         return outcome.Kind is OutcomeKind.Committed or OutcomeKind.Refused;
@@ -190,7 +196,7 @@ internal sealed class MachineChecks : IDisposable
 
         if (
             progress.Checkpoint != _reported
-            && (!status.Voters.Contains(status.Node) || await ReportAsync(runner, stop).ConfigureAwait(false))
+            && (!status.Voters.Contains(status.Node) || Abstains(runner) || await ReportAsync(runner, stop).ConfigureAwait(false))
         )
         {
             _reported = progress.Checkpoint;
@@ -199,7 +205,7 @@ internal sealed class MachineChecks : IDisposable
         if (TakeDue(status.IsLeader, runner))
         {
             var entry =
-                HasFourthLevel(runner) ? NewCheckpoint()
+                HasFourthLevel(runner) ? NewCheckpoint(runner)
                 : status.IsLeader ? await runner.CallAsync(NewDigestEntry).WaitAsync(stop).ConfigureAwait(false)
                 : null;
             _ = entry is null ? default : await ProposeAsync(entry, stop).ConfigureAwait(false);
@@ -241,8 +247,12 @@ internal sealed class MachineChecks : IDisposable
             : new MachineRequest(MachineRequestKind.Compare, index.Value, digest).Encode();
     }
 
-    private byte[] NewCheckpoint() =>
-        new MachineRequest(MachineRequestKind.Checkpoint, Number: (ulong)Group.Topology.Voters.Length).Encode();
+    /// <summary>Two voters have no majority if they differ. So one that starts is measured against the other, and does not count.</summary>
+    private bool Abstains(MachineRunner runner) =>
+        !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);
+
+    private byte[] NewCheckpoint(MachineRunner runner) =>
+        new MachineRequest(MachineRequestKind.Checkpoint, Number: Abstains(runner) ? 1 : (ulong)Group.Topology.Voters.Length).Encode();
 
     private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) =>
         _replica.SendAsync(new(Group.Id, RequestKind.Command, entry), stop);
