@@ -13,7 +13,14 @@ Area[] areas =
     new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),
     new(Wetware.Fuzz.GroupArea.Command(), "--seed 1 --runs 1") { IsSimulated = true },
     new(Wetware.Fuzz.CopiesArea.Command(), "--seed 1 --runs 2") { IsSimulated = true },
-    new(Wetware.Fuzz.Processes.OperatorFuzz.Command(), "--seed 1 --minutes 0.2", "growth --members 3 --seed 1") { HasOwnNetwork = true },
+    new(
+        Wetware.Fuzz.Processes.OperatorFuzz.Command(Wetware.Fuzz.Rollouts.DeployFuzz.Command()),
+        "--seed 1 --minutes 0.2",
+        "growth --members 3 --seed 1"
+    )
+    {
+        HasOwnNetwork = true,
+    },
     new(Wetware.Fuzz.Hostile.HostileFuzz.Command(), "--seed 1 --each 0.2") { HasOwnNetwork = true },
     new(Wetware.Fuzz.Programs.LinearizabilityFuzz.Command(), "--seed 1 --cases 60") { IsSimulated = true },
     new(Wetware.Fuzz.Mutants.MutantFuzz.Command(), "smoke") { IsSimulated = true },

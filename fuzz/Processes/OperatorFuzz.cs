@@ -11,7 +11,7 @@ namespace Wetware.Fuzz.Processes;
 /// </summary>
 internal static class OperatorFuzz
 {
-    public static Command Command()
+    public static Command Command(Command deploy)
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
         var groups = Groups();
@@ -22,6 +22,7 @@ internal static class OperatorFuzz
             minutes,
             groups,
             damage,
+            deploy,
             CrawlChaos.Command(ReportAsync),
             RollingUpgrade.Command(ReportAsync),
             RestoreStory.Command(ReportAsync),
