@@ -23,6 +23,9 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
     private ulong _now = 1;
     private ulong _index;
 
+    /// <summary>A third of the runs start at a lower level, which some raise later.</summary>
+    private int FirstLevel => seed % 3 == 0 ? 1 + (int)(seed / 3 % (ulong)(Protocol.ClusterLevel.Max - 1)) : Protocol.ClusterLevel.Max;
+
     /// <summary>Returns a description of the fault; null if there was none.</summary>
     public string? Go(int commands)
     {
@@ -50,7 +53,10 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
     private string? Step(int step, bool poison)
     {
         _now += _prng.Chance(0.01) ? QueueLimits.SessionIdleMilliseconds : _prng.Below(300);
-        var command = step < Queues ? CreateQueue(step) : Next();
+        var command =
+            step == 0 ? QueueCommand.RaiseLevel(FirstLevel)
+            : step <= Queues ? CreateQueue(step - 1)
+            : Next();
         var bytes = Encode(command, out var isDamaged);
         var index = new LogIndex(++_index);
         for (var i = 0; i < _replicas.Length; i++)
@@ -149,7 +155,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
         _prng.Below(17) switch
         {
             0 => QueueCommand.OpenSession,
-            1 => seed % 2 == 0 ? QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max) : QueueCommand.Tick,
+            1 => _prng.Chance(0.01) ? QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max) : QueueCommand.Tick,
             2 => QueueCommand.CloseSession,
             16 when _prng.Chance(0.1) => QueueCommand.DeleteQueue(AnyQueue()),
             16 when _prng.Chance(0.3) => QueueCommand.Purge(AnyQueue(), _prng.Below(1000)),

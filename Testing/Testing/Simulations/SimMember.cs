@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Raft;
 using Wetware.Raft.Consensus;
 using Wetware.Raft.Log;
@@ -65,6 +66,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The term in which it last acknowledged entries since its start, and the highest of them.</summary>
     public (Term Term, LogIndex Index) Acknowledged { get; set; }
 
+    /// <summary>The cluster level of its state; null if that is not a queue machine.</summary>
+    public int? QueueLevel => (_machine as QueueStateMachine)?.Level;
+
     ulong IStateMachine.Digest => _machine.Digest;
 
     long IStateMachine.Bytes => _machine.Bytes;
@@ -84,6 +88,13 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
     /// <summary>Drops the state machine, as a restart does.</summary>
     public void Forget() => _machine = workload.NewMachine();
+
+    /// <summary>Makes the state that of a new cluster.</summary>
+    public void Found()
+    {
+        Forget();
+        (_machine as QueueStateMachine)?.Apply(new(1), time: 0, SimUpgrade.CommandFor(options.Level), _answer);
+    }
 
     /// <summary>Whether the entry would survive a crash now, or is reported as lost.</summary>
     public bool HoldsDurably(LogIndex index, Term term) =>
@@ -217,7 +228,10 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
             _machine.Apply(index, time, command[sizeof(ulong)..], _answer);
         }
 
-        if (Oracle.Executed(Id, index, GroupOracle.Content(command), GroupOracle.Content(_answer.WrittenSpan)) && number != 0)
+        if (
+            Oracle.Executed(Id, index, GroupOracle.Content(command), GroupOracle.Content(_answer.WrittenSpan))
+            && number is not (0 or SimUpgrade.Number)
+        )
         {
             workload.Applied(number, index, _answer.WrittenSpan);
         }

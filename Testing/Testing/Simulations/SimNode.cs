@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
@@ -24,6 +25,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     private readonly List<RaftEvent> _arrived = [];
     private readonly Queue<RaftEvent> _held = new();
     private RaftGroups _groups = new();
+    private WriteAheadLog? _stored;
     private SimLog _log = null!;
     private SimLogWork _work = null!;
     private PeerQueues _queues = null!;
@@ -114,7 +116,8 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         (PausedUntil, _missedTicks) = (0, 0);
         _held.Clear();
         (SnapshotRate, _startedAt, _snapshotBytes) = (new(_world.Options.SnapshotBytesPerSecond), _world.Agenda.Now, 0);
-        var log = WriteAheadLog.Open(Disk, LogOptions);
+        var log = _stored = WriteAheadLog.Open(Disk, LogOptions);
+        MarkLevel();
         _log = new(new(log, _work, NullLogger.Instance), _members);
         foreach (var member in _members)
         {
@@ -126,6 +129,19 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         IsUp = true;
         ScheduleTick();
         Turn();
+    }
+
+    /// <summary>Gives its log the format of the cluster's level.</summary>
+    public void MarkLevel()
+    {
+        try
+        {
+            FolderLevel.Mark(_stored!, _world.Upgrade.Level);
+        }
+        catch (IOException)
+        {
+            // The disk has failed. The next start tries again.
+        }
     }
 
     /// <summary>The process ends. With a power failure, all unsynced data is lost too.</summary>

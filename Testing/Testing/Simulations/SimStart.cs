@@ -74,7 +74,7 @@ internal static class SimStart
         }
 
         founders.Save(state);
-        member.Forget();
+        member.Found();
         using (var capture = ((IStateMachine)member).Capture())
         {
             capture.WriteTo(state);

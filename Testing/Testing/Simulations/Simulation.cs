@@ -22,6 +22,7 @@ internal sealed class Simulation
         (Agenda, Options) = (agenda, options);
         Network = new(this);
         Faults = new(this);
+        Upgrade = new(this);
         var nodes = Enumerable.Range(0, Options.Nodes + Options.Spares);
         var groups = Enumerable.Range(0, Options.Groups);
         Oracles = [.. groups.Select(g => new GroupOracle(g, Options.HasMembershipChanges || Options.Spares > 0))];
@@ -68,6 +69,7 @@ internal sealed class Simulation
         }
 
         Faults.Begin();
+        Upgrade.Begin();
         for (var client = 0; client < Options.Clients; client++)
         {
             var group = client % Options.Groups;
@@ -84,6 +86,8 @@ internal sealed class Simulation
     public SimNetwork Network { get; }
 
     public Faults Faults { get; }
+
+    public SimUpgrade Upgrade { get; }
 
     public SimNode[] Nodes { get; }
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Testing.Simulations;
@@ -108,6 +109,12 @@ internal sealed record SimulationOptions
     /// <summary>The chance that a fault hits a node right after a step of an election or of a change of members.</summary>
     public double TargetChance { get; init; }
 
+    /// <summary>The cluster level at the start, which also sets the format of the logs.</summary>
+    public int Level { get; init; } = ClusterLevel.Max;
+
+    /// <summary>When a lower level is raised to the highest. Many runs end earlier.</summary>
+    public long UpgradeMicros { get; init; }
+
     /// <summary>Whether an operator manages the members.</summary>
     public bool HasOperator => Faults.Contains(FaultKind.Order);
 
@@ -145,8 +152,13 @@ internal sealed record SimulationOptions
         // With a witness, the loss of one disk or of an up-to-date voter can block a group permanently.
         var hasDamage = !hasChanges && random.Chance(0.5);
         var isPadded = random.Chance(0.05);
+        // A copy, so that the number of levels does not change the other parameters of a seed.
+        var copy = random;
+        var levels = copy.Fork();
         return new()
         {
+            Level = levels.Chance(0.7) ? ClusterLevel.Max : levels.Between(ClusterLevel.Min, ClusterLevel.Max - 1),
+            UpgradeMicros = 1L << levels.Between(20, 28),
             Nodes = nodes,
             Voters = voters,
             Groups = random.Between(1, 3),
