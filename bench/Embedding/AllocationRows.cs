@@ -15,10 +15,10 @@ internal sealed class AllocationRows
     public AllocationRows(HostLoads loads, bool isSmoke)
     {
         (_loads, _isSmoke) = (loads, isSmoke);
-        var (few, many) = (isSmoke ? 16 : 256, (isSmoke ? 16 : 32) * HostLoads.InFlight);
+        var (few, many) = (isSmoke ? 16 : 256, 32 * HostLoads.InFlight);
 
         // Each round has a new consumer, which makes its slots on demand. It reaches its steady state only in a long round.
-        var (handled, looped) = ((isSmoke ? 6 : 8) * many, (isSmoke ? 1 : 8) * few);
+        var (handled, looped) = ((isSmoke ? 3 : 8) * many, (isSmoke ? 1 : 8) * few);
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =
         [

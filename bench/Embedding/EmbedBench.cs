@@ -62,6 +62,9 @@ internal static class EmbedBench
             );
             if (parts.Contains("bytes"))
             {
+                // New members are slow at first, and the leader keeps their entries meanwhile.
+                await loads.PublishManyAsync(200 * HostLoads.InFlight, published: null, stop);
+                await loads.PurgeAsync(stop);
                 columns.Add([]);
                 isRight &= await MeasureBytesAsync(rows, role, columns[^1], stop);
             }

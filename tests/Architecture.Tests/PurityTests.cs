@@ -42,6 +42,21 @@ public class PurityTests
         Assert.True(offences.Count == 0, string.Join("\n", offences));
     }
 
+    /// <summary>The loop's own clock stands still during a turn, and is behind the edge.</summary>
+    [Theory]
+    [InlineData("Wetware.Host.Consensus.RaftGroups.")]
+    [InlineData("Wetware.Host.Consensus.RaftGroup.")]
+    [InlineData("Wetware.Host.Services.Queues.Replication.DueTimer.Observe")]
+    [InlineData("Wetware.Host.Services.Machines.MachineUpkeep.<TimeAsync>b")]
+    public void Code_in_a_turn_of_the_Raft_loop_reads_no_other_clock(string prefix)
+    {
+        string[] readings = ["get_UtcNow", "GetUtcNow", "get_Now", "GetTimestamp", "GetElapsedTime", "get_Elapsed", "get_TickCount"];
+        var roots = CodeGraph.Instance.Methods.Where(method => NameOf(method).StartsWith(prefix, StringComparison.Ordinal)).ToArray();
+        var offences = Reach(roots, ["Wetware.Host.Loops"]).FindAll(way => readings.Any(way[way.LastIndexOf('.')..].Contains));
+        Assert.NotEmpty(roots);
+        Assert.True(offences.Count == 0, string.Join("\n", offences));
+    }
+
     [Fact]
     public void A_banned_call_is_seen_through_a_method_between()
     {

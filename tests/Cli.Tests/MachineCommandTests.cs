@@ -23,6 +23,7 @@ public sealed class MachineCommandTests
                 Version = 1,
                 Commands = 7,
                 Trouble = "bad\nline",
+                Severity = Protocol.Health.ConditionSeverity.Error,
             },
         ];
 
