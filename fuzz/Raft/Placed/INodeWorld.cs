@@ -12,6 +12,9 @@ internal interface INodeWorld
     /// <summary>The mean time of a message or a sync, in microseconds.</summary>
     long Slowness { get; }
 
+    /// <summary>The cluster level, which sets the format of the logs.</summary>
+    int Level => ClusterLevel.Max;
+
     void Transmit(NodeId from, NodeId to, Action<PlacedNode> arrive);
 
     /// <summary>Called with each replica after each turn.</summary>

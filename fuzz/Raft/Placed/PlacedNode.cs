@@ -46,6 +46,7 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
                 SectorBytes = 512,
             }
         );
+        FolderLevel.Mark(_log, world.Level);
         (_writer, _links) = (new(_log, this, NullLogger.Instance), new(this));
         _host = new(
             PayloadOptions.InMemory with

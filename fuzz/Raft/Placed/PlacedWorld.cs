@@ -32,10 +32,14 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
     private readonly Dictionary<(GroupId, LogIndex), (ulong Digest, ulong Voters)> _states = [];
     private readonly Pipeline[] _clients;
     private readonly Task[] _work;
+    private readonly byte[] _raise;
 
     public PlacedWorld(ulong seed)
     {
         Agenda = new(seed);
+        Level = seed % 4 == 0 ? 1 + (int)(seed / 4 % (ulong)(ClusterLevel.Max - 1)) : ClusterLevel.Max;
+        _raise = SimUpgrade.CommandFor(Level).ToArray();
+        Directory.Apply(_raise);
         Slowness = Agenda.Random.Between(500, 20_000);
         for (var i = 0; i < NodeCount; i++)
         {
@@ -56,6 +60,9 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
 
     /// <summary>The first group, as a single machine that answers late or not at all.</summary>
     public OfflineGroup Directory { get; } = new(PayloadOptions.InMemory with { ChunkBytes = 4096 });
+
+    /// <summary>A quarter of the seeds have a lower level. It stays, because a cluster is not upgraded while a group splits.</summary>
+    public int Level { get; }
 
     public Splits Splits { get; }
 
@@ -247,6 +254,12 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
 
     private void Steer(PlacedNode node, GroupPlace place)
     {
+        if (!place.IsFounded && node.Groups.Find(place.Id)?.Status.Level < Level)
+        {
+            Transmit(node.Id, node.Id, leader => leader.Propose(place.Id, _raise, static _ => { }));
+            return;
+        }
+
         var index = node.Groups.Find(place.Id)?.Steer([.. place.Wanted.Select(id => _members.Find(id)!)]).Index;
         if (index > LogIndex.Zero && place.IsMoving && ReferenceEquals(_places[place.Id], place))
         {
