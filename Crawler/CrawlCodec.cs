@@ -19,6 +19,7 @@ public static class CrawlCodec
         wire.SetUrl(task.Url.Text);
         wire.Depth = task.Depth;
         wire.IsProbe = task.IsProbe;
+        wire.IsDone = task.IsDone;
         wire.SitemapLevel = task.SitemapLevel;
         wire.SetReferrer(task.Referrer);
         if (task.Validators.Length > 0 || task.Hops.Count + task.RobotsHops.Count > 0)
@@ -52,6 +53,7 @@ public static class CrawlCodec
                 Hops = [.. TextList.Read(wire.Hops).Select(Hop)],
                 RobotsHops = [.. TextList.Read(wire.RobotsHops).Select(Hop)],
                 IsProbe = wire.IsProbe,
+                IsDone = wire.IsDone,
                 SitemapLevel = wire.SitemapLevel,
             };
             return true;

@@ -70,4 +70,22 @@ internal static class CrawlLimits
 
     /// <summary>Milliseconds that the request of a program waits for its host. Then it fails, and can be repeated.</summary>
     public const int PermitWaitMillisecondsMax = 60_000;
+
+    /// <summary>Milliseconds for which a crawl waits for a host that is down, unless it says otherwise: enough for a reboot.</summary>
+    public const uint HostWaitMilliseconds = 300_000;
+
+    /// <summary>Milliseconds between two requests to a host that is down. The crawl continues at most so long after its return.</summary>
+    public const uint OutageRestMillisecondsMax = 10_000;
+
+    /// <summary>Hosts whose health a node tracks for a crawl. Beyond them, it forgets those that are up.</summary>
+    public const int CircuitsMax = 10_000;
+
+    /// <summary>Milliseconds of a wait that the status explains. Shorter ones are not worth a key.</summary>
+    public const uint WaitNoteMillisecondsMin = 1000;
+
+    /// <summary>Waits that a status explains, so that it fits a few lines.</summary>
+    public const int WaitNotesShownMax = 3;
+
+    /// <summary>Bytes of the anchors of a page, and of its links with fragments, so that its result fits a message. More go unchecked.</summary>
+    public const int FragmentBytesMax = 768 << 10;
 }

@@ -39,6 +39,20 @@ internal sealed record CrawlPlan(
             }
             : Request.Fetch;
 
+    /// <summary>Tells the cookies of a renewed login from those of the first one, whose name is empty.</summary>
+    public string CookieJar { get; init; } = "";
+
+    /// <summary>Whether all nodes know how to wait for a host that is down, and how to skip a URL that is done.</summary>
+    public bool HandlesOutages => Request.Level >= Protocol.ClusterLevel.Fourth;
+
+    /// <summary>Whether a visit has failed for a reason that may be temporary, and that the crawl does not accept.</summary>
+    public bool MayPass(Visit visit) => RetryPolicy.MayPass(visit) && !Accepts(visit);
+
+    public bool Accepts(Visit visit) => Request.AcceptedStatuses.Contains((ushort)visit.Status);
+
+    /// <summary>Whether a host asks for a longer rest than the crawl may wait.</summary>
+    public bool IsTooLong(ulong restMilliseconds) => restMilliseconds > Request.HostWait?.TotalMilliseconds;
+
     /// <summary>Whether a redirect at a depth must yield the links of its target, which may have been fetched at a greater one.</summary>
     public bool NeedsLinksAt(uint depth) => HasRounds && depth < Request.DepthMax;
 

@@ -15,6 +15,7 @@ internal sealed class CrawlScope
     private readonly bool _isEveryHost;
     private readonly UrlPattern[] _include;
     private readonly UrlPattern[] _exclude;
+    private readonly UrlPattern[] _extract;
     private readonly (UrlPattern Pattern, byte Score)[] _scores;
 
     /// <param name="request">The rules.</param>
@@ -22,12 +23,12 @@ internal sealed class CrawlScope
     /// <exception cref="FormatException">A rule is invalid.</exception>
     public CrawlScope(CrawlRequest request, IEnumerable<string> authorities)
     {
-        if (request.Include.Count + request.Exclude.Count + request.Scores.Count > CrawlLimits.PatternsMax)
+        if (request.Include.Count + request.Exclude.Count + request.Scores.Count + request.Extract.Pages.Count > CrawlLimits.PatternsMax)
         {
             throw new FormatException($"a crawl has at most {CrawlLimits.PatternsMax} patterns");
         }
 
-        var patterns = request.Include.Concat(request.Exclude).Concat(request.Scores);
+        var patterns = request.Include.Concat(request.Exclude).Concat(request.Scores).Concat(request.Extract.Pages);
         if (patterns.Count(static text => text.StartsWith(UrlPattern.RegexPrefix, StringComparison.Ordinal)) > CrawlLimits.ExpressionsMax)
         {
             throw new FormatException($"a crawl has at most {CrawlLimits.ExpressionsMax} regular expressions; join some with |");
@@ -57,6 +58,7 @@ internal sealed class CrawlScope
         _names = new(request.Ports.Count == 0 ? [] : _authorities.Select(WithoutPort), StringComparer.Ordinal);
         _include = [.. request.Include.Select(static text => new UrlPattern(text))];
         _exclude = [.. request.Exclude.Select(static text => new UrlPattern(text))];
+        _extract = [.. request.Extract.Pages.Select(static text => new UrlPattern(text))];
         _scores = [.. request.Scores.Select(ReadScore)];
     }
 
@@ -75,6 +77,9 @@ internal sealed class CrawlScope
 
     public bool Excludes(CanonicalUrl url) =>
         (_request.Schemes.Count > 0 && !_request.Schemes.Contains(url.Scheme, StringComparer.Ordinal)) || Matches(_exclude, url);
+
+    /// <summary>Whether the page at a URL gives items.</summary>
+    public bool Extracts(CanonicalUrl url) => _extract.Length == 0 || Matches(_extract, url);
 
     public byte ScoreOf(CanonicalUrl url)
     {

@@ -22,9 +22,18 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public CrawlDecision Decide(LeasedUrl leased, Visit visit, PageLinks page, RobotsRules rules)
     {
         var pace = PaceAfter(leased, visit, rules);
-        if (plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var delay))
+        if (
+            !plan.Accepts(visit)
+            && !plan.IsTooLong(AskedRest(visit))
+            && plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var delay)
+        )
         {
-            return Retry(leased, pace, delay, Rest(visit));
+            return Retry(
+                leased,
+                pace,
+                delay,
+                [.. Rest(visit), .. WaitNote.Put(plan, leased, visit, Math.Max(delay, pace.RestMilliseconds))]
+            );
         }
 
         var twin = visit.IsPage && !leased.Task.IsSitemap ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
@@ -48,10 +57,19 @@ internal sealed class CrawlStep(CrawlPlan plan)
             links.Count + page.Sitemaps
         );
         item = plan.Request.CheckLinks ? WithTargets(item, links) : item;
-        item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
+        item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "", Items = [] };
         Count(pace, item, isTrap: twin is not null);
         var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(leased, visit);
-        QueueOperation[] end = [Pace(pace), Ack(leased), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
+        QueueOperation[] end =
+        [
+            Pace(pace),
+            Ack(leased),
+            .. batches[^1],
+            .. archive.Select(Archive),
+            Append(item),
+            .. Rest(visit),
+            .. WaitNote.Put(plan, leased, visit, pace.RestMilliseconds),
+        ];
         return new CrawlDecision(QueueCommand.Transact(end))
         {
             EarlyParts = early,
@@ -98,6 +116,15 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public CrawlDecision Yield(LeasedUrl leased, LaneRateLimit pace, params QueueOperation[] more) =>
         new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(leased), leased.Lease.Token, givesBack: true), .. more]));
 
+    /// <summary>The host is down. It rests, and the URL keeps its attempts.</summary>
+    public CrawlDecision Postpone(LeasedUrl leased, Visit visit, RobotsRules rules, uint rest, params QueueOperation[] more)
+    {
+        var pace = PaceAfter(leased, visit, rules);
+        pace = pace with { LeasesMax = 1, RestMilliseconds = Math.Max(rest, pace.RestMilliseconds) };
+        pace.Counts![(int)HostCounter.Retries]++;
+        return Yield(leased, pace, [.. more, .. WaitNote.Put(plan, leased, visit, pace.RestMilliseconds)]) with { IsRetry = true };
+    }
+
     /// <summary>A request has failed, and is repeated after a delay.</summary>
     public CrawlDecision Retry(LeasedUrl leased, LaneRateLimit pace, uint delay, params QueueOperation[] more)
     {
@@ -132,7 +159,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public LaneRateLimit PaceAfter(LeasedUrl leased, Visit visit, RobotsRules rules)
     {
         var rest =
-            AskedRest(visit) is > 0 and var asked ? asked
+            plan.Accepts(visit) || plan.IsTooLong(AskedRest(visit)) ? 0
+            : AskedRest(visit) is > 0 and var asked ? asked
             : visit.Status == 429 ? plan.Retry.PauseAfter(leased.Lease.Attempts, leased.Task.Url)
             : 0;
         // The hosts of a domain can have different delays, which hold only if their requests do not overlap.
@@ -158,10 +186,14 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>Tells later crawls of a Retry-After.</summary>
-    public static QueueOperation[] Rest(Visit visit) =>
+    public QueueOperation[] Rest(Visit visit) => plan.Accepts(visit) ? [] : ShareRest(visit);
+
+    /// <inheritdoc cref="Rest"/>
+    public static QueueOperation[] ShareRest(Visit visit) =>
         AskedRest(visit) is > 0 and var rest ? [QueueOperation.Put(Frontier.RestKeyOf(visit.FinalUrl), default, rest)] : [];
 
-    private static uint AskedRest(Visit visit) =>
+    /// <summary>The milliseconds of a Retry-After that applies to the whole host.</summary>
+    public static uint AskedRest(Visit visit) =>
         visit.Status is 429 or 503 ? (uint)Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax) : 0;
 
     private static void Count(LaneRateLimit pace, PageItem item, bool isTrap)

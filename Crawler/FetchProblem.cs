@@ -62,4 +62,13 @@ public enum FetchProblem
 
     /// <summary>A redirect from another URL has led to this page before, and has its result.</summary>
     Duplicate = 19,
+
+    /// <summary>The host was unavailable for longer than the crawl waits.</summary>
+    HostDown = 20,
+
+    /// <summary>A crawl with a login was redirected to a sign-in page.</summary>
+    SignIn = 21,
+
+    /// <summary>A redirect would end the login of the crawl.</summary>
+    SignOut = 22,
 }

@@ -140,6 +140,9 @@ public static class Limits
     /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
     internal const int ErrorBodyBytesMax = 64 << 10;
 
+    /// <summary>Such a body gets this fraction of the timeout of a request, because the crawl does not need it. Then it is cut.</summary>
+    internal const int ErrorBodyTimeoutDivisor = 10;
+
     /// <summary>
     /// Bytes of an unpacked sitemap (sitemaps.org: 50 MB). The start of a larger one is read, and its result is an error.
     /// </summary>

@@ -41,4 +41,10 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
 
     /// <summary>Why a sitemap was not read, or not whole; null if it was, or if the page is none.</summary>
     internal string? Defect { get; init; }
+
+    /// <inheritdoc cref="PageItem.Anchors"/>
+    internal IReadOnlyList<string>? Anchors { get; init; }
+
+    /// <inheritdoc cref="PageItem.FragmentTargets"/>
+    internal IReadOnlyList<string> FragmentTargets { get; init; } = [];
 }

@@ -38,13 +38,7 @@ public static class PageReport
             Links = (uint)links,
             FetchedAt = visit.FetchedAt,
             ElapsedMilliseconds = visit.ElapsedMilliseconds,
-            Error = page.Defect
-                ?? (
-                    visit.Problem == FetchProblem.None && outcome == PageOutcome.Failed
-                        ? string.Create(CultureInfo.InvariantCulture, $"status {visit.Status}")
-                    : visit.Cause.Length > 0 ? $"{Explain(visit.Problem)}: {visit.Cause}"
-                    : Explain(visit.Problem)
-                ),
+            Error = page.Defect ?? (outcome is PageOutcome.Failed or PageOutcome.Refused ? ErrorOf(visit) : ""),
             Referrer = task.Referrer,
             NoIndex = page.NoIndex,
             NoFollow = page.NoFollow,
@@ -60,6 +54,8 @@ public static class PageReport
             Extracted = page.NoIndex ? "" : visit.Extract.Item,
             Items = page.NoIndex ? [] : visit.Extract.Items ?? [],
             Skipped = page.Skipped,
+            Anchors = page.Anchors,
+            FragmentTargets = page.FragmentTargets,
             ExtractError =
                 page.NoIndex && (visit.Extract.Item.Length > 0 || visit.Extract.Items?.Count > 0)
                     ? "the page says noindex"
@@ -90,8 +86,23 @@ public static class PageReport
             FetchProblem.AddressForbidden => "the address is not public; allow it with --allow-network",
             FetchProblem.CodingBroken => "the body does not match its Content-Encoding",
             FetchProblem.ProxyFailed => "the proxy is unreachable or refused the request",
+            FetchProblem.HostDown => "the host is unavailable",
+            FetchProblem.SignIn => "redirected to a sign-in page",
+            FetchProblem.SignOut => "redirected to a sign-out link",
             _ => "not a URL task",
         };
+
+    /// <summary>Why a visit has no page.</summary>
+    internal static string ErrorOf(Visit visit) =>
+        visit.Problem == FetchProblem.None ? string.Create(CultureInfo.InvariantCulture, $"status {visit.Status}")
+        : visit.Cause.Length > 0 ? $"{Explain(visit.Problem)}: {visit.Cause}"
+        : Explain(visit.Problem);
+
+    /// <summary>The problem of a result, which all releases store as the start of its error.</summary>
+    internal static FetchProblem ProblemOf(PageItem item) =>
+        item.Error.Split(": ", 2)[0] is { Length: > 0 } text
+            ? Array.Find(Enum.GetValues<FetchProblem>(), one => Explain(one) == text)
+            : FetchProblem.None;
 
     private static string Validator(string? header) =>
         header is { Length: <= Limits.TextCharactersMax } && !header.Any(char.IsControl) ? header : "";
@@ -104,6 +115,7 @@ public static class PageReport
             or FetchProblem.OutOfScope
             or FetchProblem.RedirectKnown
             or FetchProblem.Duplicate
+            or FetchProblem.SignOut
             or FetchProblem.ContentTypeUnwanted
             or FetchProblem.TooLarge
             or FetchProblem.AddressForbidden

@@ -18,14 +18,18 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
     public static bool MayPass(Visit visit)
     {
         ArgumentNullException.ThrowIfNull(visit);
-        return visit.Problem switch
+        return MayPass(visit.Problem, visit.Status);
+    }
+
+    /// <summary>The statuses from 520 on are those with which Cloudflare reports that it cannot reach a site.</summary>
+    internal static bool MayPass(FetchProblem problem, int status) =>
+        problem switch
         {
-            FetchProblem.None => visit.Status is 408 or 425 or 429 or 500 or 502 or 503 or 504,
-            FetchProblem.Timeout or FetchProblem.ConnectFailed or FetchProblem.NameUnknown => true,
+            FetchProblem.None => status is 408 or 425 or 429 or 500 or 502 or 503 or 504 or (>= 520 and <= 524),
+            FetchProblem.Timeout or FetchProblem.ConnectFailed or FetchProblem.NameUnknown or FetchProblem.HostDown => true,
             FetchProblem.ProtocolBroken or FetchProblem.RobotsUnreachable or FetchProblem.ProxyFailed => true,
             _ => false,
         };
-    }
 
     /// <summary>Whether to retry a visit after this many attempts, and after what pause.</summary>
     public bool ShouldRetry(Visit visit, uint attempts, CanonicalUrl url, out uint delayMilliseconds)

@@ -18,6 +18,9 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>
     internal bool IsProbe { get; init; }
 
+    /// <summary>Whether an earlier crawl has its result. It is in the frontier only so that links to it count as known.</summary>
+    internal bool IsDone { get; init; }
+
     /// <summary>For a task outside the budgets for pages: 1 for a robots.txt, and one more for each sitemap on the way. Else 0.</summary>
     internal byte SitemapLevel { get; init; }
 

@@ -54,8 +54,15 @@ public sealed record Visit
     internal IReadOnlyList<Exchange> Exchanges { get; init; } = [];
 
     /// <summary>The body as text, in the encoding that a browser would choose.</summary>
-    internal string ReadText() =>
-        Charset.Detect(Body.Span, Crawler.ContentType.CharsetOf(ContentType), MediaType == "text/html").Decode(Body.Span);
+    internal string ReadText() => DetectEncoding().Decode(Body.Span);
+
+    /// <summary>The same, in room for as many characters as the body has bytes.</summary>
+    internal ReadOnlyMemory<char> ReadText(char[] room)
+    {
+        var text = DetectEncoding().Decode(Body.Span, room);
+        text.CopyTo(room);
+        return room.AsMemory(0, text.Length);
+    }
 
     /// <summary>The visit that ended at a URL with a response, after a number of redirects.</summary>
     public static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
@@ -72,4 +79,17 @@ public sealed record Visit
             Body = response.Body,
             IsCut = response.IsCut,
         };
+
+    /// <summary>The outcome of a URL that gets no request, because the crawl does not wait any longer for its host.</summary>
+    internal static Visit HostDown(CanonicalUrl url, string cause, ulong at) =>
+        new()
+        {
+            FinalUrl = url,
+            Problem = FetchProblem.HostDown,
+            Cause = cause,
+            FetchedAt = at,
+        };
+
+    private Encodings.WebEncoding DetectEncoding() =>
+        Charset.Detect(Body.Span, Crawler.ContentType.CharsetOf(ContentType), MediaType == "text/html");
 }

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
+using Wetware.Crawler.Pages;
 
 namespace Wetware.Crawler;
 
@@ -78,7 +79,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     public void OnTrace(bool isLoop)
     {
         Invariant.Check(State == VisitState.Tracing);
-        End(isLoop ? FetchProblem.RedirectLoop : FetchProblem.RedirectKnown, isLoop ? Visit.FinalUrl : Subject);
+        var known = LosesLoginAt(Subject) ? FetchProblem.SignIn : FetchProblem.RedirectKnown;
+        End(isLoop ? FetchProblem.RedirectLoop : known, isLoop ? Visit.FinalUrl : Subject);
     }
 
     private void OnRedirect(FetchResponse response, bool hasCookies)
@@ -96,9 +98,17 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         {
             End(FetchProblem.RedirectsTooMany, Subject);
         }
+        else if (Login.IsGiven(plan.Request.Fetch) && Login.IsSignOut(next) && !Login.IsSignIn(next))
+        {
+            End(FetchProblem.SignOut, next);
+        }
         else if (!MayFollow(next))
         {
-            End(FetchProblem.OutOfScope, next);
+            End(LosesLoginAt(next) ? FetchProblem.SignIn : FetchProblem.OutOfScope, next);
+        }
+        else if (LosesLoginAt(next) && next.Origin == Subject.Origin && !rules.Allows(next.PathAndQuery))
+        {
+            End(FetchProblem.SignIn, next);
         }
         else if (response.HasNewCookie || RequestsFor(next) > 0 || IsOwn(next))
         {
@@ -119,6 +129,11 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
             Visit = page.NoArchive ? WithoutLastExchange() : Visit;
             (State, Progress) = (VisitState.Deferred, Progress with { Hops = [.. Progress.Hops, page.Refresh!], IsProbe = false });
         }
+        else if (IsAtSignIn())
+        {
+            Visit = WithoutLastExchange() with { Headers = ResponseHeaders.None, Body = default };
+            End(FetchProblem.SignIn, Subject);
+        }
         else if (Progress.IsProbe && !RetryPolicy.MayPass(Visit))
         {
             EndAsDuplicate(plan.NeedsLinksAt(Progress.Depth));
@@ -130,6 +145,21 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
             State = isShared ? VisitState.Claiming : VisitState.Done;
         }
     }
+
+    /// <summary>Whether the crawl has a login, and the task asks one of its sites for something else than a sign-in page.</summary>
+    private bool NeedsLogin() =>
+        Login.IsGiven(plan.Request.Fetch)
+        && !Login.IsSignIn(Progress.Url)
+        && Progress is { IsSitemap: false, SitemapLevel: 0 }
+        && !plan.OnlyChecks(Progress with { Hops = [] });
+
+    private bool LosesLoginAt(CanonicalUrl target) => NeedsLogin() && Login.IsSignIn(target);
+
+    /// <summary>Only the end of the redirects counts, because a sign-in page can renew a session and lead back.</summary>
+    private bool IsAtSignIn() =>
+        !Subject.PathAndQuery.TrimEnd('/').SequenceEqual(Progress.Url.PathAndQuery.TrimEnd('/'))
+        && NeedsLogin()
+        && (Login.IsSignIn(Subject) || (Visit.IsPage && ContentType.IsHtml(Visit.MediaType) && Login.IsSignInPage(Visit.ReadText())));
 
     private void Follow(CanonicalUrl next, bool isProbe)
     {

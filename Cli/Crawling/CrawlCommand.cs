@@ -1,12 +1,9 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Connections;
-using Wetware.Cli.Export;
 using Wetware.Cli.Parsing;
-using Wetware.Protocol.Crawls;
+using Wetware.Core;
 
 namespace Wetware.Cli.Crawling;
 
@@ -59,8 +56,8 @@ internal sealed class CrawlCommand
         Array.ForEach([.. self._output.Options, self._data], option => Conflicts.Refuse(command, option, self._detach));
         Array.ForEach(self._cluster, option => Conflicts.Refuse(command, option, self._data));
         Conflicts.Refuse(command, self._watch, self._detach);
-        Conflicts.Refuse(command, self._output.CheckLinks, self._sources.Recrawl);
-        Conflicts.Refuse(command, self._output.CheckLinks, self._output.MirrorFolder);
+        Array.ForEach(self._output.Checks, option => Conflicts.Refuse(command, option, self._sources.Recrawl));
+        Array.ForEach(self._output.Checks, option => Conflicts.Refuse(command, option, self._output.MirrorFolder));
         CrawlControls.AddTo(command);
         command.SetAction((parsed, cancellationToken) => self.RunAsync(parsed, connect.Read(parsed), cancellationToken));
         return command;
@@ -68,83 +65,103 @@ internal sealed class CrawlCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
+        // A closed terminal must not leave the temporary files behind, which hold the login.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var hangup = Hangup.Handle(stop.Cancel);
         var request = _what.Read(parsed, _sources.HasMore(parsed));
         _sources.Check(parsed, request);
-        request = _output.Prepare(
+        var plan = _output.Read(
             parsed,
             request,
             hasFollow: parsed.GetResult("--follow") is System.CommandLine.Parsing.OptionResult { Implicit: false }
         );
-        await using var node = await NeedsNodeAsync(parsed, cancellationToken).ConfigureAwait(false)
-            ? await EmbeddedNode.StartAsync(parsed.GetValue(_data), connector, cancellationToken).ConfigureAwait(false)
-            : null;
-        connector = node?.Connector ?? connector;
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var (fingerprint, json) = (FingerprintOf(parsed, request), parsed.GetValue(_json));
-        var unfinished = node?.FindUnfinished(fingerprint);
-        if (node is not null && unfinished is null)
+        if (plan.IsRetry && !File.Exists(RetryFile.PathOf(plan.File!)))
         {
-            await node.PrepareAsync(client.Session.Crawls, cancellationToken).ConfigureAwait(false);
+            return File.Exists(plan.File) && !File.Exists(CrawlFiles.ListOf(plan.File))
+                ? await NothingToRetryAsync(plan.File).ConfigureAwait(false)
+                : throw new WetwareOptionsException($"no finished run has left results beside {plan.File}; crawl without --retry");
         }
 
+        using var list = new UrlSpool();
+        await list.FillAsync(_sources.ReadListAsync(parsed, stop.Token)).ConfigureAwait(false);
+        return await CrawlAsync(parsed, plan, list, connector, stop.Token).ConfigureAwait(false);
+    }
+
+    private static async Task<int> NothingToRetryAsync(string file)
+    {
+        await Console.Error.WriteLineAsync($"ww: no URL is listed as missing from {file}").ConfigureAwait(false);
+        return ExitCode.Success;
+    }
+
+    private async Task<int> CrawlAsync(
+        ParseResult parsed,
+        CrawlOutput.Plan plan,
+        UrlSpool list,
+        Connector connector,
+        CancellationToken stop
+    )
+    {
+        // A node continues its crawls as soon as it runs, so all that can refuse the command comes first.
+        var (data, inputs) = (parsed.GetValue(_data), new CrawlInputs(parsed, _incidental, plan.Request, list.Digest));
+        var marker = data is null ? null : new ResumeMarker(data);
+        var unfinished = marker?.FindUnfinished(inputs);
+        using var files = new CrawlFiles(plan);
+        files.Open(inputs);
+        var job = new CrawlJob(plan, files, isResumed: unfinished is not null);
+        job.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
+        if (plan.IsRetry)
+        {
+            RetryFile.Read(plan.File!, inputs, job.TakeEarlier);
+        }
+
+        await using var node = await NeedsNodeAsync(parsed, plan, stop).ConfigureAwait(false)
+            ? await EmbeddedNode
+                .StartAsync(data, unfinished is { } known ? new(known, plan.Request) : null, connector, stop)
+                .ConfigureAwait(false)
+            : null;
+        connector = node?.Connector ?? connector;
+        await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
+        var crawls = client.Session.Crawls;
+        await (marker?.PrepareAsync(crawls, stop) ?? Task.CompletedTask).ConfigureAwait(false);
         var id = unfinished
-            ?? await _sources
-                .StartAsync(parsed, request, client.Session.Crawls, connector.Timeout, cancellationToken)
-                .ConfigureAwait(false);
+            ?? await (
+                plan.IsRetry
+                    ? job.StartRetryAsync(crawls, stop)
+                    : _sources.StartAsync(
+                        parsed,
+                        plan.Request,
+                        list.Read().ToAsyncEnumerable(),
+                        plan.NeedsBodies,
+                        crawls,
+                        connector.Timeout,
+                        stop
+                    )
+            ).ConfigureAwait(false);
         if (parsed.GetValue(_detach))
         {
-            Console.WriteLine(json ? JsonSerializer.Serialize(new { crawl = id }) : $"crawl {id}");
+            Console.WriteLine(parsed.GetValue(_json) ? JsonSerializer.Serialize(new { crawl = id }) : $"crawl {id}");
             return ExitCode.Success;
         }
 
-        node?.Begin(id, fingerprint);
+        marker?.Begin(id, inputs);
         await Console.Error.WriteAsync(unfinished is null ? "" : $"resuming crawl {id}\n").ConfigureAwait(false);
-        var view = new CrawlProgressView(connector, id, parsed.GetValue(_watch) ? CrawlProgressView.HostsShown : 0, json)
+        var watch = new CrawlWatch(connector, client, parsed.GetValue(_watch) ? CrawlProgressView.HostsShown : 0, parsed.GetValue(_json))
         {
             Advice = node?.Advice,
+            Gaps = job.Gaps,
+            Output = files.Output is { IsAtomic: false } ? Console.Error : Console.Out,
         };
-        view.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
-        var job = new CrawlOutput.Job(parsed, connector, client, id, request, view.Gaps);
-        var status = await FollowAsync(view, job, cancellationToken).ConfigureAwait(false);
-        node?.Finish();
-        job.Report.ForEach(target => Console.Write(LinkReport.Format(json ? ResultFormat.Jsonl : ResultFormat.Text, target)));
-        var code = await view.SummarizeAsync(status, cancellationToken).ConfigureAwait(false);
-        return job.Report.Count > 0
-            ? throw new CommandException($"{job.Report.Count} broken {(job.Report.Count == 1 ? "link" : "links")}")
-            : code;
-    }
-
-    /// <summary>Shows the progress while the output is written. If one of them fails, the other stops.</summary>
-    private async Task<CrawlStatus> FollowAsync(CrawlProgressView view, CrawlOutput.Job job, CancellationToken cancellationToken)
-    {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var (following, writing) = (view.FollowAsync(stop.Token), _output.WriteAsync(job, stop.Token));
-        var first = await Task.WhenAny(following, writing).ConfigureAwait(false);
-        await (first.IsCompletedSuccessfully ? Task.CompletedTask : stop.CancelAsync()).ConfigureAwait(false);
-        await Task.WhenAll(following, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first.ConfigureAwait(false);
-        await writing.ConfigureAwait(false);
-        return await following.ConfigureAwait(false);
+        var code = await job.RunAsync(watch, id, stop).ConfigureAwait(false);
+        marker?.Finish();
+        return code;
     }
 
     /// <summary>A node that ends with the command is of use only if the command keeps something.</summary>
-    private async Task<bool> NeedsNodeAsync(ParseResult parsed, CancellationToken cancellationToken) =>
+    private async Task<bool> NeedsNodeAsync(ParseResult parsed, CrawlOutput.Plan plan, CancellationToken cancellationToken) =>
         parsed.GetValue(_data) is not null
         || (
-            _output.IsWanted(parsed)
+            plan.KeepsSomething
             && !Array.Exists(_cluster, option => parsed.GetResult(option) is { Implicit: false })
             && !await EmbeddedNode.FindsNodeAsync(cancellationToken).ConfigureAwait(false)
         );
-
-    /// <summary>Differs between commands that ask for different crawls.</summary>
-    private string FingerprintOf(ParseResult parsed, CrawlRequest request)
-    {
-        var given =
-            from option in parsed.CommandResult.Command.Options.Except(_incidental)
-            let result = parsed.GetResult(option)
-            where result is { Implicit: false }
-            select $"{option.Name}={string.Join('\n', result.Tokens.Select(static token => token.Value))}";
-        var text = string.Join('\0', request.Seeds.Concat(given).Append($"{request.Fetch.Archive} {request.Fetch.Follow}"));
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-    }
 }

@@ -88,7 +88,10 @@ internal static class CrawlFollower
             $"{elapsed.TotalSeconds, 6:0.0} s  {status.Results} results  {status.Waiting} waiting  {status.Leased} in progress  "
                 + $"{rate:0} pages/s  {status.Retries} retries"
         );
-        line += status.State == CrawlState.Paused ? $"\npaused  {status.Reason}" : "";
+        line +=
+            status.State == CrawlState.Paused ? $"\npaused  {status.Reason}"
+            : status is { State: CrawlState.Running, Reason.Length: > 0 } ? $"\n          {Printable.Of(status.Reason)}"
+            : "";
         progress.Show(string.Join('\n', CrawlText.Hosts(status).Prepend(line)));
     }
 }

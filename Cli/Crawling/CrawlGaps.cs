@@ -25,6 +25,8 @@ internal sealed class CrawlGaps
         [PageReport.Explain(FetchProblem.Timeout)] = "--fetch-timeout",
         [PageReport.Explain(FetchProblem.AddressForbidden)] = "--allow-network",
         [PageReport.Explain(FetchProblem.ProxyFailed)] = "--proxy",
+        [PageReport.Explain(FetchProblem.SignIn)] = "--cookie, --cookie-file",
+        [PageReport.Explain(FetchProblem.HostDown)] = "--host-wait",
         ["status 401"] = "--user, --bearer, --cookie",
         ["status 403"] = "--cookie, --header, --user-agent",
         ["status 429"] = "--delay",
@@ -65,7 +67,7 @@ internal sealed class CrawlGaps
 
         Add(status.Results - Math.Min(Results, status.Results), "further results that this summary has not read", "");
         Add(status.OverBudget, "links over the limit of pages", "--pages, --host-pages");
-        Add(status.Fields.Count > 0 && _items == 0 ? status.Pages : 0, "pages, and none has an item", "--each");
+        Add(status.Fields.Count > 0 && _items == 0 ? status.Pages : 0, "pages, and none has an item", "--each, --extract-on");
         foreach (var name in status.Fields.Intersect(_emptyFields ?? [], StringComparer.Ordinal))
         {
             Add(_items, $"items, and none has a value for '{name}'", "--extract, --with");
@@ -95,6 +97,7 @@ internal sealed class CrawlGaps
         Add(item.Skipped.Filtered, "links ruled out by a filter", "--include, --exclude, --scheme");
         Add(item.Skipped.TooDeep, "links beyond the depth", "--depth");
         Add(item.Skipped.NoFollow, "links with rel=nofollow", "--ignore-robots");
+        Add(item.Skipped.SignOut, "sign-out links, which would end the login", "");
         Add(item.Skipped.Invalid, "links that are no valid URLs, or too long", "");
         Add(item.Skipped.Sitemaps, "sitemaps beyond the limits of their number and nesting", "");
     }
@@ -114,7 +117,9 @@ internal sealed class CrawlGaps
             error = error.StartsWith("trap: nearly", StringComparison.Ordinal) ? "trap: nearly the same as another page" : error;
             var option = s_options.GetValueOrDefault(
                 error,
-                item.Error.StartsWith("trap:", StringComparison.Ordinal) ? "--allow-traps" : ""
+                item.Error.StartsWith("trap:", StringComparison.Ordinal)
+                    ? "--allow-traps"
+                    : s_options.GetValueOrDefault(PageReport.Explain(PageReport.ProblemOf(item)), "")
             );
             var hasRoom = _counts.Count < ReasonsMax || _counts.ContainsKey(($"{what}: {error}", option));
             Add(count, $"{what}: {(hasRoom ? error : "other reasons")}", hasRoom ? option : "");

@@ -117,6 +117,19 @@ internal sealed class CrawlOptions
         HelpName = "factor",
     };
 
+    private readonly Option<string?> _hostWait = new("--host-wait")
+    {
+        Description =
+            "The longest wait for a host that is down or sends Retry-After. [default: 5m if it has answered before; 1h for Retry-After]",
+        HelpName = "time",
+    };
+
+    private readonly ListOption _accepted = new("--accept-status")
+    {
+        Description = "Error statuses that are neither retried nor count as broken links or lost pages, such as 403,429 or 5xx.",
+        HelpName = "codes",
+    };
+
     private readonly Option<bool> _byDomain = new("--by-domain")
     {
         Description = "Give all hosts of a registrable domain one pace and one budget, and one request at a time.",
@@ -150,6 +163,7 @@ internal sealed class CrawlOptions
         command.Add(_urls);
         _extract.AddTo(command);
         SharedOptions.RefuseBad(_delay, static text => DelayOf(text));
+        SharedOptions.RefuseBad(_hostWait, static text => WaitOf(text));
         Option[] rules = [_hosts, _subdomains, _ports, _schemes, _include, _exclude, _scores, _languages, _depth, _pages, _hostPages];
         Option[] others =
         [
@@ -159,6 +173,8 @@ internal sealed class CrawlOptions
             _hostRequests,
             _delay,
             _delayFactor,
+            _hostWait,
+            _accepted,
             _byDomain,
             _partitions,
             _roms,
@@ -204,11 +220,21 @@ internal sealed class CrawlOptions
             WorkersPerNode = parsed.GetValue(_workers) ?? usual.WorkersPerNode,
             HostRequestsMax = parsed.GetValue(_hostRequests) ?? Math.Max(usual.HostRequestsMax, parsed.GetValue(_workers) ?? 0),
             Delay = DelayOf(parsed.GetValue(_delay) ?? "0"),
+            HostWait = parsed.GetValue(_hostWait) is { } wait ? WaitOf(wait) : null,
+            AcceptedStatuses =
+            [
+                .. (parsed.GetValue(_accepted) ?? []).SelectMany(StatusesOf).Distinct().Select(static code => (ushort)code),
+            ],
             Rom = roms.FirstOrDefault(),
             ItemFilters = [.. roms.Skip(1)],
             ItemSchema = parsed.GetValue(_schema) is { } path ? ReadSchema(path) : "",
             Extract = _extract.Read(parsed),
         };
+        if (request.Extract is { Pages.Count: > 0, Names.Count: 0 } && roms.Count == 0)
+        {
+            throw new WetwareOptionsException("--extract-on needs --extract, --with or --rom");
+        }
+
         request = _access.Apply(parsed, request, hasList);
         return CrawlRequests.Reject(request) is { } reason ? throw new WetwareOptionsException(reason) : request;
     }
@@ -228,6 +254,25 @@ internal sealed class CrawlOptions
             throw new WetwareOptionsException(failure.Message);
         }
     }
+
+    private static TimeSpan WaitOf(string text)
+    {
+        try
+        {
+            return DurationText.Parse(text, TimeSpan.FromSeconds(1)) is { Ticks: >= 0 } wait
+                ? wait
+                : throw new WetwareOptionsException($"must be a time such as 10m, not '{text}'");
+        }
+        catch (FormatException failure)
+        {
+            throw new WetwareOptionsException(failure.Message);
+        }
+    }
+
+    private static IEnumerable<int> StatusesOf(string text) =>
+        text is [>= '4' and <= '9', 'x' or 'X', 'x' or 'X'] ? Enumerable.Range((text[0] - '0') * 100, 100)
+        : int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var code) && code is >= 400 and <= 999 ? [code]
+        : throw new WetwareOptionsException($"--accept-status must be an error status such as 429 or a class such as 5xx, not '{text}'");
 
     private static string ReadSchema(string path)
     {

@@ -1,166 +1,119 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
-using System.Text;
-using Wetware.Cli.Connections;
 using Wetware.Cli.Export;
-using Wetware.Client;
 using Wetware.Core;
-using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>What <c>ww crawl</c> makes of its own crawl: a file of results, a mirror, or a report of broken links.</summary>
+/// <summary>The options that say what <c>ww crawl</c> makes of its crawl: a file of results, a mirror, or a report of broken links.</summary>
 internal sealed class CrawlOutput
 {
+    private readonly Option<string?> _format = new("--format")
+    {
+        Description = "The format of --out. [default: by its extension; jsonl for standard output]",
+        HelpName = "jsonl|csv|warc",
+    };
+    private readonly CsvOption _csv = new();
+    private readonly Option<bool> _retry = new("--retry")
+    {
+        Description = "Fetch only the URLs that the last run of this command has left without a row, and complete its file.",
+    };
+    private readonly Option<bool> _fragments = new("--check-fragments")
+    {
+        Description = "As --check-links, and also check that each #fragment exists.",
+    };
+
     public Option<string?> OutFile { get; } =
         new("--out")
         {
             Description =
-                "Write the results or items to this .jsonl, .csv, .warc or .warc.gz file. Without a cluster, the command runs its own node.",
+                "Write the results or items to this .jsonl, .csv, .warc or .warc.gz file; - for standard output. Without a cluster, the command runs its own node.",
             HelpName = "file",
         };
 
     public Option<string?> MirrorFolder { get; } =
-        new("--mirror") { Description = "Save the pages and their assets as files in this folder.", HelpName = "folder" };
+        new("--mirror")
+        {
+            Description = "Save the pages and their assets in this folder, with links that work from disk.",
+            HelpName = "folder",
+        };
 
-    public Option<bool> CheckLinks { get; } =
+    private Option<bool> CheckLinks { get; } =
         new("--check-links")
         {
             Description =
                 "Check all links and assets, also those to other sites. Report the broken ones, and exit with 1 if there are any.",
         };
 
-    public Option[] Options => [OutFile, MirrorFolder, CheckLinks];
+    public Option[] Checks => [CheckLinks, _fragments];
 
-    public bool IsWanted(ParseResult parsed) =>
-        (parsed.GetValue(OutFile) ?? parsed.GetValue(MirrorFolder)) is not null || parsed.GetValue(CheckLinks);
+    public Option[] Options => [OutFile, _format, _csv, _retry, MirrorFolder, .. Checks];
 
-    /// <summary>Adds what the output needs to a request. It fails before anything is fetched if the output cannot be written.</summary>
+    /// <summary>Reads the options, and adds what the output needs to a request.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="request">The request.</param>
     /// <param name="hasFollow">Whether the user has chosen the kinds of links.</param>
-    public CrawlRequest Prepare(ParseResult parsed, CrawlRequest request, bool hasFollow)
+    /// <exception cref="WetwareOptionsException">The options do not fit together.</exception>
+    public Plan Read(ParseResult parsed, CrawlRequest request, bool hasFollow)
     {
-        var (path, mirror, checks) = (parsed.GetValue(OutFile), parsed.GetValue(MirrorFolder), parsed.GetValue(CheckLinks));
-        var isWarc = path is not null && FileSink.FormatOf(path) == ResultFormat.Warc;
-        if ((checks && (isWarc || request.Extract.Names.Count > 0)) || (isWarc && request.Extract.Names.Count > 0))
-        {
-            throw new WetwareOptionsException(
-                checks
-                    ? "--check-links writes only its report, to standard output or a .csv or .jsonl file"
-                    : "a WARC file has no place for extracted fields; write a .csv or .jsonl file"
-            );
-        }
-
-        FileSink.RequireWritable(path);
-        _ = mirror is null
-            ? null
-            : Directory.CreateDirectory(mirror is "" ? throw new WetwareOptionsException("--mirror is empty") : mirror);
+        var (path, mirror, format) = (parsed.GetValue(OutFile), parsed.GetValue(MirrorFolder), FormatOf(parsed));
+        path = path == "/dev/stdout" ? OutputFile.StandardOutput : path;
+        var checks = parsed.GetValue(CheckLinks) || parsed.GetValue(_fragments);
+        var (isWarc, hasFields) = (format == ResultFormat.Warc, request.Extract.Names.Count > 0);
         var follow = request.Fetch.Follow | (mirror is not null && !hasFollow ? LinkKinds.Assets : LinkKinds.None);
-        return request with
+        request = request with
         {
             CheckLinks = checks,
+            CheckFragments = parsed.GetValue(_fragments),
             Fetch = request.Fetch with { Follow = follow, Archive = request.Fetch.Archive || isWarc || mirror is not null },
         };
+        var plan = new Plan(request, path, format, _csv.Read(parsed, format), mirror, parsed.GetValue(_retry));
+        var conflict =
+            checks && (isWarc || hasFields) ? "--check-links writes only its report, to standard output or a .csv or .jsonl file"
+            : isWarc && hasFields ? "a WARC file has no place for extracted fields; write a .csv or .jsonl file"
+            : isWarc && path == OutputFile.StandardOutput && !Console.IsOutputRedirected ? "warc is binary; redirect it to a file"
+            : mirror is "" ? "--mirror is empty"
+            : plan is { IsRetry: true, CanRetry: false }
+                ? "--retry completes the .csv or .jsonl file of --out; for an archive, a mirror or a link check, repeat the command"
+            : null;
+        return conflict is null ? plan : throw new WetwareOptionsException(conflict);
     }
 
-    /// <summary>Writes the output while a crawl runs, from its first result on.</summary>
-    public async Task WriteAsync(Job job, CancellationToken stop)
-    {
-        var (path, mirror) = (job.Parsed.GetValue(OutFile), job.Parsed.GetValue(MirrorFolder));
-        using var sink = path is null ? null : new FileSink(path);
-        if (job.Request.CheckLinks)
+    private ResultFormat FormatOf(ParseResult parsed) =>
+        (parsed.GetValue(OutFile), parsed.GetValue(_format)?.ToLowerInvariant()) switch
         {
-            await ReportAsync(job, sink, stop).ConfigureAwait(false);
-        }
-        else if (sink is { Format: ResultFormat.Warc })
-        {
-            sink.Write(Warc.Info($"crawl-{job.Id}", Path.GetFileName(path), TimeProvider.System.GetUtcNow()));
-            await ReadAsync<ArchivedResponse>(job, crawls => crawls.ArchiveAsync, (_, one) => sink.Write(one.Records), sink.Flush, stop)
-                .ConfigureAwait(false);
-        }
-        else if (sink is not null)
-        {
-            var lines = new ResultWriter(sink.Format, job.Request.Extract.Names, job.Request.Extract.Names.Count > 0);
-            sink.Write(Encoding.UTF8.GetBytes(lines.Header));
-            await ReadAsync<PageItem>(job, crawls => crawls.ResultsAsync, Take, sink.Flush, stop).ConfigureAwait(false);
-
-            void Take(ulong offset, PageItem item)
+            (null, null) => ResultFormat.Text,
+            (null or "", not null) => throw new WetwareOptionsException("--format needs --out"),
+            (_, "jsonl") => ResultFormat.Jsonl,
+            (_, "csv") => ResultFormat.Csv,
+            (_, "warc") => ResultFormat.Warc,
+            (_, { } other) => throw new WetwareOptionsException($"--format must be jsonl, csv or warc, not '{other}'"),
+            (OutputFile.StandardOutput, _) => parsed.GetValue(_csv) is null ? ResultFormat.Jsonl : ResultFormat.Csv,
+            ({ } path, _) => Path.GetFileName(path).ToLowerInvariant().Split('.') switch
             {
-                job.Gaps.Take(item);
-                sink.Write(Encoding.UTF8.GetBytes(lines.Of(offset, item)));
-            }
-        }
+                [_, .., "jsonl" or "ndjson"] => ResultFormat.Jsonl,
+                [_, .., "csv"] => ResultFormat.Csv,
+                [_, .., "warc"] or [_, .., "warc", "gz"] => ResultFormat.Warc,
+                _ => throw new WetwareOptionsException($"--out must end with .jsonl, .csv, .warc or .warc.gz, not '{path}'"),
+            },
+        };
 
-        sink?.Flush();
-        if (mirror is not null)
-        {
-            var files = new Mirror(mirror);
-            await ReadAsync<ArchivedResponse>(
-                    job,
-                    crawls => (id, from, token) => SaveAsync(crawls.ArchiveAsync(id, from, token), files, token),
-                    static (_, _) => { },
-                    static () => { },
-                    stop
-                )
-                .ConfigureAwait(false);
-            job.Gaps.Add(files.Incomplete, "files are not in the mirror, because they are cut or cannot be decoded", "--max-body");
-        }
-    }
-
-    private static async IAsyncEnumerable<(ulong, ArchivedResponse)> SaveAsync(
-        IAsyncEnumerable<(ulong, ArchivedResponse Response)> archive,
-        Mirror files,
-        [EnumeratorCancellation] CancellationToken stop
-    )
+    /// <summary>A crawl with its outputs.</summary>
+    internal sealed record Plan(CrawlRequest Request, string? File, ResultFormat Format, CsvMode Csv, string? Mirror, bool IsRetry)
     {
-        await foreach (var one in archive.WithCancellation(stop).ConfigureAwait(false))
-        {
-            await files.WriteAsync(one.Response, stop).ConfigureAwait(false);
-            yield return one;
-        }
-    }
+        public bool KeepsSomething => (File ?? Mirror) is not null || Request.CheckLinks;
 
-    private static async Task ReportAsync(Job job, FileSink? sink, CancellationToken stop)
-    {
-        var report = new LinkReport(job.Request.Fetch.Normalize);
-        await ReadAsync<PageItem>(job, crawls => crawls.ResultsAsync, Take, static () => { }, stop).ConfigureAwait(false);
-        await ReadAsync<PageItem>(job, crawls => crawls.ResultsAsync, (_, item) => report.TakeLinks(item), null, stop)
-            .ConfigureAwait(false);
-        sink?.Write(Encoding.UTF8.GetBytes(sink.Format == ResultFormat.Csv ? LinkReport.CsvHeader : ""));
-        foreach (var target in report.Targets)
-        {
-            sink?.Write(Encoding.UTF8.GetBytes(LinkReport.Format(sink.Format, target)));
-            job.Report.Add(target);
-        }
+        /// <summary>Whether the results alone give the whole output.</summary>
+        public bool CanRetry =>
+            this
+                is {
+                    File: not (null or OutputFile.StandardOutput),
+                    Format: not ResultFormat.Warc,
+                    Mirror: null,
+                    Request.CheckLinks: false,
+                };
 
-        void Take(ulong _, PageItem item)
-        {
-            job.Gaps.Take(item);
-            report.TakeOutcome(item);
-        }
-    }
-
-    private static Task ReadAsync<T>(
-        Job job,
-        Func<CrawlClient, ResultsFollower.Source<T>> source,
-        Action<ulong, T> take,
-        Action? idle,
-        CancellationToken stop
-    ) => new ResultsFollower(job.Connector, job.Id, 0) { Idle = idle }.RunAsync(job.Client, source, take, stop);
-
-    /// <summary>A crawl that has begun.</summary>
-    internal sealed record Job(
-        ParseResult Parsed,
-        Connector Connector,
-        WetwareClient Client,
-        ulong Id,
-        CrawlRequest Request,
-        CrawlGaps Gaps
-    )
-    {
-        /// <summary>The broken links, which are printed when the progress has left the terminal.</summary>
-        public List<LinkReport.Target> Report { get; } = [];
+        /// <summary>Whether a page that is only known to be unchanged would be missing from the output.</summary>
+        public bool NeedsBodies => Mirror is not null || (File is not null && (Request.Extract.Names.Count > 0 || !Request.Rom.IsEmpty));
     }
 }

@@ -14,7 +14,10 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
     /// <summary>What becomes of the crawl if the command is interrupted; null if it continues.</summary>
     public string? Advice { get; init; }
 
-    public CrawlGaps Gaps { get; } = new();
+    public CrawlGaps Gaps { get; init; } = new();
+
+    /// <summary>Where the summary goes.</summary>
+    public TextWriter Output { get; init; } = Console.Out;
 
     public async Task<CrawlStatus> FollowAsync(CancellationToken cancellationToken)
     {
@@ -55,16 +58,18 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
             );
         }
 
-        Console.WriteLine(
-            json
-                ? CrawlText.Json(status, Gaps)
-                : string.Join('\n', CrawlText.Hosts(status).Concat(Gaps.Lines).Append(CrawlText.Summary(status)))
-        );
-        return status.State switch
+        await Output
+            .WriteLineAsync(
+                json
+                    ? CrawlText.Json(status, Gaps)
+                    : string.Join('\n', CrawlText.Hosts(status).Concat(Gaps.Lines).Append(CrawlText.Summary(status)))
+            )
+            .ConfigureAwait(false);
+        if (status.State == CrawlState.Failed)
         {
-            CrawlState.Done => ExitCode.Success,
-            CrawlState.Failed => throw new CommandException($"crawl {id} failed: {Printable.Of(status.Reason)}"),
-            _ => ExitCode.Failure,
-        };
+            await Console.Error.WriteLineAsync($"ww: crawl {id} failed: {Printable.Of(status.Reason)}").ConfigureAwait(false);
+        }
+
+        return status.State == CrawlState.Done ? ExitCode.Success : ExitCode.Failure;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -50,10 +51,36 @@ internal sealed class CrawlSources
         }
     }
 
-    /// <summary>Starts the crawl, and returns its number.</summary>
+    /// <summary>The URLs of the list; none if there is no list.</summary>
+    public async IAsyncEnumerable<CrawlSeed> ReadListAsync(ParseResult parsed, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (parsed.GetValue(_list) is not { } path)
+        {
+            yield break;
+        }
+
+        await using var input = StandardInput.Open(path);
+        var list = new UrlList(path is "-" ? "the input" : path, static line => Console.Error.WriteLine($"ww: {line}"))
+        {
+            Column = parsed.GetValue(_column),
+            SkipsBadLines = parsed.GetValue(_skip),
+        };
+        await foreach (var seed in list.ReadAsync(input, cancellationToken).ConfigureAwait(false))
+        {
+            yield return seed;
+        }
+
+        LinesSkipped = list.Skipped;
+    }
+
+    /// <summary>
+    /// Starts the crawl, and returns its number. If the output needs the body of each page, a recrawl also fetches the unchanged ones.
+    /// </summary>
     public async Task<ulong> StartAsync(
         ParseResult parsed,
         CrawlRequest request,
+        IAsyncEnumerable<CrawlSeed> listed,
+        bool needsBodies,
         CrawlClient crawls,
         TimeSpan timeout,
         CancellationToken cancellationToken
@@ -66,17 +93,7 @@ internal sealed class CrawlSources
                 .ConfigureAwait(false);
         }
 
-        var path = parsed.GetValue(_list);
-        await using var input = path is null ? Stream.Null : StandardInput.Open(path);
-        var list = new UrlList(path is "-" or null ? "the input" : path, static line => Console.Error.WriteLine($"ww: {line}"))
-        {
-            Column = parsed.GetValue(_column),
-            SkipsBadLines = parsed.GetValue(_skip),
-        };
-        var seeds = request
-            .Seeds.Select(static url => new CrawlSeed(url))
-            .ToAsyncEnumerable()
-            .Concat(list.ReadAsync(input, cancellationToken));
+        var seeds = request.Seeds.Select(static url => new CrawlSeed(url)).ToAsyncEnumerable().Concat(listed);
         if (parsed.GetValue(Recrawl) is { } earlier)
         {
             // An unchanged page yields no links, so all of them must be among the earlier results.
@@ -100,11 +117,10 @@ internal sealed class CrawlSources
                         ? result.Item.ToSeed()
                         : throw new CommandException("a link check has the URLs of other sites, so it cannot be recrawled")
                 )
+                .Select(seed => needsBodies ? seed with { Validators = "" } : seed)
                 .Concat(seeds);
         }
 
-        var id = await crawls.StartWithAsync(request with { Seeds = [] }, seeds, cancellationToken).ConfigureAwait(false);
-        LinesSkipped = list.Skipped;
-        return id;
+        return await crawls.StartWithAsync(request with { Seeds = [] }, seeds, cancellationToken).ConfigureAwait(false);
     }
 }

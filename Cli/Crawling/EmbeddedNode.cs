@@ -2,9 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Wetware.Cli.Connections;
 using Wetware.Client;
-using Wetware.Core;
-using Wetware.Core.Files;
 using Wetware.Host;
+using Wetware.Host.Services.Crawling;
 using Wetware.Wasmtime;
 
 namespace Wetware.Cli.Crawling;
@@ -18,9 +17,6 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     /// <summary>Bytes of a socket's path that all systems accept.</summary>
     private const int SocketPathMax = 100;
 
-    /// <summary>Takes the place of the fingerprint until a crawl has its number. The number is then that of the crawl before it.</summary>
-    private const string Starting = "starting";
-
     private readonly List<DirectoryInfo> _temporary = [Directory.CreateTempSubdirectory("ww-crawl-")];
     private readonly string? _data;
     private WetwareNode? _node;
@@ -32,9 +28,6 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     /// <summary>What to tell a user who interrupts the crawl.</summary>
     public string Advice =>
         _data is null ? "the crawl has stopped; with --data, a crawl can resume" : "the crawl has stopped; the same command resumes it";
-
-    /// <summary>The file with the number and the options of a crawl whose output is not complete; null without a data folder.</summary>
-    private string? Marker => _data is null ? null : Path.Combine(_data, "unfinished-crawl");
 
     /// <summary>Whether something listens at the default address.</summary>
     public static async Task<bool> FindsNodeAsync(CancellationToken cancellationToken)
@@ -52,16 +45,23 @@ internal sealed class EmbeddedNode : IAsyncDisposable
         }
     }
 
-    public static async Task<EmbeddedNode> StartAsync(string? data, Connector asked, CancellationToken cancellationToken)
+    public static async Task<EmbeddedNode> StartAsync(
+        string? data,
+        CrawlRenewal? renewal,
+        Connector asked,
+        CancellationToken cancellationToken
+    )
     {
         RootCertificates.Keep();
         var self = new EmbeddedNode(data);
+        AppDomain.CurrentDomain.ProcessExit += self.DeleteFolders;
         try
         {
             var address = "/unix" + self.SocketPath();
             var options = WetwareOptions.Default with
             {
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
+                CrawlRenewal = renewal,
                 Listen = [address],
                 // The address is new, so no member of an older cluster can find it.
                 FoundAfter = TimeSpan.Zero,
@@ -93,54 +93,6 @@ internal sealed class EmbeddedNode : IAsyncDisposable
         }
     }
 
-    /// <summary>The crawl that an earlier run has left unfinished; null if there is none.</summary>
-    /// <exception cref="WetwareOptionsException">It has other options.</exception>
-    public ulong? FindUnfinished(string fingerprint) =>
-        ReadMarker() is not { Fingerprint: not Starting } known ? null
-        : known.Fingerprint == fingerprint ? known.Id
-        : throw new WetwareOptionsException(
-            $"{_data} has an unfinished crawl with other options; repeat its command, or use another folder"
-        );
-
-    /// <summary>
-    /// Notes that a crawl is about to start. If the last run was interrupted at that point, its crawl is cancelled: nobody would read its
-    /// results, and the site would be fetched twice.
-    /// </summary>
-    public async Task PrepareAsync(CrawlClient crawls, CancellationToken cancellationToken)
-    {
-        if (Marker is null)
-        {
-            return;
-        }
-
-        var all = await crawls.ListAsync(cancellationToken).ConfigureAwait(false);
-        if (
-            ReadMarker() is (var before, Starting)
-            && all.Where(one => one.Id > before).MinBy(static one => one.Id) is { HasEnded: false } orphan
-        )
-        {
-            await crawls.CancelAsync(orphan.Id, cancellationToken).ConfigureAwait(false);
-        }
-
-        Begin(all.Select(static one => one.Id).DefaultIfEmpty().Max(), Starting);
-    }
-
-    public void Begin(ulong id, string fingerprint)
-    {
-        if (Marker is { } path)
-        {
-            AtomicFile.Write(path, file => file.Write(System.Text.Encoding.ASCII.GetBytes($"{id} {fingerprint}")), isPrivate: true);
-        }
-    }
-
-    public void Finish()
-    {
-        if (Marker is { } path)
-        {
-            File.Delete(path);
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         try
@@ -152,14 +104,16 @@ internal sealed class EmbeddedNode : IAsyncDisposable
         }
         finally
         {
-            _temporary.ForEach(static folder => folder.Delete(recursive: true));
+            DeleteFolders(this, EventArgs.Empty);
         }
     }
 
-    private (ulong Id, string Fingerprint)? ReadMarker() =>
-        !File.Exists(Marker) ? null
-        : TextFile.Read(Marker, 1 << 10).Split(' ') is [var number, var known] && ulong.TryParse(number, null, out var id) ? (id, known)
-        : (0UL, "");
+    /// <summary>Also runs if a signal ends a command that is stuck, because the folder holds the login.</summary>
+    private void DeleteFolders(object? sender, EventArgs _)
+    {
+        AppDomain.CurrentDomain.ProcessExit -= DeleteFolders;
+        _temporary.ForEach(static folder => folder.Delete(recursive: true));
+    }
 
     private string SocketPath()
     {

@@ -20,6 +20,12 @@ internal sealed class ExtractFlags
         Description = "Make an item of each element that matches, instead of one a page.",
         HelpName = "selector",
     };
+    private readonly Option<string[]> _pages = new("--extract-on")
+    {
+        Description =
+            "Make items only of the pages that match one of these, such as '/product/'. The links of the others are still followed.",
+        HelpName = "pattern",
+    };
     private readonly ListOption _parts = new("--with")
     {
         Description = "Further fields: text or markdown (the main content), jsonld, opengraph, meta.",
@@ -27,7 +33,7 @@ internal sealed class ExtractFlags
     };
     private readonly Option<bool> _utf8 = new("--utf8-body") { Description = "Give the program of --rom each text in UTF-8." };
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_fields, _each, _parts, _utf8], command.Options.Add);
+    public void AddTo(Command command) => Array.ForEach<Option>([_fields, _each, _pages, _parts, _utf8], command.Options.Add);
 
     /// <exception cref="WetwareOptionsException">An option is invalid.</exception>
     public ExtractSettings Read(ParseResult parsed)
@@ -37,6 +43,7 @@ internal sealed class ExtractFlags
             Fields = [.. (parsed.GetValue(_fields) ?? []).Select(FieldOf)],
             Each = parsed.GetValue(_each) ?? "",
             Parts = (parsed.GetValue(_parts) ?? []).Aggregate(PageParts.None, static (all, name) => all | PartOf(name)),
+            Pages = parsed.GetValue(_pages) ?? [],
             Utf8Body = parsed.GetValue(_utf8),
         };
         return parsed.GetValue(_each) is { } each && (each.Length == 0 || settings.Names.Count == 0)

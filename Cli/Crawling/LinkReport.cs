@@ -9,15 +9,21 @@ namespace Wetware.Cli.Crawling;
 /// <summary>
 /// The broken targets of a link check with their referrers. It takes the results twice, so that it keeps only the links that are broken.
 /// </summary>
-internal sealed class LinkReport(UrlNormalization normalization)
+internal sealed class LinkReport(CrawlRequest request)
 {
-    public const string CsvHeader = "url,status,reason,referrer\r\n";
-
     /// <summary>Stands for all links that are no URLs. A result has only their number.</summary>
     private const string Invalid = "(invalid)";
 
     /// <summary>The URLs that have failed, or that leave their result to another one.</summary>
     private readonly Dictionary<string, PageItem> _suspects = new(StringComparer.Ordinal);
+
+    private readonly Dictionary<string, HashSet<string>> _anchors = new(StringComparer.Ordinal);
+    private readonly Redirects _redirects = new(request.Fetch.Normalize);
+
+    public static string[] Columns => ["url", "status", "reason", "referrer"];
+
+    /// <summary>Links whose fragments could not be checked. Valid after both passes.</summary>
+    public ulong Unchecked { get; private set; }
 
     private Dictionary<string, Target> Broken => field ??= Resolve();
 
@@ -27,6 +33,12 @@ internal sealed class LinkReport(UrlNormalization normalization)
     /// <summary>The first pass. A site needs no robots.txt.</summary>
     public void TakeOutcome(PageItem item)
     {
+        _redirects.Take(item);
+        if (item.Anchors is { } anchors)
+        {
+            _anchors[KeyOf(item.FinalUrl)] = new(anchors, StringComparer.Ordinal);
+        }
+
         if ((IsBroken(item) || IsRedirect(item)) && !(item.Depth == 0 && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal)))
         {
             _suspects[KeyOf(item.Url)] = item;
@@ -42,30 +54,52 @@ internal sealed class LinkReport(UrlNormalization normalization)
             Broken[Invalid].Referrers.Add(item.FinalUrl);
         }
 
+        foreach (var url in item.FragmentTargets)
+        {
+            if (url.Split('#', 2) is not [var page, var fragment] || !_anchors.TryGetValue(_redirects.EndOf(page), out var anchors))
+            {
+                Unchecked++;
+            }
+            else if (!Has(anchors, fragment))
+            {
+                Broken.TryAdd(url, new(url, 200, "the page has no such fragment", new(StringComparer.Ordinal)));
+                Broken[url].Referrers.Add(item.FinalUrl);
+            }
+        }
+
         foreach (var url in item.Targets)
         {
             Broken.GetValueOrDefault(KeyOf(url))?.Referrers.Add(item.FinalUrl);
         }
     }
 
-    public static string Format(ResultFormat format, Target target) =>
+    public static string Format(ResultFormat format, CsvMode csv, Target target) =>
         format switch
         {
             ResultFormat.Jsonl => JsonSerializer.Serialize(target, JsonSerializerOptions.Web) + "\n",
             ResultFormat.Csv => string.Concat(
-                target.Referrers.DefaultIfEmpty("").Select(from => CsvText.Row([target.Url, $"{target.Status}", target.Reason, from]))
+                target.Referrers.DefaultIfEmpty("").Select(from => CsvText.Row([target.Url, $"{target.Status}", target.Reason, from], csv))
             ),
             _ =>
                 $"{target.Url}  {Printable.Of(target.Reason)}\n{string.Concat(target.Referrers.Select(static from => $"    on {from}\n"))}",
         };
 
-    private static bool IsBroken(PageItem item) =>
-        item.Outcome == PageOutcome.Failed || item.Error == PageReport.Explain(FetchProblem.RedirectsTooMany);
+    private bool IsBroken(PageItem item) =>
+        (item.Outcome == PageOutcome.Failed && !request.AcceptedStatuses.Contains((ushort)item.Status))
+        || item.Error == PageReport.Explain(FetchProblem.RedirectsTooMany);
 
     private static bool IsRedirect(PageItem item) => item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
 
-    private string KeyOf(string url) =>
-        normalization != UrlNormalization.None && CanonicalUrl.TryParse(url, out var parsed) ? parsed.Key(normalization) : url;
+    /// <summary>Browsers know "top" and text directives by themselves, scripts read routes, and GitHub adds a prefix to ids.</summary>
+    private static bool Has(HashSet<string> anchors, string fragment) =>
+        fragment.Split(":~:")[0] is var name
+        && (
+            name is [] or ['/' or '!', ..]
+            || name.Equals("top", StringComparison.OrdinalIgnoreCase)
+            || anchors.Overlaps([name, Uri.UnescapeDataString(name), "user-content-" + Uri.UnescapeDataString(name)])
+        );
+
+    private string KeyOf(string url) => _redirects.KeyOf(url);
 
     private Dictionary<string, Target> Resolve()
     {

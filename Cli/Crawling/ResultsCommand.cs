@@ -45,6 +45,7 @@ internal sealed class ResultsCommand
         Description = "Print the extracted items instead of a line for each URL. CSV does so for every crawl with fields.",
     };
     private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly CsvOption _csv = new();
     private readonly ResultFilter _filter = new();
 
     public static Command Create()
@@ -67,7 +68,7 @@ internal sealed class ResultsCommand
         return command;
     }
 
-    private Option[] ExportOptions => [_format, _output, _rotate, _follow, _items, .. _filter.Options];
+    private Option[] ExportOptions => [_format, _csv, _output, _rotate, _follow, _items, .. _filter.Options];
 
     private async Task ListAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
@@ -99,6 +100,7 @@ internal sealed class ResultsCommand
     private async Task ExportAsync(ulong id, ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
         var (format, fileBytes, matches, folder) = (FormatOf(parsed), FileBytesOf(parsed), _filter.Read(parsed), parsed.GetValue(_output));
+        var csv = _csv.Read(parsed, format);
         await using var client = await connector.ConnectAsync(cancellationToken);
         var status = await RequestTimeout.WithinAsync(
             connector.Timeout,
@@ -108,13 +110,16 @@ internal sealed class ResultsCommand
         var isItems = parsed.GetResult(_items) is { Implicit: false }
             ? parsed.GetValue(_items)
             : format == ResultFormat.Csv && status.Fields.Count > 0;
-        var lines = new ResultWriter(format, status.Fields, isItems);
+        var lines = new ResultWriter(format, csv, status.Fields, isItems);
         using IResultSink sink = folder is null
             ? new StreamSink(Header(null))
             : new FolderSink(
                 Path.Combine(folder, $"crawl-{id}"),
                 format,
-                string.Concat(status.Seeds.Take(1)) + _filter.Describe(parsed) + (isItems ? " --items" : ""),
+                string.Concat(status.Seeds.Take(1))
+                    + _filter.Describe(parsed)
+                    + (isItems ? " --items" : "")
+                    + (csv == CsvMode.Safe ? "" : $" --csv {csv}"),
                 fileBytes,
                 Header,
                 client.Incarnation
@@ -182,6 +187,7 @@ internal sealed class ResultsCommand
     private ResultFormat FormatOf(ParseResult parsed) =>
         parsed.GetValue(_format)?.ToLowerInvariant() switch
         {
+            null when parsed.GetValue(_csv) is not null && !parsed.GetValue(_json) => ResultFormat.Csv,
             null => parsed.GetValue(_json) || parsed.GetValue(_items) || parsed.GetValue(_output) is not null
                 ? ResultFormat.Jsonl
                 : ResultFormat.Text,

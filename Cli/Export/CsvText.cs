@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Wetware.Cli.Export;
 
-/// <summary>Writes CSV (RFC 4180) in which a site's text stays text, in a spreadsheet and in a terminal.</summary>
+/// <summary>Writes CSV (RFC 4180). Unless it is raw, a site's text stays text, in a spreadsheet and in a terminal.</summary>
 internal static class CsvText
 {
     /// <summary>
@@ -11,9 +11,17 @@ internal static class CsvText
     /// </summary>
     private const string Breaks = ";\t\r\n";
 
-    public static string Row(IEnumerable<string> cells) => string.Join(',', cells.Select(Cell)) + "\r\n";
+    public static string Header(IEnumerable<string> names, CsvMode mode) => (mode == CsvMode.Excel ? "\uFEFF" : "") + Row(names, mode);
 
-    private static string Cell(string text)
+    /// <summary>Readers skip an empty line, so a single empty cell has quotes.</summary>
+    public static string Row(IEnumerable<string> cells, CsvMode mode = CsvMode.Safe) =>
+        (string.Join(',', cells.Select(text => Quote(mode == CsvMode.Raw ? text : Guard(text)))) is { Length: > 0 } line ? line : "\"\"")
+        + "\r\n";
+
+    private static string Quote(string text) =>
+        text.AsSpan().ContainsAny(",\"" + Breaks) ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+
+    private static string Guard(string text)
     {
         var safe = new StringBuilder(text.Length);
         for (var at = 0; at < text.Length; at++)
@@ -30,7 +38,7 @@ internal static class CsvText
                     : safe.Append(one);
         }
 
-        return text.AsSpan().ContainsAny(",\"" + Breaks) ? $"\"{safe.Replace("\"", "\"\"")}\"" : safe.ToString();
+        return safe.ToString();
     }
 
     private static bool IsFormula(ReadOnlySpan<char> rest, bool isStart) =>

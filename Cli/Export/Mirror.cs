@@ -1,32 +1,54 @@
-using System.Security.Cryptography;
 using System.Text;
-using Wetware.Core.Files;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
+using Wetware.Crawler.Pages;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// Saves the responses of a crawl as files: FOLDER/HOST/PATH. A site chooses the names, so none leaves the folder, hides, names a device or
-/// takes the place of another, also on a disk that ignores case.
+/// Saves the responses of a crawl as files that a browser can open from disk. It takes all results first, so that each link can be pointed
+/// at the file of its target.
 /// </summary>
-internal sealed class Mirror(string folder)
+internal sealed class Mirror(string folder, UrlNormalization normalization)
 {
-    /// <summary>Bytes of a name before its hash, and of the folders above a file. Common file systems allow 255 and 1,024.</summary>
-    private const int NameBytesMax = 150;
-    private const int FoldersBytesMax = 500;
-    private const int ExtensionCharactersMax = 8;
-
-    /// <summary>For each path so far, the hash of the file's URL; empty for a folder.</summary>
-    private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, (CanonicalUrl Url, string Type, string Charset)> _files = new(StringComparer.Ordinal);
+    private readonly Redirects _redirects = new(normalization);
 
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
+    /// <summary>The names do not depend on the order of the crawl, so a later mirror replaces the same files.</summary>
+    private Dictionary<string, string> Paths
+    {
+        get
+        {
+            if (field is null)
+            {
+                var names = new MirrorNames();
+                field = _files
+                    .OrderBy(static one => one.Key, StringComparer.Ordinal)
+                    .ToDictionary(static one => one.Key, one => names.NameOf(one.Value.Url, one.Value.Type), StringComparer.Ordinal);
+            }
+
+            return field;
+        }
+    }
+
+    public void Take(PageItem item)
+    {
+        _redirects.Take(item);
+        Incomplete += item.IsBodyCut ? 1u : 0;
+        if (item is { Outcome: PageOutcome.Page, NoArchive: false, IsBodyCut: false } && CanonicalUrl.TryParse(item.FinalUrl, out var url))
+        {
+            _files[_redirects.KeyOf(url.Text)] = (url, item.ContentType, item.Charset);
+        }
+    }
+
     public async Task WriteAsync(ArchivedResponse response, CancellationToken cancellationToken)
     {
-        if (response.Status is < 200 or >= 300 || !CanonicalUrl.TryParse(response.Url, out var url))
+        var key = _redirects.KeyOf(response.Url);
+        if (response.Status is < 200 or >= 300 || !_files.ContainsKey(key))
         {
             return;
         }
@@ -37,57 +59,40 @@ internal sealed class Mirror(string folder)
             return;
         }
 
-        var path = Path.Combine(folder, NameOf(url, ContentType.IsHtml(response.MediaType)));
+        var path = Path.Combine(folder, Paths[key]);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
 
-        // A link in the place of the file must not lead the bytes elsewhere.
-        File.Delete(path);
-        await File.WriteAllBytesAsync(path, body, cancellationToken).ConfigureAwait(false);
+        // A rename also replaces a link, which must not lead the bytes elsewhere. No name of the site starts with a dot.
+        var temporary = OutputFile.Hidden(path, "new");
+        File.Delete(temporary);
+        await File.WriteAllBytesAsync(temporary, Rewrite(key, body), CancellationToken.None).ConfigureAwait(false);
+        File.Move(temporary, path, overwrite: true);
     }
 
-    /// <summary>The path below the folder, with slashes. A hash of the URL tells names apart that would be equal.</summary>
-    public string NameOf(CanonicalUrl url, bool isHtml)
+    private static string Relative(string from, string to)
     {
-        var segments = url.Path.ToString().Split('/')[1..].Select(Uri.UnescapeDataString).ToList();
-        var name = segments[^1];
-        segments.RemoveAt(segments.Count - 1);
-        var path = Safe(url.Authority);
-        foreach (var segment in segments.Where(static one => one.Length > 0).Select(Safe))
-        {
-            if (Encoding.UTF8.GetByteCount(path) < FoldersBytesMax)
-            {
-                path = _owners.GetValueOrDefault($"{path}/{segment}", "") == "" ? $"{path}/{segment}" : $"{path}/{segment}@folder";
-                _owners[path] = "";
-            }
-        }
-
-        name = name.Length == 0 ? "index" : name;
-        var extension =
-            Path.GetExtension(name) is { Length: > 1 and <= ExtensionCharactersMax } end && end[1..].All(char.IsAsciiLetterOrDigit)
-                ? end
-                : "";
-        var isPage = isHtml && extension.ToLowerInvariant() is not (".html" or ".htm" or ".xhtml");
-        var stem = $"{path}/{Safe(isPage ? name : name[..^extension.Length])}";
-        extension = isPage ? ".html" : extension;
-        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(url.Text)), 0, 8);
-        var isFree = url.PathAndQuery.Length == url.Path.Length && _owners.GetValueOrDefault(stem + extension, hash) == hash;
-        path = isFree ? stem + extension : $"{stem}@{hash}{extension}";
-        _owners[path] = hash;
-        return path;
+        var (here, there) = (from.Split('/')[..^1], to.Split('/'));
+        var common = here.Zip(there).TakeWhile(static pair => pair.First == pair.Second).Count();
+        return string.Join('/', Enumerable.Repeat("..", here.Length - common).Concat(there[common..].Select(Uri.EscapeDataString)));
     }
 
-    /// <summary>A name of letters, digits and harmless signs. It never has an at sign, which marks what this class adds.</summary>
-    private static string Safe(string name)
+    private ReadOnlyMemory<byte> Rewrite(string key, ReadOnlyMemory<byte> body)
     {
-        var (safe, bytes) = (new StringBuilder(), 0);
-        foreach (var rune in name.EnumerateRunes().TakeWhile(rune => (bytes += rune.Utf8SequenceLength) <= NameBytesMax))
+        var (url, type, charset) = _files[key];
+        if (!ContentType.IsHtml(type) && type is not ("text/css" or "image/svg+xml"))
         {
-            var isInner = safe.Length > 0 && rune.Value is '.' or '-' or ' ' or '+' or ',' or '(' or ')' or '=';
-            safe.Append(Rune.IsLetterOrDigit(rune) || isInner ? rune.ToString() : "_");
+            return body;
         }
 
-        name = safe.ToString();
-        name = name is [] or [.., '.' or ' '] ? name + "_" : name;
-        return WindowsNames.IsDevice(name) ? "_" + name : name;
+        var encoding = Charset.Detect(body.Span, charset, type == "text/html");
+        var rewriter = new LinkRewriter(url, encoding, target =>
+            Paths.GetValueOrDefault(_redirects.EndOf(target.Text)) is { } to ? Relative(Paths[key], to) : null
+        );
+        var text = encoding.Decode(body.Span).TrimStart('\uFEFF');
+        text =
+            type == "text/css" ? rewriter.RewriteStyle(text) : rewriter.RewritePage(text, type == "text/html" ? Markup.Html : Markup.Xml);
+
+        // A file has no header that names its encoding. A byte order mark does, and overrules what the text declares.
+        return Encoding.UTF8.GetBytes(Ascii.IsValid(text) ? text : "\uFEFF" + text);
     }
 }

@@ -45,9 +45,9 @@ internal static class ResultLines
     /// <summary>For JSON within a cell, which escapes control characters by itself.</summary>
     public static JsonSerializerOptions Readable { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static string CsvHeader => $"offset,{string.Join(',', s_fields.Select(one => one.Name))}\r\n";
+    public static IEnumerable<string> Columns => s_fields.Select(one => one.Name).Prepend("offset");
 
-    public static string Of(ResultFormat format, ulong offset, PageItem item) =>
+    public static string Of(ResultFormat format, CsvMode csv, ulong offset, PageItem item) =>
         format switch
         {
             ResultFormat.Jsonl => new JsonObject([
@@ -55,7 +55,7 @@ internal static class ResultLines
                 .. s_fields.Select(one => KeyValuePair.Create(one.Name, one.Of(item))),
                 .. Lists(item),
             ]).ToJsonString() + "\n",
-            ResultFormat.Csv => $"{offset},{CsvText.Row(s_fields.Select(one => one.Of(item)?.ToString() ?? ""))}",
+            ResultFormat.Csv => $"{offset},{CsvText.Row(s_fields.Select(one => one.Of(item)?.ToString() ?? ""), csv)}",
             // A site must not be able to send commands to a terminal.
             _ => string.Concat(Text(item).Select(one => char.IsControl(one) ? ' ' : one)) + "\n",
         };

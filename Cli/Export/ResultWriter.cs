@@ -7,11 +7,12 @@ namespace Wetware.Cli.Export;
 /// Formats the results of a crawl: a line for each URL, or for each of its items. An item begins with the URL of its page.
 /// </summary>
 /// <param name="format">The format.</param>
+/// <param name="csv">The kind of CSV.</param>
 /// <param name="fields">
 /// The fields that the crawl extracts. Those of a page handler are not known, so CSV has its items in one column.
 /// </param>
 /// <param name="isItems">Whether the lines are items.</param>
-internal sealed class ResultWriter(ResultFormat format, IReadOnlyList<string> fields, bool isItems)
+internal sealed class ResultWriter(ResultFormat format, CsvMode csv, IReadOnlyList<string> fields, bool isItems)
 {
     private const string Url = "url";
     private readonly string[] _columns =
@@ -19,13 +20,10 @@ internal sealed class ResultWriter(ResultFormat format, IReadOnlyList<string> fi
         : fields.Contains(Url, StringComparer.Ordinal) ? [.. fields]
         : [Url, .. fields];
 
-    public string Header =>
-        format != ResultFormat.Csv ? ""
-        : isItems ? CsvText.Row(_columns)
-        : ResultLines.CsvHeader;
+    public string Header => format != ResultFormat.Csv ? "" : CsvText.Header(isItems ? _columns : ResultLines.Columns, csv);
 
     public string Of(ulong offset, PageItem page) =>
-        isItems ? string.Concat(page.Items.Select(item => Line(page, item))) : ResultLines.Of(format, offset, page);
+        isItems ? string.Concat(page.Items.Select(item => Line(page, item))) : ResultLines.Of(format, csv, offset, page);
 
     /// <summary>A list is JSON in its cell, so that its values stay apart whatever they contain.</summary>
     private static string Cell(JsonNode? value) =>
@@ -41,6 +39,6 @@ internal sealed class ResultWriter(ResultFormat format, IReadOnlyList<string> fi
 
         return format != ResultFormat.Csv
             ? item.ToJsonString() + "\n"
-            : CsvText.Row(fields.Count == 0 ? [page.FinalUrl, json] : _columns.Select(name => Cell(item[name])));
+            : CsvText.Row(fields.Count == 0 ? [page.FinalUrl, json] : _columns.Select(name => Cell(item[name])), csv);
     }
 }

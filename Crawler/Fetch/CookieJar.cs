@@ -1,7 +1,7 @@
 using System.Globalization;
 using Wetware.Core;
-using Wetware.Crawler.Pages;
 using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
@@ -31,6 +31,12 @@ internal sealed class CookieJar
         }
     }
 
+    /// <summary>The host or domain that it belongs to.</summary>
+    public string Domain { get; init; } = "";
+
+    /// <summary>The cookies with which the crawl began. The jar keeps an expired cookie that deletes one of them.</summary>
+    public IReadOnlyList<SiteCookie> Given { get; init; } = [];
+
     /// <summary>The domains whose cookies a URL can get: its host, and those above it up to the registrable one (section 5.1.3).</summary>
     public static IEnumerable<string> DomainsOf(CanonicalUrl url)
     {
@@ -50,7 +56,14 @@ internal sealed class CookieJar
     /// <summary>
     /// Adds those cookies of a domain above the host that are meant for subdomains. The jar must not be stored afterwards.
     /// </summary>
-    public void Inherit(CookieJar domain) => _cookies.AddRange(domain._cookies.Where(static one => (one.Flags & WideBit) != 0));
+    public void Inherit(CookieJar domain) =>
+        _cookies.AddRange(
+            domain._cookies.Where(static one => (one.Flags & WideBit) != 0).Select(one => one with { Inherited = domain.Domain })
+        );
+
+    /// <summary>Whether the site has changed or deleted a given cookie.</summary>
+    public bool Replaces(SiteCookie given) =>
+        _cookies.Exists(one => (one.Inherited ?? Domain).Equals(given.Domain, StringComparison.OrdinalIgnoreCase) && one.Replaces(given));
 
     /// <summary>The Cookie header of a request; empty if no cookie applies.</summary>
     public string HeaderFor(CanonicalUrl url) =>
@@ -72,7 +85,7 @@ internal sealed class CookieJar
             _cookies.Add(cookie);
         }
 
-        _cookies.RemoveAll(one => one.Expires <= _now);
+        _cookies.RemoveAll(one => one.Expires <= _now && !Given.Any(one.Replaces));
         while (_cookies.Sum(one => OverheadBytes + (sizeof(char) * (one.Pair.Length + one.Path.Length))) > Limits.CookieBytesPerHostMax)
         {
             _cookies.RemoveAt(0);
@@ -97,6 +110,14 @@ internal sealed class CookieJar
         return bytes.ToArray();
     }
 
+    /// <summary>The last attribute with a name counts, and quotes do not hide a semicolon (sections 5.2 and 5.3).</summary>
+    private static string? Attribute(string[] attributes, string name) =>
+        attributes
+            .Select(static one => one.Split('=', 2, StringSplitOptions.TrimEntries))
+            .Where(parts => parts[0].Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Select(static parts => parts is [_, var value] ? value.Trim('"') : "")
+            .LastOrDefault();
+
     private bool Applies(Cookie cookie, CanonicalUrl url) =>
         cookie.Expires > _now && ((cookie.Flags & SecureBit) == 0 || url.Scheme == "https") && IsBelow(url, cookie.Path);
 
@@ -108,29 +129,38 @@ internal sealed class CookieJar
             return null;
         }
 
-        var attributes = header.AsSpan(pair.Length);
-        var named = domain is null ? "" : HeaderText.Parameter(attributes, "Domain")?.TrimStart('.').ToLowerInvariant() ?? "";
+        var attributes = header.Split(';')[1..];
+        var named = domain is null ? "" : Attribute(attributes, "Domain")?.TrimStart('.').ToLowerInvariant() ?? "";
         if (domain is not null && domain != (named.Length > 0 ? named : url.Host))
         {
             return null;
         }
 
-        var seconds = HeaderText.Parameter(attributes, "Max-Age");
+        // As in browsers and curl, only https can set a secure cookie.
+        if (Attribute(attributes, "Secure") is not null && url.Scheme != "https")
+        {
+            return null;
+        }
+
+        var seconds = Attribute(attributes, "Max-Age");
         var expires = Int128.TryParse(seconds, CultureInfo.InvariantCulture, out var age)
             ? _now.AddSeconds(int.CreateSaturating(age))
-            : CookieDate.Parse(HeaderText.Parameter(attributes, "Expires") ?? "") ?? DateTimeOffset.MaxValue;
+            : CookieDate.Parse(Attribute(attributes, "Expires") ?? "") ?? DateTimeOffset.MaxValue;
         return new Cookie(
             string.Join('=', pair.Split('=', 2).Select(part => part.Trim(' ', '\t'))),
-            HeaderText.Parameter(attributes, "Path") is ['/', ..] path
-                ? path
-                : url.Path[..Math.Max(url.Path.LastIndexOf('/'), 1)].ToString(),
-            (HeaderText.Parameter(attributes, "Secure") is null ? 0 : SecureBit) | (named.Length > 0 ? WideBit : 0),
+            Attribute(attributes, "Path") is ['/', ..] path ? path : url.Path[..Math.Max(url.Path.LastIndexOf('/'), 1)].ToString(),
+            (Attribute(attributes, "Secure") is null ? 0 : SecureBit) | (named.Length > 0 ? WideBit : 0),
             expires
         );
     }
 
     private sealed record Cookie(string Pair, string Path, int Flags, DateTimeOffset Expires)
     {
+        /// <summary>The domain of its jar, if that is another one.</summary>
+        public string? Inherited { get; init; }
+
         public ReadOnlySpan<char> Name => Pair.AsSpan(0, Pair.IndexOf('=', StringComparison.Ordinal) + 1);
+
+        public bool Replaces(SiteCookie given) => Path == given.Path && Name.SequenceEqual(given.Name + "=");
     }
 }

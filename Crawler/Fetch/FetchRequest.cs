@@ -27,4 +27,7 @@ public sealed record FetchRequest(CanonicalUrl Url)
 
     /// <summary>Pays for the memory of the body; null for no limit.</summary>
     internal BodyPermit? Permit { get; init; }
+
+    /// <summary>What the sites have set or deleted, which takes the place of given cookies; null for nothing.</summary>
+    internal CookieJar? Jar { get; init; }
 }

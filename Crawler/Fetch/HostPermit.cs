@@ -72,7 +72,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <summary>Lets the next request begin after a pause, and after the rest that a response asks for.</summary>
     public Task ReleaseAsync(uint pause, Visit? visit)
     {
-        var rest = visit is null ? [] : CrawlStep.Rest(visit);
+        var rest = visit is null ? [] : CrawlStep.ShareRest(visit);
         // The clock is rounded down, so a pause takes one millisecond more.
         var end =
             pause > 0 ? Hold([], 1, pause)

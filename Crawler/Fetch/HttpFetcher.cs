@@ -118,7 +118,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         Add("User-Agent", _settings.UserAgent);
         Add("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
         Add("Accept-Encoding", "gzip, deflate, br, zstd");
-        Add("Cookie", _access.CookiesFor(url, request.Cookies));
+        Add("Cookie", _access.CookiesFor(url, request.Cookies, request.Jar));
         Add("If-None-Match", earlier?.ETag);
         Add("If-Modified-Since", earlier?.LastModified);
         return message;

@@ -25,13 +25,39 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             return head with { Problem = FetchProblem.ContentTypeUnwanted };
         }
 
-        var (most, permit) = isSuccess ? (BytesMaxOf(request), request.Permit) : (Limits.ErrorBodyBytesMax, null);
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, permit, cancellationToken)
-            .ConfigureAwait(false);
+        var sent = isSuccess
+            ? await Body.ReadAsync(stream, message.Content.Headers.ContentLength, BytesMaxOf(request), request.Permit, cancellationToken)
+                .ConfigureAwait(false)
+            : await ReadErrorBodyAsync(stream, cancellationToken).ConfigureAwait(false);
         sent = sent with { IsCut = sent.IsCut || (head.Status == 206 && message.Content.Headers.ContentRange?.Length != sent.Bytes.Count) };
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
         return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
+    }
+
+    /// <summary>Only the archive wants the body of a redirect or an error. If it breaks off or stalls, the head still counts.</summary>
+    private async Task<Body> ReadErrorBodyAsync(Stream stream, CancellationToken cancellationToken)
+    {
+        var (buffer, count) = (new byte[Limits.ErrorBodyBytesMax + 1], 0);
+        using var deadline = new FetchDeadline(settings.Timeout / Limits.ErrorBodyTimeoutDivisor, time, cancellationToken);
+        try
+        {
+            while (
+                count < buffer.Length
+                && await stream.ReadAsync(buffer.AsMemory(count), deadline.Token).ConfigureAwait(false) is > 0 and var read
+            )
+            {
+                count += read;
+            }
+
+            return new Body(buffer[..Math.Min(count, Limits.ErrorBodyBytesMax)], IsCut: count == buffer.Length);
+        }
+        catch (Exception failure)
+            when (failure is IOException or HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested
+            )
+        {
+            return new Body(buffer[..count], IsCut: true);
+        }
     }
 
     /// <summary>Passwords, given headers and the cookies of a login stay out of the archive.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using Wetware.Crawler.Scraping;
 
@@ -8,8 +9,12 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
 {
+    /// <summary>The start of the error of a page that may succeed on a machine with less load.</summary>
+    public const string TooSlow = "extraction took longer than";
+
     /// <summary>Each page holds a thread and its tree, so the others wait.</summary>
     private readonly SemaphoreSlim _slots = new(Environment.ProcessorCount);
+    private readonly ArrayPool<char> _texts = ArrayPool<char>.Create(Limits.SmallBodyBytesMax, Environment.ProcessorCount);
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
@@ -24,10 +29,13 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         }
 
         await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        // As a string, each large page would hasten a full garbage collection.
+        var room = _texts.Rent(visit.Body.Length);
         try
         {
             using var deadline = new FetchDeadline(timeout, time, cancellationToken);
-            var html = visit.MediaType == "text/html" ? visit.ReadText() : XhtmlText.AsHtml(visit.ReadText());
+            var html = visit.MediaType == "text/html" ? visit.ReadText(room) : XhtmlText.AsHtml(visit.ReadText()).AsMemory();
             return scraper.Read(html, visit.FinalUrl, deadline.Token);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -35,12 +43,13 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
             return new ItemExtract(
                 "",
                 failure is OperationCanceledException
-                    ? string.Create(CultureInfo.InvariantCulture, $"extraction took longer than {timeout.TotalSeconds} s")
+                    ? string.Create(CultureInfo.InvariantCulture, $"{TooSlow} {timeout.TotalSeconds} s")
                     : $"the page cannot be parsed: {failure.Message}"
             );
         }
         finally
         {
+            _texts.Return(room);
             _slots.Release();
         }
     }

@@ -13,7 +13,7 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     /// <summary>Attempts to store a cookie while other responses of its host store theirs. Then it is dropped.</summary>
     private const int AttemptsMax = 16;
 
-    private readonly byte[] _prefix = Encoding.UTF8.GetBytes(plan.Keys + "cookies/");
+    private readonly byte[] _prefix = Encoding.UTF8.GetBytes($"{plan.Keys}cookies{plan.CookieJar}/");
     private volatile bool _areUsed;
 
     /// <summary>Whether this node knows that the crawl has a cookie.</summary>
@@ -44,9 +44,13 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
             : [];
         if (Array.Exists(stored, static one => one is not null))
         {
-            var jar = JarOf(stored[0]);
-            Array.ForEach(stored[1..], domain => jar.Inherit(JarOf(domain)));
-            request = request with { Cookies = jar.HeaderFor(url) };
+            var jar = JarOf(stored[0], url.Host);
+            foreach (var above in stored.Zip(DomainsOf(url), JarOf).Skip(1))
+            {
+                jar.Inherit(above);
+            }
+
+            request = request with { Cookies = jar.HeaderFor(url), Jar = jar };
         }
 
         var response = await fetcher.FetchAsync(request, cancellationToken).ConfigureAwait(false);
@@ -75,7 +79,7 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
         var isNew = false;
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            var jar = JarOf(stored);
+            var jar = JarOf(stored, domain);
             // If responses overlap, either value of a cookie can be the last. So only a new name is worth another attempt.
             var (hasNewName, value) = (jar.Take(url, headers, HasDomains ? domain : null), jar.Encode());
             isNew |= hasNewName;
@@ -95,7 +99,8 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
 
     private byte[] KeyOf(string domain) => [.. _prefix, .. Encoding.UTF8.GetBytes(domain)];
 
-    private CookieJar JarOf(KeyValue? stored) => new(stored.GetValueOrDefault().Value.Span, time.GetUtcNow());
+    private CookieJar JarOf(KeyValue? stored, string domain) =>
+        new(stored.GetValueOrDefault().Value.Span, time.GetUtcNow()) { Domain = domain, Given = plan.Request.Fetch.GivenCookies };
 
     private async Task<bool> TryStoreAsync(byte[] key, ulong revision, byte[] value, CancellationToken cancellationToken)
     {

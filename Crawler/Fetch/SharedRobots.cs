@@ -25,16 +25,29 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
     private int _bytes;
 
+    public HostCircuits Circuits { get; init; } = new(plan);
+
     /// <summary>The rules of a site that this node has read, however old; null if it has none.</summary>
     public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
 
     /// <summary>How a lease ends if its host has asked any crawl for a rest; null if it has not.</summary>
-    public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken) =>
+    public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken)
+    {
         // The key can be in a group with another clock.
-        await store.GetAsync(Frontier.RestKeyOf(leased.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
-        && rest.Expires > now
-            ? step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
-            : null;
+        if (
+            await store.GetAsync(Frontier.RestKeyOf(leased.Task.Next), cancellationToken).ConfigureAwait(false) is not { } key
+            || key.Expires <= now
+        )
+        {
+            return null;
+        }
+
+        var rest = (uint)Math.Min(key.Expires - now, CrawlLimits.WaitMillisecondsMax);
+        var visit = Visit.HostDown(leased.Task.Target, "its Retry-After has not passed", now);
+        return plan.IsTooLong(rest)
+            ? step.Skip(leased, visit, Peek(leased.Task.Next) ?? RobotsRules.AllowAll)
+            : step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, rest), WaitNote.Put(plan, leased, visit, rest));
+    }
 
     /// <summary>Returns the rules for a URL, or else how its lease ends.</summary>
     /// <param name="leased">The URL.</param>
@@ -88,7 +101,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             null,
             visit is null
                 ? Move(leased, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release])
-                : Conclude(leased, visit, old, now, [release, .. CrawlStep.Rest(visit)])
+                : Conclude(leased, visit, old, now, [release, .. step.Rest(visit)])
         );
     }
 
@@ -132,7 +145,12 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private CrawlDecision Conclude(LeasedUrl leased, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
-        var verdict = new FetchResponse { Problem = visit.Problem, Status = visit.Status }.AsRobots(plan.Request.Fetch);
+        // A host that answers all with an accepted status has no file.
+        var verdict = new FetchResponse
+        {
+            Problem = visit.Problem,
+            Status = plan.Request.CheckLinks && plan.Accepts(visit) ? 404 : visit.Status,
+        }.AsRobots(plan.Request.Fetch);
         var (isReached, problem) = (!verdict.IsUnreachable, verdict.Refusal);
         var (home, page) = (
             plan.UrlOf(leased.Lease, leased.Task with { RobotsHops = [] }) with
@@ -141,11 +159,20 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             },
             leased.Task.Target
         );
+
+        // With a wait of the user's choice, time bounds the requests for the file, and attempts do not.
+        var isAwaited = plan.HandlesOutages && plan.Request.HostWait is not null && old is null && home.Lane == leased.Lane;
+        if (isAwaited && Circuits.Record(leased.Task, visit, now, isProbe: true, hasAnswered: false) is { } rest)
+        {
+            return step.Postpone(leased, visit, RobotsRules.AllowAll, rest, more);
+        }
+
         var isHopeless = problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown && leased.Lease.Attempts >= UnreachedAttemptsMax;
         if (
             !isReached
             && old is null
             && !isHopeless
+            && !isAwaited
             && plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var pause)
         )
         {
@@ -158,7 +185,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
                     RestMilliseconds = Math.Max(pause, slow.RestMilliseconds),
                 },
                 0,
-                [Rest(home.Lane, pause), .. more]
+                [Rest(home.Lane, pause), .. more, .. WaitNote.Put(plan, leased, visit, Math.Max(pause, slow.RestMilliseconds))]
             );
         }
 

@@ -59,8 +59,8 @@ internal sealed class SiteAccess(FetchSettings settings)
 
     public IEnumerable<SiteHeader> HeadersFor(CanonicalUrl url) => _headers[url.Origin].Where(static one => !IsCookie(one.Name));
 
-    /// <summary>The Cookie header: what the sites have set, and the given cookies with other names.</summary>
-    public string CookiesFor(CanonicalUrl url, string learned)
+    /// <summary>The Cookie header: what the sites have set, and the given cookies that they have not replaced or deleted.</summary>
+    public string CookiesFor(CanonicalUrl url, string learned, CookieJar? jar = null)
     {
         if (!settings.HasSecrets)
         {
@@ -68,12 +68,12 @@ internal sealed class SiteAccess(FetchSettings settings)
         }
 
         var pairs = Pairs(learned);
-        var given = _cookies
-            .Where(one => Applies(one.Host, one.Cookie, url))
-            .Select(static one => $"{one.Cookie.Name}={one.Cookie.Value}")
-            .Concat(_headers[url.Origin].Where(static one => IsCookie(one.Name)).SelectMany(static one => Pairs(one.Value)));
         var names = pairs.Select(NameOf).ToHashSet(StringComparer.Ordinal);
-        return string.Join("; ", pairs.Concat(given.Where(pair => !names.Contains(NameOf(pair)))));
+        var stored = _cookies
+            .Where(one => Applies(one.Host, one.Cookie, url) && !(jar?.Replaces(one.Cookie) ?? names.Contains(one.Cookie.Name)))
+            .Select(static one => $"{one.Cookie.Name}={one.Cookie.Value}");
+        var plain = _headers[url.Origin].Where(static one => IsCookie(one.Name)).SelectMany(static one => Pairs(one.Value));
+        return string.Join("; ", pairs.Concat(stored).Concat(plain.Where(pair => !names.Contains(NameOf(pair)))));
 
         static string[] Pairs(string header) => header.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 

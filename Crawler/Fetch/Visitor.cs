@@ -17,6 +17,7 @@ internal sealed class Visitor
     private readonly SharedCookies _cookies;
     private readonly SharedClaims _claims;
     private readonly HostLock _hostLock;
+    private readonly HostCircuits _circuits;
     private readonly SessionPages _sessions = new();
 
     /// <summary>Pages that this node has reached by redirects. They need no probe.</summary>
@@ -28,7 +29,8 @@ internal sealed class Visitor
         Step = new CrawlStep(plan);
         _cookies = new SharedCookies(plan, store, fetcher, _time);
         _claims = new SharedClaims(plan, store);
-        _robots = new SharedRobots(plan, Step, store, _cookies, _time);
+        _circuits = new HostCircuits(plan);
+        _robots = new SharedRobots(plan, Step, store, _cookies, _time) { Circuits = _circuits };
         _hostLock = new HostLock(plan, Step, store, TimeProvider.System);
     }
 
@@ -105,12 +107,12 @@ internal sealed class Visitor
             return instead!;
         }
 
-        var (task, today, started) = (leased.Task, _time.GetUtcNow(), _time.GetTimestamp());
+        var (task, today) = (leased.Task, _time.GetUtcNow());
         var at = (ulong)today.ToUnixTimeMilliseconds();
         var rival = task is { Hops.Count: 0, SitemapLevel: 0 }
             ? await _claims.FindRivalAsync(task.Url, cancellationToken).ConfigureAwait(false)
             : SharedClaims.Kind.None;
-        if (rival == SharedClaims.Kind.Sitemap)
+        if (rival == SharedClaims.Kind.Sitemap || (task.IsDone && _plan.HandlesOutages))
         {
             return Step.Drop(leased, site.Rules);
         }
@@ -134,13 +136,62 @@ internal sealed class Visitor
             return Step.Skip(leased, none, site.Rules, trap);
         }
 
-        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, task);
-        await DriveAsync(machine, permit, cancellationToken).ConfigureAwait(false);
-        var visit = machine.Visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
-        return machine.State == VisitState.Deferred ? Step.Redirect(leased, visit, site.Rules, machine.Progress)
-            : _plan.OnlyChecks(machine.Progress) ? Step.Decide(leased, visit, PageLinks.None, site.Rules)
-            : await ReadAsync(leased, visit, site, permit, cancellationToken).ConfigureAwait(false);
+        return _circuits.Admit(task.Target, now) switch
+        {
+            ({ } page, _) => await ProbeAsync(leased, page, site.Rules, now, permit, cancellationToken).ConfigureAwait(false),
+            (_, { } cause) => Step.Skip(leased, Visit.HostDown(task.Target, cause, at), site.Rules),
+            _ => await RequestAsync(leased, site, now, permit, cancellationToken).ConfigureAwait(false),
+        };
     }
+
+    /// <summary>Uses the lease to see whether the host is down. The URL gets a later one.</summary>
+    private async Task<CrawlDecision> ProbeAsync(
+        LeasedUrl leased,
+        CanonicalUrl page,
+        RobotsRules rules,
+        ulong now,
+        BodyPermit permit,
+        CancellationToken stop
+    )
+    {
+        var started = _time.GetTimestamp();
+        var request = new FetchRequest(page)
+        {
+            SkipsBody = true,
+            IsPaced = _plan.DelayAfter(rules, 0) > 0,
+            Permit = permit,
+        };
+        var response = await _cookies.FetchAsync(request, stop).ConfigureAwait(false);
+        var visit = Visit.Of(page, response, 0) with { ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
+        return _circuits.Record(leased.Task, visit, now, isProbe: true, hasAnswered: true) is { } rest
+            ? Step.Postpone(leased, visit, rules, rest, Step.Rest(visit))
+            : Step.Yield(leased, Step.PaceAfter(leased, visit, rules), Step.Rest(visit));
+    }
+
+    private async ValueTask<CrawlDecision> RequestAsync(
+        LeasedUrl leased,
+        SiteRules site,
+        ulong now,
+        BodyPermit permit,
+        CancellationToken stop
+    )
+    {
+        var (at, started) = ((ulong)_time.GetUtcNow().ToUnixTimeMilliseconds(), _time.GetTimestamp());
+        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, leased.Task);
+        await DriveAsync(machine, permit, stop).ConfigureAwait(false);
+        var visit = machine.Visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
+        if (_circuits.Record(leased.Task, visit, now, isProbe: false, hasAnswered: !_plan.Request.IgnoreRobots) is { } rest)
+        {
+            return Step.Postpone(leased, visit, site.Rules, rest, Step.Rest(visit));
+        }
+
+        return machine.State == VisitState.Deferred ? Step.Redirect(leased, visit, site.Rules, machine.Progress)
+            : _plan.OnlyChecks(machine.Progress)
+                ? Step.Decide(leased, visit, PageLinks.None with { Anchors = WithFragments(PageLinks.None, visit).Anchors }, site.Rules)
+            : await ReadAsync(leased, visit, site, permit, stop).ConfigureAwait(false);
+    }
+
+    private PageLinks WithFragments(PageLinks page, Visit visit) => _plan.Request.CheckFragments ? PageFragments.AddTo(page, visit) : page;
 
     private async ValueTask DriveAsync(VisitMachine machine, BodyPermit permit, CancellationToken stop)
     {
@@ -154,7 +205,7 @@ internal sealed class Visitor
                     {
                         Validators = task.Validators,
                         IsSitemap = task.IsSitemap,
-                        SkipsBody = _plan.OnlyChecks(task),
+                        SkipsBody = _plan.OnlyChecks(task) && !_plan.Request.CheckFragments,
                         IsPaced = machine.IsPaced,
                         Permit = permit,
                     };
@@ -187,7 +238,7 @@ internal sealed class Visitor
     )
     {
         var task = leased.Task;
-        if (_processor is not null && visit.IsPage)
+        if (_processor is not null && visit.IsPage && _plan.Scope.Extracts(visit.FinalUrl))
         {
             visit = visit with { Extract = await _processor.ProcessAsync(task, visit, stop).ConfigureAwait(false) };
         }
@@ -205,7 +256,7 @@ internal sealed class Visitor
             page = page with { Skipped = page.Skipped with { Sitemaps = (uint)refused } };
         }
 
-        return Step.Decide(leased, visit, page, site.Rules);
+        return Step.Decide(leased, visit, WithFragments(page, visit), site.Rules);
     }
 
     /// <summary>

@@ -30,6 +30,14 @@ internal static partial class HtmlLinks
         forms?.Submit();
     }
 
+    /// <summary>The URL against which the references of a page are resolved.</summary>
+    public static Urls.WebUrl BaseOf(ReadOnlySpan<char> html, Markup markup, CanonicalUrl url)
+    {
+        var page = new PageDraft(url, FetchSettings.Default);
+        ReadBase(new(html.ContainsAny(s_base) ? html : [], markup), page);
+        return page.Base;
+    }
+
     /// <summary>The first prefix that XML declares for XHTML; empty if there is none.</summary>
     private static string PrefixOf(ReadOnlySpan<char> xml)
     {
@@ -72,6 +80,9 @@ internal static partial class HtmlLinks
         var tag = scanner.Tag;
         switch (name)
         {
+            case "a" or "area" when page.HasLogin && Array.Exists([scanner.Label(), tag["aria-label"], tag["title"]], Login.IsSignOutLabel):
+                page.AddSignOut(tag["href"]);
+                break;
             case "a" or "area":
                 page.Add(LinkKinds.Pages, tag["href"] ?? tag["xlink:href"], HtmlText.Relations(tag["rel"]));
                 break;
@@ -103,13 +114,19 @@ internal static partial class HtmlLinks
     private static void ReadAssets(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
     {
         var tag = scanner.Tag;
-        StyleLinks.Read(name is "style" ? scanner.Text() : tag["style"], page);
+        StyleLinks.Read(
+            name is not "style" ? tag["style"]
+                : scanner.Style.IsWhiteSpace() ? scanner.Text()
+                : scanner.Style,
+            page
+        );
         string?[] references = name switch
         {
             "img" or "source" => [tag["src"], .. SourceSet.References(tag["srcset"])],
             "link" => [.. SourceSet.References(tag["imagesrcset"])],
             "script" or "audio" or "track" or "embed" or "input" => [tag["src"]],
             "video" => [tag["src"], tag["poster"]],
+            "body" or "table" or "td" or "th" => [tag["background"]],
             "object" => [tag["data"]],
             "image" or "use" => [tag["href"] ?? tag["xlink:href"] ?? tag["src"]],
             _ => [],

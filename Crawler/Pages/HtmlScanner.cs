@@ -13,6 +13,9 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
 {
     private const string SectionStart = "<![CDATA[";
 
+    /// <summary>Characters of markup in which the label of a link is sought, with room for an icon.</summary>
+    private const int LabelCharactersMax = 1024;
+
     private ReadOnlySpan<char> _rest = text;
     private ReadOnlySpan<char> _rawText;
     private Nesting _nesting;
@@ -28,6 +31,9 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
 
     /// <summary>Whether the tag is after the start of a form and before its end.</summary>
     public bool InForm { get; private set; }
+
+    /// <summary>The content of a style element as it is written.</summary>
+    public readonly ReadOnlySpan<char> Style => _rawText.IsEmpty && !Tag.ClosesItself ? HtmlText.Before(_rest, "<") : _rawText;
 
     /// <summary>Moves to the next start tag. Returns false at the end of the text.</summary>
     public bool MoveNext()
@@ -72,6 +78,21 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
             result.Append(rest[SectionStart.Length..end]);
             rest = rest[(end + 3)..];
         }
+    }
+
+    /// <summary>The start of the text of the link that the last tag opens, without the tags in it.</summary>
+    public readonly string Label()
+    {
+        var (label, isInTag) = (new StringBuilder(), false);
+        var rest = _rest[..Math.Min(_rest.Length, LabelCharactersMax)];
+        foreach (var one in rest.IndexOf("</a>", StringComparison.OrdinalIgnoreCase) is >= 0 and var end ? rest[..end] : rest)
+        {
+            isInTag |= one == '<';
+            label.Append(one, isInTag ? 0 : 1);
+            isInTag &= one != '>';
+        }
+
+        return HtmlText.Decode(label.ToString(), isAttribute: false);
     }
 
     private static ReadOnlySpan<char> Start(ReadOnlySpan<char> text) => text[..Math.Min(text.Length, Limits.ReferenceCharactersMax)];

@@ -38,21 +38,27 @@ internal readonly ref struct HtmlTag
     public bool ClosesItself { get; }
 
     /// <summary>The first value of an attribute; null if the tag does not have it.</summary>
-    public string? this[string attribute]
-    {
-        get
-        {
-            var at = 0;
-            while (NextAttribute(_attributes, ref at, out var name, out var value))
-            {
-                if (Ascii.EqualsIgnoreCase(_attributes[name], attribute))
-                {
-                    return HtmlText.Decode(_attributes[value], isAttribute: true);
-                }
-            }
+    public string? this[string attribute] => TryFind(attribute, out _, out var value) ? HtmlText.Decode(value, isAttribute: true) : null;
 
-            return null;
+    /// <summary>Finds the first attribute with a name.</summary>
+    /// <param name="attribute">The name.</param>
+    /// <param name="whole">Its text from the name to the closing quote.</param>
+    /// <param name="raw">Its value as it is written.</param>
+    public bool TryFind(string attribute, out ReadOnlySpan<char> whole, out ReadOnlySpan<char> raw)
+    {
+        var at = 0;
+        while (NextAttribute(_attributes, ref at, out var name, out var value))
+        {
+            if (Ascii.EqualsIgnoreCase(_attributes[name], attribute))
+            {
+                whole = _attributes[name.Start..at];
+                raw = _attributes[value];
+                return true;
+            }
         }
+
+        whole = raw = [];
+        return false;
     }
 
     public bool Is(string name) => Name.Length == name.Length && Ascii.EqualsIgnoreCase(Name, name);

@@ -13,6 +13,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 {
     private readonly List<CanonicalUrl> _links = [];
     private readonly HashSet<CanonicalUrl> _known = [];
+    private readonly HashSet<CanonicalUrl> _signOuts = [];
     private int _room = Limits.LinkCharactersPerPageMax;
     private int _cut;
     private uint _invalid;
@@ -24,6 +25,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private bool _noArchive;
 
     public CanonicalUrl Url => url;
+
+    public bool HasLogin { get; } = Login.IsGiven(settings);
 
     /// <summary>The URL against which the next references are resolved.</summary>
     public WebUrl Base { get; set; } = url.Parts;
@@ -83,6 +86,18 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         Add(isBarred ? LinkKinds.None : kind, reference);
     }
 
+    /// <summary>Takes a link whose label says that it ends the login. No other link of the page leads there either.</summary>
+    public void AddSignOut(string? reference)
+    {
+        Add(LinkKinds.Pages, reference);
+
+        // Scripts sign out through links to the page itself, or to the home page.
+        if (_room > 0 && CanonicalUrl.Of(Resolve(reference)) is { PathAndQuery: not "/" } link && !link.Equals(url))
+        {
+            _signOuts.Add(link);
+        }
+    }
+
     /// <summary>Takes a meta refresh or a Refresh header.</summary>
     /// <param name="content">Its text.</param>
     /// <param name="target">The reference in it; empty for the page itself; null if it is invalid.</param>
@@ -134,6 +149,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     public PageLinks Finish()
     {
         Invariant.Check(_links.Count == _known.Count && _links.Count <= settings.LinksMax);
+        var signOuts = HasLogin ? _links.RemoveAll(link => _signOuts.Contains(link) || Login.IsSignOut(link)) : 0;
         var title = TextCut.At(string.Join(' ', HtmlText.Words(Title)), Limits.TitleCharactersMax);
         return new PageLinks(_noFollow ? [] : _links, title, _noIndex, _noFollow)
         {
@@ -141,7 +157,12 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             Refresh = _refresh,
             NoArchive = _noArchive,
             LinksCut = _noFollow ? 0 : _cut,
-            Skipped = new() { Invalid = _invalid, NoFollow = _unfollowed },
+            Skipped = new()
+            {
+                Invalid = _invalid,
+                NoFollow = _unfollowed,
+                SignOut = (uint)signOuts,
+            },
             Canonical = _canonical ?? "",
             Language = TextCut.At(Language?.Trim().ToLowerInvariant() ?? "", Limits.TextCharactersMax),
             Charset = Encoding?.Name ?? "",

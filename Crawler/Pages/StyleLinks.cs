@@ -12,6 +12,18 @@ internal static partial class StyleLinks
     )]
     private static partial Regex Reference { get; }
 
+    /// <summary>Replaces each reference of a style sheet.</summary>
+    public static string Rewrite(string css, Func<string, string> replace) =>
+        Reference.Replace(css, match =>
+            match.Groups["url"] is { Success: true } url
+                ? string.Concat(
+                    css.AsSpan(match.Index..url.Index),
+                    replace(url.Value),
+                    css.AsSpan((url.Index + url.Length)..(match.Index + match.Length))
+                )
+                : match.Value
+        );
+
     public static void Read(ReadOnlySpan<char> css, PageDraft page)
     {
         if (css.IsEmpty)

@@ -20,89 +20,139 @@ internal sealed class FieldSelector
     private enum Take
     {
         Words,
-        OwnTexts,
-        AllTexts,
+        Html,
         Attribute,
         Url,
-        Html,
+        Text,
     }
 
     /// <summary>Whether it selects only elements, and names nothing to take of them.</summary>
     public bool IsPlain => Array.TrueForAll(_choices, static one => one.Take == Take.Words);
 
     /// <summary>The numbers of the matching elements within an element, which can match too.</summary>
-    public IEnumerable<int> Elements(PageTree tree, int scope) => Matches(tree, scope).Select(static match => match.Index).Distinct();
+    public IEnumerable<int> Elements(PageTree tree, int scope) => Matches(tree, scope).Select(static match => match.Element);
 
-    /// <summary>The values within an element, in the order of the document.</summary>
-    public IEnumerable<string> Values(PageTree tree, int scope)
+    /// <summary>The values within an element, each once, in the order of the document.</summary>
+    public IEnumerable<string> Values(PageTree tree, int scope) =>
+        Matches(tree, scope).Select(match => ValueOf(match, tree)).OfType<string>();
+
+    /// <summary>Whether the start of a page has the first value, so that nothing that is appended can change it.</summary>
+    public bool HasFirstValue(PageTree start) =>
+        Matches(start, 0).FirstOrDefault() is { } first
+        && (first.Take == Take.Text ? first.Text + 1 : start[first.Element].TextEnd) < start.Texts.Count
+        && ValueOf(first, start) is not null;
+
+    private static string? ValueOf(Match match, PageTree tree)
     {
-        var (taken, wordsOf) = (0, -1);
-        foreach (var (index, choice) in Matches(tree, scope))
+        tree.CheckTime();
+        return match.Take switch
         {
-            // Several selectors can match one element, and one match can contain another.
-            if ((choice.Take == Take.AllTexts && index < taken) || (choice.Take == Take.Words && index == wordsOf))
-            {
-                continue;
-            }
-
-            (taken, wordsOf) = (choice.Take == Take.AllTexts ? tree[index].End : taken, choice.Take == Take.Words ? index : wordsOf);
-            tree.CheckTime();
-            foreach (var value in ValuesOf(tree[index].Element, choice, tree))
-            {
-                yield return value;
-            }
-        }
-    }
-
-    private static IEnumerable<string> ValuesOf(IElement element, Choice choice, PageTree tree) =>
-        choice.Take switch
-        {
-            Take.OwnTexts => element.ChildNodes.OfType<IText>().Select(static text => text.Data),
-            Take.AllTexts => element.Descendants().OfType<IText>().Select(static text => text.Data),
-            Take.Attribute => element.GetAttribute(choice.Name) is { } value ? [value] : [],
-            Take.Url => tree.Resolve(element.GetAttribute(choice.Name)) is { } url ? [url] : [],
-            Take.Html => [element.OuterHtml],
-            _ => [PageText.Words(element, tree)],
+            Take.Text => tree.Texts[match.Text].Node.Data,
+            Take.Attribute => tree[match.Element].Element.Attributes[match.Attribute]!.Value,
+            Take.Url => tree.Resolve(tree[match.Element].Element.Attributes[match.Attribute]!.Value),
+            Take.Html => tree[match.Element].Element.OuterHtml,
+            _ => PageText.Words(tree[match.Element].Element, tree),
         };
+    }
 
     private static Choice Parse(string text)
     {
         var start = SelectorText.Find(text, ":").FirstOrDefault(at => text.AsSpan(at).StartsWith("::"), text.Length);
         var (path, end) = (text[..start], text[start..]);
-        var isWithin = path is [.., ' '] && path.TrimEnd()[^1] is not ('>' or '+' or '~');
         var parts = end.Split('(', 2);
-        var name = parts is [_, [.. var inner, ')']] ? inner.Trim().Trim('"', '\'') : "";
-        var take = parts[0] switch
+        var name = parts is [_, [.. var inner, ')']] ? inner.Trim().Trim('"', '\'').Replace("\\", "", StringComparison.Ordinal) : "";
+        var take = parts[0].ToLowerInvariant() switch
         {
             "" when path.Length > 0 => Take.Words,
             "" => throw new FormatException("a selector is empty"),
-            "::text" when parts.Length == 1 => isWithin ? Take.AllTexts : Take.OwnTexts,
+            "::text" when parts.Length == 1 => Take.Text,
             "::html" when parts.Length == 1 => Take.Html,
             "::attr" when name.Length > 0 && !name.Contains(')', StringComparison.Ordinal) => Take.Attribute,
             "::url" when name.Length > 0 && !name.Contains(')', StringComparison.Ordinal) => Take.Url,
             _ => throw new FormatException($"'{end}' is not one of ::text, ::attr(name), ::url(name) and ::html"),
         };
-        var needsAny = path.TrimEnd() is [.., '>' or '+' or '~'] && end.Length > 0;
-        var inside = isWithin && take != Take.AllTexts ? new SelectorChain(path + "*") : null;
-        return new Choice(new SelectorChain(needsAny ? path + "*" : path), inside, take, name);
+        var last = SelectorText.Split(path, " \t\r\n>+~").Last().Text;
+        var isAny = take switch
+        {
+            Take.Words => false,
+            Take.Html => last is "" && path is not "",
+            _ => last is "" or "*",
+        };
+        if (!isAny)
+        {
+            return new Choice(new SelectorChain(path), IsDeep: false, take, name);
+        }
+
+        // In Scrapy, "p ::text" and "p *::text" also take from the p itself.
+        path = path[..^last.Length];
+        var isDeep = path.TrimEnd() is not [.., '>' or '+' or '~'];
+        return new Choice(new SelectorChain(isDeep ? path : path + "*"), isDeep, take, name);
     }
 
-    private IEnumerable<(int Index, Choice Choice)> Matches(PageTree tree, int scope)
+    private static void AddOwnTexts(List<Match> matches, PageTree tree, int index)
     {
-        var own = Array.ConvertAll(_choices, one => one.Chain.Match(tree, scope));
-        var inside = Array.ConvertAll(_choices, one => one.Inside?.Match(tree, scope));
-        for (var i = 0; i < own[0].Length; i++)
+        var next = tree[index].FirstText;
+        foreach (var child in tree.ChildrenOf(index))
         {
-            for (var k = 0; k < _choices.Length; k++)
+            AddUpTo(tree[child].FirstText);
+            next = tree[child].TextEnd;
+        }
+
+        AddUpTo(tree[index].TextEnd);
+
+        void AddUpTo(int end)
+        {
+            for (; next < end; next++)
             {
-                if (own[k][i] || inside[k]?[i] == true)
-                {
-                    yield return (scope + i, _choices[k]);
-                }
+                matches.Add(new(next, int.MaxValue, -1, Take.Text));
             }
         }
     }
 
-    /// <summary>One selector of the list. After a space, it also takes from the elements inside its matches.</summary>
-    private sealed record Choice(SelectorChain Chain, SelectorChain? Inside, Take Take, string Name);
+    private static int IndexOf(INamedNodeMap attributes, string name)
+    {
+        for (var i = 0; i < attributes.Length; i++)
+        {
+            // In SVG, the parser moves this prefix into a namespace.
+            var one = attributes[i]!;
+            var written = one.NamespaceUri == NamespaceNames.XLinkUri ? "xlink:" + one.LocalName : one.Name;
+            if (written.Equals(name, StringComparison.OrdinalIgnoreCase))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    private IEnumerable<Match> Matches(PageTree tree, int scope)
+    {
+        var matches = new List<Match>();
+        foreach (var choice in _choices)
+        {
+            var found = choice.Chain.Match(tree, scope);
+            foreach (var index in choice.IsDeep ? SelectorChain.Descendants(tree, found, withSelf: true) : found)
+            {
+                var attribute = choice.Name.Length > 0 ? IndexOf(tree[index].Element.Attributes, choice.Name) : -1;
+                if (choice.Take == Take.Text)
+                {
+                    AddOwnTexts(matches, tree, index);
+                }
+                else if (attribute >= 0 || choice.Name.Length == 0)
+                {
+                    matches.Add(new(tree[index].FirstText, index, attribute, choice.Take));
+                }
+            }
+
+            matches = _choices.Length > 1 ? [.. matches.Distinct()] : matches;
+        }
+
+        return matches.OrderBy(static one => (one.Text, one.Element, one.Attribute, one.Take));
+    }
+
+    /// <summary>One selector of the list. A deep one also takes from the elements within its matches.</summary>
+    private sealed record Choice(SelectorChain Chain, bool IsDeep, Take Take, string Name);
+
+    /// <summary>A text, an element or an attribute. Its numbers sort in the order of the document: a text follows the tags before it.</summary>
+    private sealed record Match(int Text, int Element, int Attribute, Take Take);
 }

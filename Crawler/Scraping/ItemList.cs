@@ -22,6 +22,15 @@ internal sealed class ItemList
             )
         );
 
+    /// <exception cref="InvalidDataException">A text of this length fits no item.</exception>
+    public static void RequireRoom(long characters)
+    {
+        if (characters > ScrapeLimits.ItemBytesMax)
+        {
+            throw TooLarge();
+        }
+    }
+
     /// <exception cref="InvalidDataException">The items exceed a limit.</exception>
     public void Add(JsonObject item)
     {

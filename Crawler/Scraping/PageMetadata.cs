@@ -6,12 +6,7 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Reads what a page says about itself: JSON-LD, OpenGraph and meta tags.</summary>
 internal static class PageMetadata
 {
-    private static readonly JsonDocumentOptions s_tolerant = new()
-    {
-        AllowTrailingCommas = true,
-        CommentHandling = JsonCommentHandling.Skip,
-        MaxDepth = 48,
-    };
+    private static readonly JsonDocumentOptions s_options = new() { MaxDepth = 48 };
 
     /// <summary>The values of the scripts. A script with a list gives each of its entries.</summary>
     /// <param name="tree">The page.</param>
@@ -26,12 +21,17 @@ internal static class PageMetadata
         )
         {
             var text = script.TextContent;
-            _ = (characters += text.Length) <= ScrapeLimits.ItemBytesMax ? 0 : throw ItemList.TooLarge();
+            characters += text.Length;
+            ItemList.RequireRoom(characters);
             try
             {
-                using var json = JsonDocument.Parse(Mend(text), s_tolerant);
-                var root = json.RootElement;
-                JsonElement[] entries = root.ValueKind == JsonValueKind.Array ? [.. root.EnumerateArray()] : [root];
+                using var json = JsonDocument.Parse(SloppyJson.AsList(text), s_options);
+                JsonElement[] entries =
+                [
+                    .. json
+                        .RootElement.EnumerateArray()
+                        .SelectMany(static one => one.ValueKind == JsonValueKind.Array ? one.EnumerateArray().ToArray() : [one]),
+                ];
                 // Writing it finds escapes of half a character, and leaves plain JSON.
                 Array.ForEach(Array.ConvertAll(entries, static one => JsonNode.Parse(JsonSerializer.Serialize(one))), values.Add);
             }
@@ -60,16 +60,4 @@ internal static class PageMetadata
 
     private static bool IsOpenGraph(string name) =>
         name.Split(':', 2) is ["og" or "article" or "book" or "profile" or "music" or "video" or "product", _];
-
-    /// <summary>Templates wrap scripts in comments or CDATA, and put line ends into strings.</summary>
-    private static string Mend(string text)
-    {
-        var json = text.AsSpan().Trim();
-        json =
-            json[..Math.Min(json.Length, 16)].IndexOf("<![CDATA[") is >= 0 and var at && json.LastIndexOf("]]>") is var close && close > at
-                ? json[(at + "<![CDATA[".Length)..close]
-                : json;
-        var (start, end) = (json.IndexOfAny('{', '['), json.LastIndexOfAny('}', ']'));
-        return start >= 0 && start < end ? json[start..(end + 1)].ToString().Replace('\n', ' ').Replace('\t', ' ') : text;
-    }
 }

@@ -1,269 +1,358 @@
-using System.Buffers;
 using System.Globalization;
-using System.Text;
 using AngleSharp.Dom;
+using AngleSharp.Html.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Writes elements as plain text or as Markdown (CommonMark with tables), in one pass with bounded output.</summary>
+/// <summary>Writes elements as plain text or as GitHub Flavored Markdown. What a browser shows apart stays apart.</summary>
 internal sealed class PageText
 {
-    private static readonly SearchValues<char> s_spaces = SearchValues.Create(" \t\n\f\r\u00A0");
-    private static readonly SearchValues<char> s_marks = SearchValues.Create(@"\`*_[]<>|#");
+    /// <summary>The largest number of a list item (CommonMark, section 5.2).</summary>
+    private const int NumberMax = 999_999_999;
 
-    private readonly StringBuilder _text = new();
+    private readonly BlockWriter _blocks = new();
+    private readonly Paragraph _paragraph = new();
     private readonly PageTree _tree;
+    private readonly MainContent? _content;
     private readonly bool _isMarkdown;
-    private readonly bool _isMain;
+    private TextStyle _style;
+    private Flow _flow;
 
-    /// <summary>What each line starts with, inside quotes and lists.</summary>
-    private string _indent = "";
+    /// <summary>Where the last numbered item has ended, the number that a renderer would give the next one, and its delimiter.</summary>
+    private (int End, long Next, char Delimiter) _numbered = (-1, 0, '.');
 
-    /// <summary>What the next line starts with instead, if marks of blocks open on it.</summary>
-    private string? _lineStart;
+    private PageText(PageTree tree, MainContent? content, bool isMarkdown) => (_tree, _content, _isMarkdown) = (tree, content, isMarkdown);
 
-    /// <summary>The marks that open before the next word. An element without words leaves none.</summary>
-    private string _opening = "";
-
-    /// <summary>The line ends before the next word, or -1 for a space.</summary>
-    private int _gap;
-    private bool _isOneLine;
-
-    private PageText(PageTree tree, bool isMarkdown, bool isMain) => (_tree, _isMarkdown, _isMain) = (tree, isMarkdown, isMain);
+    /// <summary>What separates blocks.</summary>
+    private enum Flow
+    {
+        Paragraphs,
+        LineBreaks,
+        Spaces,
+    }
 
     /// <summary>The text of an element on one line.</summary>
-    public static string Words(IElement element, PageTree tree)
+    public static string Words(IElement element, PageTree tree) =>
+        new PageText(tree, content: null, isMarkdown: false).LineOf(element, Flow.Spaces);
+
+    public static string Main(PageTree tree, MainContent content, bool isMarkdown)
     {
-        var writer = new PageText(tree, isMarkdown: false, isMain: false) { _isOneLine = true };
-        writer.WriteChildren(element);
-        return writer._text.ToString();
+        var writer = new PageText(tree, content, isMarkdown);
+        foreach (var root in content.Roots)
+        {
+            writer.Write(root);
+            writer.EndBlock(isApart: true);
+        }
+
+        return writer._blocks.ToString();
     }
 
-    /// <summary>The main element, or else the only article, or else the body; without what surrounds the content of most pages.</summary>
-    public static string Main(PageTree tree, bool isMarkdown)
-    {
-        var all = Enumerable.Range(0, tree.Count).Select(i => tree[i].Element);
-        var main = all.FirstOrDefault(static one =>
-            (one.LocalName == "main" || one.GetAttribute("role") == "main") && !one.HasAttribute("hidden")
-        ) ?? (tree.Named("article").Take(2).ToArray() is [var only] ? only : tree.Named("body").FirstOrDefault() ?? tree[0].Element);
-        var writer = new PageText(tree, isMarkdown, isMain: true);
-        writer.WriteChildren(main);
-        return writer._text.ToString();
-    }
+    /// <summary>Whether browsers put an element on lines of its own (WHATWG HTML, "Rendering").</summary>
+    public static bool IsBlock(IElement element) =>
+        element.LocalName
+            is "p"
+                or "div"
+                or "li"
+                or "ul"
+                or "ol"
+                or "dl"
+                or "dt"
+                or "dd"
+                or "pre"
+                or "blockquote"
+                or ['h', (>= '1' and <= '6') or 'r']
+                or "table"
+                or "caption"
+                or "tr"
+                or "td"
+                or "th"
+                or "section"
+                or "article"
+                or "main"
+                or "header"
+                or "footer"
+                or "nav"
+                or "aside"
+                or "address"
+                or "form"
+                or "fieldset"
+                or "legend"
+                or "details"
+                or "summary"
+                or "figure"
+                or "figcaption"
+                or "option"
+                or "center"
+                or "hgroup"
+                or "menu"
+                or "dir"
+                or "search"
+                or "dialog"
+                or "xmp"
+                or "listing"
+                or "plaintext"
+                or "title"
+                or "body";
 
-    private static bool IsAround(IElement element) =>
-        element.LocalName is "nav" or "aside" or "footer" or "dialog" or "button" or "select" or "svg" or "noscript" or "iframe" or "head"
-        || (element.LocalName == "header" && element.Closest("article,main,section,[role=main]") is null)
-        || element.GetAttribute("role") is "navigation" or "banner" or "contentinfo" or "complementary" or "search" or "dialog"
-        || element.HasAttribute("hidden");
+    private static long? NumberOf(IElement element, string attribute) =>
+        int.TryParse(element.GetAttribute(attribute), CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private void WriteChildren(INode parent)
+    private bool IsShown(IElement element) =>
+        element.LocalName is not ("script" or "style" or "template" or "annotation" or "annotation-xml" or "rp")
+        && _content?.Omits(element) != true;
+
+    private void WriteChildren(IElement parent)
     {
-        var (children, number) = (parent.ChildNodes, 0);
+        var children = parent.ChildNodes;
         for (var i = 0; i < children.Length; i++)
         {
-            _tree.CheckTime();
-            if (children[i] is IText text)
-            {
-                WriteWords(text.Data);
-            }
-            else if (children[i] is IElement { LocalName: not ("script" or "style" or "template") } child && !(_isMain && IsAround(child)))
-            {
-                Write(child, child.LocalName is "li" or "tr" ? ++number : 0);
-            }
+            WriteNode(children[i]);
         }
     }
 
-    private void Write(IElement element, int number)
+    private void WriteNode(INode node)
+    {
+        _tree.CheckTime();
+        switch (node)
+        {
+            case IText text:
+                _paragraph.AddWords(text.Data, _style);
+                break;
+            case IElement element when IsShown(element):
+                Write(element);
+                break;
+            case IElement element when IsBlock(element):
+                EndBlock(_isMarkdown);
+                break;
+            case IElement { LocalName: "button" or "select" or "svg" or "iframe" }:
+                _paragraph.AddSpace();
+                break;
+        }
+    }
+
+    private void Write(IElement element)
     {
         switch (element.LocalName)
         {
+            case "br" when _flow == Flow.Spaces || _paragraph.EndsWithLineBreak:
+                EndBlock(isApart: true);
+                break;
             case "br":
-                Break(_isMarkdown && _gap < 1 && !_isOneLine && _text.Length > 0 ? 2 : 1);
+                _paragraph.AddLineBreak();
                 break;
-            case ['h', >= '1' and <= '6' and var level]:
-                WriteBlock(element, 2, new string('#', level - '0') + " ", "", isOneLine: true);
+            case "pre" or "xmp" or "listing" or "plaintext" when _flow != Flow.Spaces:
+                WriteCode(element);
                 break;
-            case "li":
-                var mark = element.ParentElement?.LocalName == "ol" ? number.ToString(CultureInfo.InvariantCulture) + ". " : "* ";
-                WriteBlock(element, 1, mark, new string(' ', mark.Length));
+            case var _ when !IsBlock(element):
+                WriteInline(element);
                 break;
-            case "ul" or "ol":
-                WriteBlock(element, element.ParentElement?.LocalName == "li" ? 1 : 2, "", "");
+            case var _ when _flow != Flow.Paragraphs:
+                WriteBlock(element, isApart: false);
+                break;
+            case ['h', >= '1' and <= '6' and var level] when !element.Children.Any(static one => one.LocalName is "pre" or "table"):
+                EndBlock(isApart: true);
+                WriteApart(LineOf(element, Flow.Spaces), _isMarkdown ? new string('#', level - '0') + " " : "", "");
+                break;
+            case "ul" or "ol" or "menu" or "dir":
+                WriteList(element);
                 break;
             case "blockquote":
-                WriteBlock(element, 2, "> ", "> ");
+                EndBlock(isApart: true);
+                WriteContainer(element, "> ", "> ");
+                _blocks.Separate();
                 break;
-            case "pre" when !_isOneLine:
-                WriteCode(element.TextContent.Trim('\n'));
-                break;
-            // A table within a cell shows that the outer one is only for layout.
-            case "tr" when !_isOneLine && element.Children.All(static cell => cell.QuerySelector("table") is null):
-                WriteRow(
-                    element,
-                    isFirst: number == 1 && element.ParentElement?.PreviousElementSibling?.LocalName is not ("thead" or "tbody")
-                );
-                break;
-            case "p" or "table" or "hr" or "pre" or "figure" or "dl":
-                WriteBlock(element, 2, "", "");
-                break;
-            case "div" or "section" or "article" or "main" or "header" or "footer" or "nav" or "aside" or "address" or "form" or "details":
-            case "summary" or "figcaption" or "caption" or "dt" or "dd" or "tr" or "td" or "th" or "option" or "fieldset":
-                WriteBlock(element, _isMarkdown ? 2 : 1, "", "");
+            case "table" when element is IHtmlTableElement table && TableGrid.IsData(table):
+                WriteTable(table);
                 break;
             default:
-                WriteInline(element);
+                WriteBlock(element, _isMarkdown || element.LocalName is "p" or "table" or "hr" or "figure" or "dl");
                 break;
         }
     }
 
     private void WriteInline(IElement element)
     {
-        var (open, close) = (_isMarkdown ? element.LocalName : "") switch
+        if (_isMarkdown && element.LocalName == "img" && (Target(element, "src") ?? Target(element, "data-src")) is { } source)
         {
-            "b" or "strong" => ("**", "**"),
-            "i" or "em" => ("*", "*"),
-            "del" or "s" => ("~~", "~~"),
-            "a" when Target(element, "href") is { } url => ("[", $"]({url})"),
-            _ => ("", ""),
+            _paragraph.AddImage(source, string.Join(' ', (element.GetAttribute("alt") ?? "").Split()), _style);
+            return;
+        }
+
+        var outer = _style;
+        var (open, close) = element.LocalName switch
+        {
+            "img" or "input" or "button" or "textarea" or "text" or "mtd" => (" ", " "),
+            "rt" => ("(", ")"),
+            _ => ScriptMarks.Of(element, _paragraph.Last),
         };
-        if (_isMarkdown && element.LocalName == "img" && Target(element, "src") is { } source)
+        _paragraph.AddWords(open, outer);
+        _style = (_isMarkdown ? element.LocalName : "") switch
         {
-            Append($"![{Escape(string.Join(' ', (element.GetAttribute("alt") ?? "").Split()))}]({source})");
-        }
-        else if (_isMarkdown && element.LocalName == "code" && Words(element, _tree) is { Length: > 0 } code)
-        {
-            Append(code.Contains('`', StringComparison.Ordinal) ? $"{FenceFor(code, 2)} {code} {FenceFor(code, 2)}" : $"`{code}`");
-        }
-        else
-        {
-            var (before, length) = (_opening, _text.Length);
-            _opening += open;
-            WriteChildren(element);
-            _opening = _text.Length == length ? before : "";
-            _text.Append(_text.Length == length ? "" : close);
-        }
-    }
-
-    private void WriteBlock(IElement element, int gap, string mark, string indent, bool isOneLine = false)
-    {
-        Break(gap);
-        var (before, length, hasMarks) = ((_opening, _indent, _isOneLine), _text.Length, _isMarkdown && !_isOneLine);
-        // The mark takes the place of the indent on the first line.
-        _opening += hasMarks ? mark : "";
-        var outer = _lineStart;
-        _lineStart ??= _indent;
-        _indent += hasMarks ? indent : "";
-        _isOneLine |= isOneLine;
+            "b" or "strong" when !outer.IsCode => outer with { IsStrong = true },
+            "i" or "em" when !outer.IsCode => outer with { IsEmphasized = true },
+            "del" or "s" or "strike" => outer with { IsDeleted = true },
+            "code" or "tt" or "kbd" or "samp" => outer with { IsCode = true },
+            "a" => outer with { Link = Target(element, "href") },
+            _ => outer,
+        };
         WriteChildren(element);
-        (_opening, _lineStart) = _text.Length == length ? (before._opening, outer) : ("", null);
-        (_indent, _isOneLine) = (before._indent, before._isOneLine);
-        Break(gap);
+        _style = outer;
+        _paragraph.AddWords(close, outer);
     }
 
-    private void WriteRow(IElement row, bool isFirst)
+    private void WriteBlock(IElement element, bool isApart)
     {
-        var cells = 0;
-        Break(1);
-        _isOneLine = true;
-        foreach (var cell in row.Children)
-        {
-            Append(
-                _isMarkdown ? "| "
-                : cells > 0 ? "\t"
-                : ""
-            );
-            var length = _text.Length;
-            WriteChildren(cell);
-            (_gap, cells) = (0, cells + 1);
-            _text.Append(_isMarkdown && _text.Length > length ? " " : "");
-        }
-
-        _isOneLine = false;
-        if (_isMarkdown && cells > 0)
-        {
-            Append(isFirst ? $"|\n{_indent}{string.Concat(Enumerable.Repeat("| --- ", cells))}|" : "|");
-        }
-
-        Break(1);
+        EndBlock(isApart);
+        WriteChildren(element);
+        EndBlock(isApart);
     }
 
-    private void WriteCode(string code)
+    private void WriteContainer(IElement element, string mark, string indent)
     {
-        Break(2);
-        var fence = FenceFor(code, 3);
-        foreach (var line in (_isMarkdown ? $"{fence}\n{code}\n{fence}" : code).AsSpan().EnumerateLines())
-        {
-            Append(line);
-            _gap = 1;
-        }
-
-        Break(2);
+        _blocks.Open(_isMarkdown ? mark : "", _isMarkdown ? indent : "");
+        WriteChildren(element);
+        EndBlock(isApart: false);
+        _blocks.Close();
     }
 
-    private void WriteWords(ReadOnlySpan<char> text)
+    private void WriteList(IElement list)
     {
-        while (!text.IsEmpty)
+        EndBlock(isApart: list.ParentElement?.LocalName != "li");
+        var step = list.HasAttribute("reversed") ? -1 : 1;
+        var number = NumberOf(list, "start") ?? (step < 0 ? list.ChildElementCount : 1);
+        foreach (var node in list.ChildNodes)
         {
-            var length = text.IndexOfAny(s_spaces) is >= 0 and var space ? space : text.Length;
-            if (length > 0)
+            if (node is IElement { LocalName: "li" } item && IsShown(item))
             {
-                Append(_isMarkdown ? Escape(text[..length].ToString()) : text[..length]);
+                number = NumberOf(item, "value") ?? number;
+                EndBlock(isApart: false);
+                WriteItem(item, _isMarkdown && list.LocalName == "ol" && number is >= 0 and <= NumberMax ? number : null);
+                number += step;
             }
-
-            _gap = _gap == 0 && length < text.Length ? -1 : _gap;
-            text = text[Math.Min(length + 1, text.Length)..];
+            else
+            {
+                WriteNode(node);
+            }
         }
+
+        EndBlock(isApart: list.ParentElement is not { LocalName: "li" } outer || outer.LastChild != list);
     }
 
-    private void Break(int lines) =>
-        _gap =
-            !_isOneLine ? Math.Max(_gap, lines)
-            : _gap > 0 ? _gap
-            : -1;
-
-    private void Append(ReadOnlySpan<char> word)
+    private void WriteItem(IElement item, long? number)
     {
-        var start = _lineStart ?? _indent;
-        if (_gap > 0 && _text.Length > 0)
+        if (number is not { } own)
         {
-            _text.Append(_gap > 1 ? $"\n{start.TrimEnd()}\n" : "\n").Append(start);
-        }
-        else if (_gap < 0 && _text.Length > 0 && !char.IsWhiteSpace(_text[^1]))
-        {
-            _text.Append(' ');
+            WriteContainer(item, "* ", "  ");
+            return;
         }
 
-        if (_text.Length + word.Length > ScrapeLimits.ItemBytesMax)
+        // A renderer counts on from the first item of a list, and another delimiter starts a new list.
+        var (start, follows) = (_blocks.Length, _numbered.End == _blocks.Length);
+        var delimiter =
+            !follows ? '.'
+            : own == _numbered.Next ? _numbered.Delimiter
+            : _numbered.Delimiter == '.' ? ')'
+            : '.';
+        if (!follows && own != 1)
         {
-            throw ItemList.TooLarge();
+            // Only the number 1 can interrupt a paragraph.
+            _blocks.Separate();
         }
 
-        _text.Append(_opening).Append(word);
-        (_gap, _opening, _lineStart) = (0, "", null);
+        var mark = string.Create(CultureInfo.InvariantCulture, $"{own}{delimiter} ");
+        WriteContainer(item, mark, new string(' ', mark.Length));
+        _numbered = _blocks.Length > start ? (_blocks.Length, own + 1, delimiter) : _numbered;
     }
 
-    /// <summary>A link that can be followed, and cannot end its brackets. Others, such as scripts, stay text.</summary>
+    private void WriteTable(IHtmlTableElement table)
+    {
+        EndBlock(isApart: true);
+        foreach (var caption in table.Children.Where(static one => one.LocalName == "caption"))
+        {
+            WriteBlock(caption, isApart: true);
+        }
+
+        foreach (var (index, row) in TableGrid.Of(table.Rows.Where(IsShown)).Index())
+        {
+            var cells = Array.ConvertAll(row, cell =>
+                cell is null || !IsShown(cell) ? "" : LineOf(cell, _isMarkdown ? Flow.LineBreaks : Flow.Spaces)
+            );
+            _blocks.Write(
+                _isMarkdown ? $"|{string.Concat(cells.Select(static cell => cell is "" ? " |" : $" {cell} |"))}" : string.Join('\t', cells)
+            );
+            if (_isMarkdown && index == 0)
+            {
+                _blocks.Write(string.Concat(Enumerable.Repeat("| --- ", cells.Length)) + "|");
+            }
+        }
+
+        _blocks.Separate();
+    }
+
+    private void WriteCode(IElement element)
+    {
+        EndBlock(isApart: true);
+        var code = CodeText.Of(element, _tree);
+        if (_flow == Flow.Paragraphs)
+        {
+            var fence = MarkdownSyntax.FenceFor(code, 3);
+            WriteApart(code, _isMarkdown ? $"{fence}{CodeText.LanguageOf(element)}\n" : "", _isMarkdown ? "\n" + fence : "");
+            return;
+        }
+
+        foreach (var line in code.AsSpan().Split('\n'))
+        {
+            _paragraph.Add(code.AsSpan(line).TrimEnd(), new() { IsCode = true });
+            _paragraph.AddLineBreak();
+        }
+    }
+
+    private void WriteApart(string text, string before, string after)
+    {
+        if (text.Length > 0)
+        {
+            _blocks.Write(before + text + after);
+            _blocks.Separate();
+        }
+    }
+
+    /// <summary>The content of a field, a heading or a cell.</summary>
+    private string LineOf(IElement element, Flow flow)
+    {
+        _flow = flow;
+        WriteChildren(element);
+        _flow = Flow.Paragraphs;
+        return _isMarkdown
+            ? MarkdownSyntax.Inline(_paragraph.Take(), isCell: flow == Flow.LineBreaks).Replace("\n", " <br> ", StringComparison.Ordinal)
+            : TakePlain();
+    }
+
+    private string TakePlain() => string.Concat(_paragraph.Take().Select(static run => run.Text));
+
+    private void EndBlock(bool isApart)
+    {
+        switch (_flow)
+        {
+            case Flow.Spaces:
+                _paragraph.AddSpace();
+                return;
+            case Flow.LineBreaks:
+                _paragraph.AddLineBreak();
+                return;
+        }
+
+        if (!_paragraph.IsEmpty)
+        {
+            _blocks.Write(_isMarkdown ? MarkdownSyntax.Lines(_paragraph.Take()) : TakePlain());
+        }
+
+        if (isApart)
+        {
+            _blocks.Separate();
+        }
+    }
+
+    /// <summary>A link that can be followed. Others, such as scripts, stay text.</summary>
     private string? Target(IElement element, string attribute) =>
-        _tree.Resolve(element.GetAttribute(attribute)) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto"
-            ? url.Replace("(", "%28", StringComparison.Ordinal)
-                .Replace(")", "%29", StringComparison.Ordinal)
-                .Replace(" ", "%20", StringComparison.Ordinal)
-            : null;
-
-    /// <summary>More backticks than the code has in a row.</summary>
-    private static string FenceFor(string code, int least)
-    {
-        var run = 0;
-        foreach (var one in code)
-        {
-            run = one == '`' ? run + 1 : 0;
-            least = Math.Max(least, run + 1);
-        }
-
-        return new string('`', least);
-    }
-
-    private static string Escape(string word) =>
-        word.AsSpan().ContainsAny(s_marks) ? string.Concat(word.Select(static one => s_marks.Contains(one) ? $"\\{one}" : $"{one}")) : word;
+        _tree.Resolve(element.GetAttribute(attribute)) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto" ? url : null;
 }

@@ -1,44 +1,27 @@
 using AngleSharp.Dom;
-using AngleSharp.Html.Parser;
-using AngleSharp.Html.Parser.Tokens.Struct;
 using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>
-/// A page as a browser without scripts would build it, within limits. Its elements are numbered in the order of the document, so the
-/// elements within one follow it. One thread uses it.
-/// </summary>
-internal sealed class PageTree : IDisposable
+/// <summary>Numbers the elements of a document in their order, so the elements within one follow it. One thread uses it.</summary>
+internal sealed class PageTree
 {
     private readonly List<Place> _places = [];
-    private readonly IDocument _document;
+    private readonly List<(IText Node, int Parent)> _texts = [];
     private readonly CanonicalUrl _url;
     private readonly CancellationToken _stop;
-    private readonly long _allocated = GC.GetAllocatedBytesForCurrentThread();
-    private IElement? _last;
-    private int _elements;
 
-    /// <exception cref="InvalidDataException">The page exceeds a limit.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public PageTree(string html, CanonicalUrl url, CancellationToken stop)
+    /// <exception cref="InvalidDataException">The page is too deep.</exception>
+    public PageTree(IDocument document, CanonicalUrl url, CancellationToken stop)
     {
         (_url, _stop) = (url, stop);
-        var options = new HtmlParserOptions
-        {
-            DisableElementPositionTracking = true,
-            MaximumDepth = 2 * ScrapeLimits.DepthMax,
-            OnCreated = (element, _) => CountElement(element),
-            ShouldEmitAttribute = CountAttribute,
-            OnToken = (_, _) => CountToken(),
-        };
-
-        // The generic overload, which takes a middleware, drops every text node that is only white space.
-        _document = new HtmlParser(options).ParseDocument(html.AsMemory());
-        Add(_document.DocumentElement, parent: -1, previous: -1, depth: 1);
+        Add(document.DocumentElement, parent: -1, depth: 1);
     }
 
     public int Count => _places.Count;
+
+    /// <summary>The text nodes in the order of the document, with the numbers of their elements.</summary>
+    public IReadOnlyList<(IText Node, int Parent)> Texts => _texts;
 
     private WebUrl? Base =>
         field ??= UrlParser.Parse(
@@ -50,6 +33,14 @@ internal sealed class PageTree : IDisposable
 
     public IEnumerable<IElement> Named(string name) => _places.Select(static place => place.Element).Where(one => one.LocalName == name);
 
+    public IEnumerable<int> ChildrenOf(int index)
+    {
+        for (var child = index + 1; child < _places[index].End; child = _places[child].End)
+        {
+            yield return child;
+        }
+    }
+
     /// <summary>Resolves a reference against the base of the page; null if it is no URL.</summary>
     public string? Resolve(string? reference) =>
         reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, Base)?.ToString() : null;
@@ -57,58 +48,27 @@ internal sealed class PageTree : IDisposable
     /// <exception cref="OperationCanceledException">The time for the page is over.</exception>
     public void CheckTime() => _stop.ThrowIfCancellationRequested();
 
-    public void Dispose() => _document.Dispose();
-
-    private static void Require(int count, int most, string what)
+    private void Add(IElement element, int parent, int depth)
     {
-        if (count > most)
-        {
-            throw new InvalidDataException(FormattableString.Invariant($"the page has more than {most:N0} {what}"));
-        }
-    }
-
-    private void CountElement(IElement element)
-    {
-        Require(++_elements, ScrapeLimits.ElementsMax, "elements");
-        var depth = 0;
-        for (var above = _last; above is not null; above = above.ParentElement)
-        {
-            Require(++depth, ScrapeLimits.DepthMax, "levels of elements");
-        }
-
-        _last = element;
-    }
-
-    /// <summary>The parser also copies elements and texts without a call, so only its allocations show all that a page costs.</summary>
-    private void CountToken()
-    {
-        Require((int)((GC.GetAllocatedBytesForCurrentThread() - _allocated) >> 20), ScrapeLimits.TreeMebibytesMax, "MiB as a tree");
-        CheckTime();
-    }
-
-    private bool CountAttribute(ref StructHtmlToken token, ReadOnlyMemory<char> _)
-    {
-        Require(token.Attributes.Count + 1, ScrapeLimits.AttributesMax, "attributes in a tag");
-        CountToken();
-        return true;
-    }
-
-    private int Add(IElement element, int parent, int previous, int depth)
-    {
-        Require(depth, ScrapeLimits.DepthMax, "levels of elements");
-        var (index, children, last) = (_places.Count, element.ChildNodes, -1);
+        PageParser.Require(depth, ScrapeLimits.DepthMax, "levels of elements");
+        var (index, children, firstText) = (_places.Count, element.ChildNodes, _texts.Count);
         _places.Add(default);
         for (var i = 0; i < children.Length; i++)
         {
-            last = children[i] is IElement child ? Add(child, index, last, depth + 1) : last;
+            var child = children[i];
+            if (child is Element inner)
+            {
+                Add(inner, index, depth + 1);
+            }
+            else if (child is IText { Length: > 0 } text)
+            {
+                _texts.Add((text, index));
+            }
         }
 
-        _places[index] = new Place(element, parent, previous, _places.Count);
-        return index;
+        _places[index] = new Place(element, parent, _places.Count, firstText, _texts.Count);
     }
 
-    /// <summary>
-    /// An element with the numbers of its parent and of the sibling before it, or -1, and that of the first one after it.
-    /// </summary>
-    internal readonly record struct Place(IElement Element, int Parent, int Previous, int End);
+    /// <summary>An element with the number of its parent or -1, that of the first element after it, and the range of its texts.</summary>
+    internal readonly record struct Place(IElement Element, int Parent, int End, int FirstText, int TextEnd);
 }

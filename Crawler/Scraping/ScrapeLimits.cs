@@ -29,4 +29,25 @@ internal static class ScrapeLimits
 
     /// <summary>Characters of the name of a field. Crawls with longer ones are refused.</summary>
     public const int NameCharactersMax = 64;
+
+    /// <summary>
+    /// The work of finding an article, as the sum of the depths of all nodes: a second or two. A page with more gets no error, and only
+    /// its markup says what its main content is.
+    /// </summary>
+    public const int ArticleCostMax = 300_000;
+
+    /// <summary>Characters that cost as much as a node.</summary>
+    public const int ArticleCharactersPerCost = 100;
+
+    /// <summary>Pairs of siblings that cost as much as a node. The library finds the next sibling by a search.</summary>
+    public const int ArticleSiblingPairsPerCost = 100;
+
+    /// <summary>Characters of a page whose time and memory are not checked at each token.</summary>
+    public const int UnwatchedCharactersMax = 3 << 20;
+
+    /// <summary>Elements between two checks of time, memory and depth while a page is parsed.</summary>
+    public const int ElementsPerCheck = 16;
+
+    /// <summary>Elements within which the parser tries to stop early. A field that is still open then is probably absent.</summary>
+    public const int EarlyElementsMax = 2048;
 }

@@ -9,6 +9,10 @@ internal sealed class Scraper
     private readonly (ExtractField Field, FieldSelector Selector)[] _fields;
     private readonly FieldSelector? _each;
     private readonly PageParts _parts;
+    private readonly AttributeFilter? _attributes;
+
+    /// <summary>Whether the start of a page can decide its item.</summary>
+    private readonly bool _takesFirstMatches;
 
     /// <exception cref="FormatException">A setting is invalid.</exception>
     public Scraper(ExtractSettings settings)
@@ -28,15 +32,28 @@ internal sealed class Scraper
         _parts = _each is { IsPlain: false }
             ? throw new FormatException($"'{settings.Each}' must select the elements of items, without ::text or the like")
             : settings.Parts;
+        _takesFirstMatches =
+            _each is null
+            && _parts == PageParts.None
+            && Array.TrueForAll(_fields, static one => !one.Field.IsList && !SelectorText.MayLookAhead(one.Field.Selector));
+        _attributes =
+            (_parts & (PageParts.Text | PageParts.Markdown)) != 0
+                ? null
+                : AttributeFilter.For(settings.Fields.Select(static one => one.Selector).Append(settings.Each));
     }
 
     /// <summary>The items of a page, or why it has none.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public ItemExtract Read(string html, CanonicalUrl url, CancellationToken stop)
+    public ItemExtract Read(ReadOnlyMemory<char> html, CanonicalUrl url, CancellationToken stop)
     {
         try
         {
-            using var tree = new PageTree(html, url, stop);
+            using var document = new PageParser(html, stop)
+            {
+                Attributes = _attributes,
+                IsEnough = _takesFirstMatches ? start => HasAllFields(new PageTree(start, url, stop)) : null,
+            }.Parse();
+            var tree = new PageTree(document, url, stop);
             var (parts, broken) = ReadParts(tree);
             var items = new ItemList();
             foreach (var scope in _each?.Elements(tree, 0) ?? [0])
@@ -66,16 +83,21 @@ internal sealed class Scraper
         name.Length is > 0 and <= ScrapeLimits.NameCharactersMax
         && name.All(static one => char.IsLetterOrDigit(one) || one is '_' or '-' or '.' or ' ');
 
+    private bool HasAllFields(PageTree start) => Array.TrueForAll(_fields, one => one.Selector.HasFirstValue(start));
+
     private (List<(string Name, JsonNode Value)> Parts, int Broken) ReadParts(PageTree tree)
     {
         var (parts, broken) = (new List<(string, JsonNode)>(), 0);
+        MainContent? content = null;
         for (var part = PageParts.Text; part <= PageParts.Meta; part = (PageParts)((int)part << 1))
         {
             if (_parts.HasFlag(part))
             {
                 JsonNode value = part switch
                 {
-                    PageParts.Text or PageParts.Markdown => JsonValue.Create(PageText.Main(tree, part == PageParts.Markdown)),
+                    PageParts.Text or PageParts.Markdown => JsonValue.Create(
+                        PageText.Main(tree, content ??= new(tree), part == PageParts.Markdown)
+                    ),
                     PageParts.JsonLd => PageMetadata.JsonLd(tree, out broken),
                     _ => PageMetadata.Tags(tree, part == PageParts.OpenGraph),
                 };

@@ -11,11 +11,13 @@ namespace Wetware.Crawler.Scraping;
 internal sealed class SelectorChain
 {
     private readonly List<(char Combinator, ISelector? Compound)> _steps = [];
+    private readonly bool _countsSiblings;
 
     /// <param name="text">The selector. Without a first compound, or with ":scope", it starts at the element in which it searches.</param>
     /// <exception cref="FormatException">It is invalid.</exception>
     public SelectorChain(string text)
     {
+        _countsSiblings = CountsSiblings(text);
         var combinator = ' ';
         foreach (var (before, compound) in SelectorText.Split(text, " \t\r\n>+~"))
         {
@@ -45,32 +47,74 @@ internal sealed class SelectorChain
         FormatException Invalid() => new($"'{text.Trim()}' is not a CSS selector");
     }
 
-    /// <summary>For an element and each one within it, whether it matches.</summary>
-    public bool[] Match(PageTree tree, int scope)
+    /// <summary>
+    /// The numbers of the matches in ascending order. The first step matches an element or one within it. As in Scrapy, a sibling
+    /// combinator can then leave that element.
+    /// </summary>
+    public List<int> Match(PageTree tree, int scope)
     {
-        var (root, count) = (tree[scope].Element, tree[scope].End - scope);
-        bool[]? before = null;
+        var root = tree[scope].Element;
+        List<int>? before = null;
         foreach (var (combinator, compound) in _steps)
         {
-            // An element is reached if the combinator leads to it from a match of the step before.
-            var (matches, reached) = (new bool[count], before is null ? null : new bool[count]);
-            for (var i = 0; i < count; i++)
+            var reached = before is not null
+                ? Reach(tree, before, combinator)
+                : Enumerable.Range(scope, compound is null ? 1 : tree[scope].End - scope);
+            before = [];
+            foreach (var index in reached)
             {
-                var place = tree[scope + i];
-                if (reached is not null)
-                {
-                    var from = (combinator is ' ' or '>' ? place.Parent : place.Previous) - scope;
-                    reached[i] = from >= 0 && (before![from] || (combinator is ' ' or '~' && reached[from]));
-                }
-
                 tree.CheckTime();
-                matches[i] = reached?[i] != false && (compound?.Match(place.Element, root) ?? (i == 0));
+                if (
+                    compound?.Match(index == 0 && _countsSiblings ? WithParent(tree[0].Element, compound) : tree[index].Element, root)
+                    != false
+                )
+                {
+                    before.Add(index);
+                }
             }
 
-            before = matches;
+            before.Sort();
         }
 
         return before!;
+    }
+
+    private static bool CountsSiblings(string text) =>
+        text.Contains("-child", StringComparison.OrdinalIgnoreCase) || text.Contains("-of-type", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>In Selectors 4, the root is a first and only child. The library needs a parent for that.</summary>
+    private static IElement WithParent(IElement root, ISelector compound) =>
+        CountsSiblings(compound.Text) ? (IElement)root.Owner!.CreateElement("div").AppendChild(root.Clone(deep: false)) : root;
+
+    /// <summary>The elements to which a combinator leads, each once.</summary>
+    private static IEnumerable<int> Reach(PageTree tree, List<int> from, char combinator) =>
+        combinator switch
+        {
+            '>' => from.SelectMany(tree.ChildrenOf),
+            '+' => from.SelectMany(index => SiblingsAfter(tree, index).Take(1)),
+            '~' => from.DistinctBy(index => tree[index].Parent).SelectMany(index => SiblingsAfter(tree, index)),
+            _ => Descendants(tree, from, withSelf: false),
+        };
+
+    /// <summary>The elements within some others, each once. Both are in ascending order.</summary>
+    public static IEnumerable<int> Descendants(PageTree tree, List<int> from, bool withSelf)
+    {
+        var next = 0;
+        foreach (var index in from)
+        {
+            for (next = Math.Max(next, withSelf ? index : index + 1); next < tree[index].End; next++)
+            {
+                yield return next;
+            }
+        }
+    }
+
+    private static IEnumerable<int> SiblingsAfter(PageTree tree, int index)
+    {
+        for (var next = tree[index].End; next < tree.Count && tree[next].Parent == tree[index].Parent; next = tree[next].End)
+        {
+            yield return next;
+        }
     }
 
     private static ISelector? Parse(string compound)

@@ -45,6 +45,26 @@ internal static class SelectorText
         yield return (before, text[start..]);
     }
 
+    /// <summary>Whether a selector may depend on what follows the start tag of an element, as :last-child and :has do.</summary>
+    public static bool MayLookAhead(string text) =>
+        text.Split(':')
+            .Skip(1)
+            .Any(static rest =>
+                string.Concat(rest.TakeWhile(static one => char.IsAsciiLetter(one) || one is '-' or '\\'))
+                    is not (
+                        ""
+                        or "text"
+                        or "attr"
+                        or "url"
+                        or "html"
+                        or "not"
+                        or "first-child"
+                        or "first-of-type"
+                        or "nth-child"
+                        or "nth-of-type"
+                    )
+            );
+
     /// <summary>An escape is one character, or up to six hexadecimal digits and a space (CSS Syntax, section 4.3.7).</summary>
     private static int EndOfEscape(string text, int at)
     {

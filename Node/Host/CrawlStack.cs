@@ -29,6 +29,7 @@ internal sealed class CrawlStack
         {
             Level = () => consensus.Group.Status.Level,
             Handlers = options.PageHandlers,
+            Renewal = options.CrawlRenewal,
         };
         (_starter, _bytecode) = (new CrawlStarter(_book), programs.Bytecode);
         var roms = new RomLoader(_book.Store, _bytecode, programs.Processes, options.Processes.ItemTimeMax);

@@ -341,6 +341,9 @@ public sealed record WetwareOptions
     /// <summary>The replicated state machines that this node can host.</summary>
     public IReadOnlyList<MachineRegistration> Machines { get; init; } = [];
 
+    /// <summary>The options with which a node of <c>ww crawl</c> resumes its crawl.</summary>
+    internal Services.Crawling.CrawlRenewal? CrawlRenewal { get; init; }
+
     /// <summary>The application's code for the pages of crawls, by the name that a crawl asks for. Give every node the same.</summary>
     public IReadOnlyDictionary<string, Crawler.Fetch.PageHandler> PageHandlers
     {

@@ -96,4 +96,24 @@ public class RedirectTests
         Assert.Equal(hasLoop, results.Exists(item => item is { Outcome: PageOutcome.Failed, Error: "redirects in a circle" }));
         Assert.Distinct(results.Select(item => item.Url));
     }
+
+    [Fact]
+    public async Task An_archived_redirect_is_followed_although_its_body_breaks_off()
+    {
+        using var server = new RawServer(static request =>
+            request.Split(' ')[1] == "/"
+                ? "HTTP/1.1 301 X\r\nLocation: /new\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nshort\r\nnonsense\r\n"
+                : null
+        );
+        using var fetcher = LoopbackNetwork.Fetcher(
+            new()
+            {
+                Settings = new() { Archive = true, AllowedNetworks = ["loopback"] },
+            }
+        );
+
+        var response = await fetcher.FetchAsync(new(server.Url()), TestContext.Current.CancellationToken);
+
+        Assert.True(response is { IsRedirect: true, Location: "/new", Exchange.IsCut: true });
+    }
 }

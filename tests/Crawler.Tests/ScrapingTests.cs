@@ -32,6 +32,13 @@ public class ScrapingTests
     [InlineData("body>div+div > b", "Two")]
     [InlineData("h1 ~ div:nth-child(2n + 1) b", "Two")]
     [InlineData("div:has(> a[href='x?y']) b, [id='a, b']", "One")]
+    [InlineData("p *::text", "3 |EUR| net")]
+    [InlineData("p > ::text", "EUR")]
+    [InlineData("p::text, p i::text, .price::text", "3 |EUR| net")]
+    [InlineData("#a :not(b)::text", "3 |EUR| net|more")]
+    [InlineData("#a::attr(id), #a *::attr(CLASS)", "item|a|price")]
+    [InlineData("html:first-child i", "EUR")]
+    [InlineData("a:link", "more")]
     [InlineData("b + a, p > b", "")]
     public void A_selector_takes_its_values(string selector, string values)
     {
@@ -76,6 +83,35 @@ public class ScrapingTests
         Assert.Throws<FormatException>(() => new Scraper(new() { Fields = [new("a", selector)] }));
 
     [Fact]
+    public void A_field_reaches_the_siblings_of_its_item() =>
+        Assert.Equal(
+            ["""{"term":["a","!"],"value":"1"}""", """{"term":["b"],"value":"2"}"""],
+            Read(
+                "<dl><dt><b>a</b>!<dd>1<dt>b<dd>2</dl>",
+                new() { Each = "dt", Fields = [new("term", "::text") { IsList = true }, new("value", "dt + dd")] }
+            ).Items
+        );
+
+    [Theory]
+    [InlineData("{\n\"a\":\"//x\", // it's a note\n\"b\":1 /* } */}", """[{"a":"//x","b":1}]""")]
+    [InlineData("// <![CDATA[\n{\"a\":1}\n// ]]&gt;", """[{"a":1}]""")]
+    [InlineData("/*<![CDATA[*/[{\"a\":1}]/*]]>*/", """[{"a":1}]""")]
+    [InlineData("<!-- {\"a\":1}; -->", """[{"a":1}]""")]
+    [InlineData("{\"a\":\"x\vy\"}", """[{"a":"x\u000By"}]""")]
+    [InlineData("""{"a":1}{"a":2},{"a":3}""", """[{"a":1},{"a":2},{"a":3}]""")]
+    [InlineData("""{a:'it\'s', "b":"\x41\&C:\data",,}""", """[{"a":"it's","b":"A&C:\\data"}]""")]
+    [InlineData("{\"a\":\"12\" pan\"\n\"b\":-1.5e+3}", """[{"a":"12\" pan","b":-1.5e+3}]""")]
+    [InlineData("{&quot;a&quot;:&quot;b&quot;}", """[{"a":"b"}]""")]
+    [InlineData("""{"a":1,99}""", "[]")]
+    [InlineData("""{"a":"cut""", "[]")]
+    public void Sloppy_JSON_LD_is_read_or_reported(string script, string values)
+    {
+        var extract = Read($"<script type=application/ld+json>{script}</script>", new() { Parts = PageParts.JsonLd });
+        Assert.Equal([$"{{\"jsonld\":{values}}}"], extract.Items);
+        Assert.Equal(values == "[]", extract.Error.Length > 0);
+    }
+
+    [Fact]
     public void Metadata_becomes_fields()
     {
         const string Page = """
@@ -115,7 +151,7 @@ public class ScrapingTests
     [InlineData("", "<div>", 10_000, "256 levels of elements")]
     [InlineData("", "<b id=#>x<p>", 10_000, "256 levels of elements")]
     [InlineData("<p>@", "<p>x", 100_000, "128 MiB as a tree")]
-    [InlineData("<a", " a#", 10_000, "512 attributes in a tag")]
+    [InlineData("<b", " a#", 10_000, "512 attributes in a tag")]
     [InlineData("", "<br>", 160_000, "the page has more than")]
     [InlineData("<p>", "0123456789", 250_000, "larger than 2 MiB")]
     public void A_hostile_page_yields_an_error(string start, string part, int count, string error)
@@ -141,7 +177,7 @@ public class ScrapingTests
     [Fact]
     public void Parsing_ends_when_its_time_is_over() =>
         Assert.Throws<OperationCanceledException>(() =>
-            new Scraper(new() { Parts = PageParts.Text }).Read(Shop, s_url, new(canceled: true))
+            new Scraper(new() { Parts = PageParts.Text }).Read(Shop.AsMemory(), s_url, new(canceled: true))
         );
 
     [Fact]
@@ -183,7 +219,7 @@ public class ScrapingTests
         };
 
     private static ItemExtract Read(string html, ExtractSettings settings) =>
-        new Scraper(settings).Read(html, s_url, CancellationToken.None);
+        new Scraper(settings).Read(html.AsMemory(), s_url, CancellationToken.None);
 
     private static IEnumerable<JsonNode> Items(string html, ExtractSettings settings) =>
         Read(html, settings).Items!.Select(item => JsonNode.Parse(item)!);

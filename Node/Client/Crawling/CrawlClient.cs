@@ -240,13 +240,13 @@ public sealed class CrawlClient
                 using var answer = call.Send(cancellationToken);
                 var (id, level) = Started(await answer.ConfigureAwait(false));
                 _known.Learn(id, node.Incarnation);
-                if (level < Protocol.ClusterLevel.Second && request.NewOption is { } option)
+                if (request.NewOption is { } option && level < option.Level)
                 {
                     // A node of an older release has ignored the options that it does not know.
                     await DeleteAsync(id, cancellationToken).ConfigureAwait(false);
                     throw new WetwareException(
                         FailureReason.Unsupported,
-                        $"a crawl with {option} needs cluster level 2; upgrade the nodes, and run 'ww upgrade finalize'"
+                        $"a crawl with {option.Name} needs cluster level {option.Level}; upgrade the nodes, and run 'ww upgrade finalize'"
                     );
                 }
 
@@ -271,6 +271,7 @@ public sealed class CrawlClient
                     wire.SetValidators(seeds[i].Validators);
                     wire.SetReferrer(seeds[i].Referrer);
                     wire.Depth = seeds[i].Depth;
+                    wire.IsDone = seeds[i].IsDone;
                 }
 
                 using var answer = call.Send(cancellationToken);

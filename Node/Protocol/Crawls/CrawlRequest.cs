@@ -97,15 +97,35 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// </summary>
     public bool CheckLinks { get; init; }
 
+    /// <summary>
+    /// Whether each page of a link check also lists its <see cref="PageItem.Anchors"/> and <see cref="PageItem.FragmentTargets"/>. Needs
+    /// cluster level 4.
+    /// </summary>
+    public bool CheckFragments { get; init; }
+
+    /// <summary>Error statuses that are final answers, so that they cause no retry and no wait. Needs cluster level 4.</summary>
+    public IReadOnlyList<ushort> AcceptedStatuses { get; init; } = [];
+
+    /// <summary>
+    /// The longest wait for a host that is down or sends Retry-After. Then its URLs fail. Null waits five minutes for a host that has
+    /// answered before, and obeys Retry-After for up to an hour. Needs cluster level 4.
+    /// </summary>
+    public TimeSpan? HostWait { get; init; }
+
     /// <summary>The cluster level when the crawl began; 0 for the first.</summary>
     internal int Level { get; init; }
 
-    /// <summary>What the request asks for that only cluster level 2 has; null for nothing.</summary>
-    internal string? NewOption =>
-        Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None, Handler: "", Utf8Body: false } ? "extraction"
-        : CheckLinks ? "a link check"
-        : Fetch.HasSecrets ? "headers, cookies or credentials"
-        : Fetch.UnverifiedHosts.Count > 0 ? "unverified certificates"
-        : Fetch.IgnoreRobotsTags ? "ignored robots tags"
+    /// <summary>The option of the request that needs the highest cluster level; null if the first level has all of them.</summary>
+    internal (string Name, int Level)? NewOption =>
+        CheckFragments ? ("a check of fragments", ClusterLevel.Fourth)
+        : AcceptedStatuses.Count > 0 ? ("accepted statuses", ClusterLevel.Fourth)
+        : HostWait is not null ? ("a wait for hosts", ClusterLevel.Fourth)
+        : Extract.Pages.Count > 0 ? ("patterns for extraction", ClusterLevel.Fourth)
+        : Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None, Handler: "", Utf8Body: false }
+            ? ("extraction", ClusterLevel.Second)
+        : CheckLinks ? ("a link check", ClusterLevel.Second)
+        : Fetch.HasSecrets ? ("headers, cookies or credentials", ClusterLevel.Second)
+        : Fetch.UnverifiedHosts.Count > 0 ? ("unverified certificates", ClusterLevel.Second)
+        : Fetch.IgnoreRobotsTags ? ("ignored robots tags", ClusterLevel.Second)
         : null;
 }

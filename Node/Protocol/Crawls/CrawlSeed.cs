@@ -15,4 +15,10 @@ public sealed record CrawlSeed(string Url)
 
     /// <summary>The page on which an earlier crawl found it; empty for none. With one, patterns and depth apply as to a link.</summary>
     public string Referrer { get; init; } = "";
+
+    /// <summary>
+    /// Whether the caller has its result from an earlier crawl. It then counts as known, and is not fetched. Below cluster level 4, it is
+    /// fetched like any other.
+    /// </summary>
+    public bool IsDone { get; init; }
 }

@@ -57,6 +57,14 @@ internal static class CrawlSpecCodec
             ports[i] = request.Ports[i];
         }
 
+        var statuses = wire.InitAcceptedStatuses(request.AcceptedStatuses.Count);
+        for (var i = 0; i < request.AcceptedStatuses.Count; i++)
+        {
+            statuses[i] = request.AcceptedStatuses[i];
+        }
+
+        wire.HostWaitMilliseconds = request.HostWait is { } wait ? (long)Math.Max(wait.TotalMilliseconds, 0) : -1;
+        wire.CheckFragments = request.CheckFragments;
         wire.Partitions = request.Partitions;
         wire.Account = request.Account;
         wire.CheckLinks = request.CheckLinks;
@@ -92,6 +100,9 @@ internal static class CrawlSpecCodec
             Partitions = wire.Partitions,
             Account = wire.Account,
             CheckLinks = wire.CheckLinks,
+            CheckFragments = wire.CheckFragments,
+            AcceptedStatuses = [.. wire.AcceptedStatuses],
+            HostWait = wire.HostWaitMilliseconds < 0 ? null : TimeSpan.FromMilliseconds(Math.Min(wire.HostWaitMilliseconds, uint.MaxValue)),
             Level = wire.Level,
             Extract = ExtractSpecCodec.Read(wire.Extract),
         };

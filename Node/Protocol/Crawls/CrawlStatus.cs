@@ -22,7 +22,7 @@ public sealed record CrawlStatus(
     ulong Retries
 )
 {
-    /// <summary>Why the crawl has failed or has paused by itself; otherwise empty.</summary>
+    /// <summary>Why the crawl has failed, has paused by itself, or waits; otherwise empty.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Results that are pages.</summary>

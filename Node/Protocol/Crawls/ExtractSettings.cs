@@ -12,6 +12,12 @@ public sealed record ExtractSettings
     /// <summary>A CSS selector for the elements that each give an item, and contain its fields; empty for one item a page.</summary>
     public string Each { get; init; } = "";
 
+    /// <summary>
+    /// If there are any, only pages whose final URL matches one of these patterns give items. The links of the others are still followed.
+    /// Needs cluster level 4.
+    /// </summary>
+    public IReadOnlyList<string> Pages { get; init; } = [];
+
     /// <summary>Parts of the page that each item gets as further fields.</summary>
     public PageParts Parts { get; init; }
 

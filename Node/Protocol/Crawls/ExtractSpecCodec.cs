@@ -14,6 +14,7 @@ internal static class ExtractSpecCodec
             one.IsList = settings.Fields[i].IsList;
         }
 
+        TextList.Write(wire.InitPages(settings.Pages.Count), settings.Pages);
         wire.SetEach(settings.Each);
         wire.Parts = (byte)settings.Parts;
         wire.SetHandler(settings.Handler);
@@ -32,6 +33,7 @@ internal static class ExtractSpecCodec
         return new()
         {
             Fields = fields,
+            Pages = TextList.Read(wire.Pages),
             Each = wire.Each.ToString(),
             Parts = (PageParts)wire.Parts,
             Handler = wire.Handler.ToString(),

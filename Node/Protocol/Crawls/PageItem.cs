@@ -96,6 +96,12 @@ public sealed record PageItem
     /// <summary>In a link check, the URLs to which the page links.</summary>
     public IReadOnlyList<string> Targets { get; init; } = [];
 
+    /// <summary>In a check of fragments, the links of the page that have one.</summary>
+    public IReadOnlyList<string> FragmentTargets { get; init; } = [];
+
+    /// <summary>In a check of fragments, the ids and named anchors of the page; null if it is not HTML, or has too many.</summary>
+    public IReadOnlyList<string>? Anchors { get; init; }
+
     /// <summary>The links that were not followed, by reason.</summary>
     public SkippedLinks Skipped { get; init; }
 

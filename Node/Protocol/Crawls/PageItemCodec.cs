@@ -6,6 +6,7 @@ namespace Wetware.Protocol.Crawls;
 /// <summary>Encodes and decodes the messages of the results queue: <c>crawl.capnp</c>.</summary>
 public static class PageItemCodec
 {
+    /// <summary>The counts that every release writes. That of sign-out links follows them.</summary>
     private const int SkipReasons = 6;
 
     /// <summary>Encodes a page item.</summary>
@@ -51,8 +52,19 @@ public static class PageItemCodec
 
         if (item.Skipped != default)
         {
-            var counts = wire.InitSkipped(SkipReasons);
+            var counts = wire.InitSkipped(SkipReasons + 1);
+            counts[SkipReasons] = item.Skipped.SignOut;
             (counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]) = item.Skipped;
+        }
+
+        if (item.Anchors is { } anchors)
+        {
+            wire.SetAnchors(string.Join('\n', anchors));
+        }
+
+        if (item.FragmentTargets.Count > 0)
+        {
+            wire.SetFragmentTargets(string.Join('\n', item.FragmentTargets));
         }
 
         return message.ToArray();
@@ -109,6 +121,10 @@ public static class PageItemCodec
             UnchangedSince = wire.UnchangedSince,
             Items = wire.Items.Count > 0 ? TextList.Read(wire.Items) : [],
             Targets = wire.Targets.Count > 0 ? TextList.Read(wire.Targets) : [],
-            Skipped = wire.Skipped is { Count: >= SkipReasons } n ? new SkippedLinks(n[0], n[1], n[2], n[3], n[4], n[5]) : default,
+            Skipped = wire.Skipped is { Count: >= SkipReasons } n
+                ? new SkippedLinks(n[0], n[1], n[2], n[3], n[4], n[5]) { SignOut = n.Count > SkipReasons ? n[SkipReasons] : 0 }
+                : default,
+            Anchors = wire.HasAnchors ? wire.Anchors.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries) : null,
+            FragmentTargets = wire.HasFragmentTargets ? wire.FragmentTargets.ToString().Split('\n') : [],
         };
 }

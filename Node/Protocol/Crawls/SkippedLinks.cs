@@ -7,4 +7,8 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="NoFollow">Links with rel=nofollow.</param>
 /// <param name="Invalid">Links that are no URLs, or too long ones.</param>
 /// <param name="Sitemaps">Sitemaps beyond the limits of their number and nesting.</param>
-public readonly record struct SkippedLinks(uint OutOfScope, uint Filtered, uint TooDeep, uint NoFollow, uint Invalid, uint Sitemaps);
+public readonly record struct SkippedLinks(uint OutOfScope, uint Filtered, uint TooDeep, uint NoFollow, uint Invalid, uint Sitemaps)
+{
+    /// <summary>Links that would end the login of the crawl.</summary>
+    public uint SignOut { get; init; }
+}

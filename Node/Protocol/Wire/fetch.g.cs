@@ -690,6 +690,12 @@ public static class ExtractSpec
         /// <summary>The field utf8Body.</summary>
         public bool Utf8Body => _raw.GetBool(8);
 
+        /// <summary>Whether pages is set.</summary>
+        public bool HasPages => _raw.HasPointer(3);
+
+        /// <summary>Patterns for the URLs of the pages that give items; empty for all. Needs cluster level 4.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Pages => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -774,14 +780,32 @@ public static class ExtractSpec
             set => _raw.SetBool(8, value);
         }
 
+        /// <summary>Whether pages is set.</summary>
+        public bool HasPages => _raw.HasPointer(3);
+
+        /// <summary>Patterns for the URLs of the pages that give items; empty for all. Needs cluster level 4.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Pages => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetPages(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(3).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitPages(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptPages(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownPages() => _raw.GetPointer(3).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.ExtractSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
     }
 
     /// <summary>The struct Field.</summary>

@@ -1660,6 +1660,9 @@ public static class CrawlService
             /// <summary>The field referrer.</summary>
             public global::Wetware.Capnp.TextReader Referrer => _raw.GetPointer(2).GetText();
 
+            /// <summary>The field isDone.</summary>
+            public bool IsDone => _raw.GetBool(32);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1736,6 +1739,13 @@ public static class CrawlService
 
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownReferrer() => _raw.GetPointer(2).Disown();
+
+            /// <summary>The field isDone.</summary>
+            public bool IsDone
+            {
+                get => _raw.GetBool(32);
+                set => _raw.SetBool(32, value);
+            }
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.Seed.Reader AsReader() => new(_raw.AsReader());
@@ -3154,6 +3164,18 @@ public static class CrawlSpec
         /// <summary>The cluster level when the crawl began; 0 for the first. Set by the service.</summary>
         public ushort Level => _raw.GetUInt16(9);
 
+        /// <summary>The longest wait for a host that is down; negative for the default.</summary>
+        public long HostWaitMilliseconds => _raw.GetInt64(7, -1L);
+
+        /// <summary>Whether acceptedStatuses is set.</summary>
+        public bool HasAcceptedStatuses => _raw.HasPointer(14);
+
+        /// <summary>The field acceptedStatuses.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ushort> AcceptedStatuses => _raw.GetPointer(14).Get<global::Wetware.Capnp.ScalarListReader<ushort>>();
+
+        /// <summary>These three need cluster level 4.</summary>
+        public bool CheckFragments => _raw.GetBool(134);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3534,14 +3556,46 @@ public static class CrawlSpec
             set => _raw.SetUInt16(9, value);
         }
 
+        /// <summary>The longest wait for a host that is down; negative for the default.</summary>
+        public long HostWaitMilliseconds
+        {
+            get => _raw.GetInt64(7, -1L);
+            set => _raw.SetInt64(7, value, -1L);
+        }
+
+        /// <summary>Whether acceptedStatuses is set.</summary>
+        public bool HasAcceptedStatuses => _raw.HasPointer(14);
+
+        /// <summary>The field acceptedStatuses.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> AcceptedStatuses => _raw.GetPointer(14).Get<global::Wetware.Capnp.ScalarListBuilder<ushort>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetAcceptedStatuses(global::Wetware.Capnp.ScalarListReader<ushort> value) => _raw.GetPointer(14).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> InitAcceptedStatuses(int count) => _raw.GetPointer(14).Init<global::Wetware.Capnp.ScalarListBuilder<ushort>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptAcceptedStatuses(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(14).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownAcceptedStatuses() => _raw.GetPointer(14).Disown();
+
+        /// <summary>These three need cluster level 4.</summary>
+        public bool CheckFragments
+        {
+            get => _raw.GetBool(134);
+            set => _raw.SetBool(134, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 14);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 15);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 14)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(8, 15)));
     }
 }
 

@@ -28,6 +28,9 @@ struct UrlTask {
 
   sitemapLevel @8 :UInt8;
   # For a sitemap, 1 plus the number of indexes above it; otherwise 0.
+
+  isDone @9 :Bool;
+  # An earlier crawl has its result, so it gets no request.
 }
 
 struct PageItem {
@@ -113,7 +116,13 @@ struct PageItem {
   # In a link check, the URLs to which the page links.
 
   skipped @31 :List(UInt32);
-  # The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.
+  # The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps, sign-out. Null if there are none.
+
+  anchors @32 :Text;
+  # In a check of fragments, the ids of the page, one on a line. Null if they are not known.
+
+  fragmentTargets @33 :Text;
+  # In a check of fragments, the links that have one, one on a line.
 
   enum Outcome {
     page @0;

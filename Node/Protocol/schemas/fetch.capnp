@@ -63,6 +63,9 @@ struct ExtractSpec {
   handler @3 :Text;
   utf8Body @4 :Bool;
 
+  pages @5 :List(Text);
+  # Patterns for the URLs of the pages that give items; empty for all. Needs cluster level 4.
+
   struct Field {
     name @0 :Text;
     selector @1 :Text;

@@ -69,6 +69,7 @@ interface CrawlService {
     depth @1 :UInt32;
     validators @2 :Text;
     referrer @3 :Text;
+    isDone @4 :Bool;
   }
 
   interface Handler {
@@ -133,6 +134,13 @@ struct CrawlSpec {
 
   level @29 :UInt16;
   # The cluster level when the crawl began; 0 for the first. Set by the service.
+
+  hostWaitMilliseconds @30 :Int64 = -1;
+  # The longest wait for a host that is down; negative for the default.
+
+  acceptedStatuses @31 :List(UInt16);
+  checkFragments @32 :Bool;
+  # These three need cluster level 4.
 }
 
 struct CrawlStatus {

@@ -51,4 +51,11 @@ public sealed class CrawlFileTests
     [InlineData("a\u001b[31m", @"a\x1b[31m")]
     public void A_cell_is_neither_a_formula_nor_an_escape_code(string text, string cell) =>
         Assert.Equal(cell + "\r\n", CsvText.Row([text]));
+
+    [Fact]
+    public void CSV_suits_Excel_or_a_program()
+    {
+        Assert.Equal("\uFEFF'-20%,'@shop\r\n", CsvText.Header(["-20%", "@shop"], CsvMode.Excel));
+        Assert.Equal("-20%,\"\e;=1\"\r\n", CsvText.Header(["-20%", "\e;=1"], CsvMode.Raw));
+    }
 }

@@ -96,17 +96,17 @@ public sealed class CrawlNodeTests
         await using var site = await ScriptedSite.StartAsync((_, _) => "page");
         await using var node = await EmbeddedNode.StartAsync(
             folder.FullPath,
+            renewal: null,
             new Connector(["/unix/unused"], [], WetwareClientOptions.Default),
             default
         );
         await using var client = await node.Connector.ConnectAsync(default);
         var (crawls, slow) = (client.Session.Crawls, new CrawlRequest([site.Root]) { Fetch = s_local, Delay = TimeSpan.FromHours(1) });
         var earlier = await crawls.StartAsync(slow);
-        await node.PrepareAsync(crawls, default);
+        await new ResumeMarker(folder.FullPath).PrepareAsync(crawls, default);
         var orphan = await crawls.StartAsync(slow);
 
-        Assert.Null(node.FindUnfinished("any"));
-        await node.PrepareAsync(crawls, default);
+        await new ResumeMarker(folder.FullPath).PrepareAsync(crawls, default);
 
         Assert.Equal(CrawlState.Running, (await crawls.StatusAsync(earlier)).State);
         Assert.Equal(CrawlState.Cancelled, (await crawls.StatusAsync(orphan)).State);

@@ -147,7 +147,7 @@ public sealed class ScrapeCommandTests : IDisposable
         Assert.DoesNotContain("secret", ended.Succeeded().Output + ended.Error + archive, StringComparison.Ordinal);
         Assert.Contains("got []", archive, StringComparison.Ordinal);
         Assert.Equal(
-            [Links("out", "..%2f..%2fescape"), "got []", "private"],
+            [$"<a href=\"../{other.Authority.Replace(':', '_')}/in.html\">x</a><a href=\"_._.._escape.html\">x</a>", "got []", "private"],
             Directory.GetFiles(mirror, "*", SearchOption.AllDirectories).Select(File.ReadAllText).Order(StringComparer.Ordinal)
         );
 

@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 internal sealed class CrawlBook(CrawlStore store)
 {
-    private const string FrontierLost = "a part of its frontier is lost";
+    public const string FrontierLost = "a part of its frontier is lost";
 
     /// <summary>
     /// A lease that was lost with its node counts as an attempt, so there are two more than a site's failures would need.
@@ -36,6 +36,9 @@ internal sealed class CrawlBook(CrawlStore store)
 
     /// <summary>The page handlers of the application, by their names.</summary>
     public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
+
+    /// <summary>The credentials and the pace with which this node continues a crawl; null if all keep their own.</summary>
+    public CrawlRenewal? Renewal { get; init; }
 
     /// <summary>Completes at the next call of <see cref="Announce"/>.</summary>
     public Task Announced => _announced.Next;
@@ -84,6 +87,25 @@ internal sealed class CrawlBook(CrawlStore store)
 
         var (last, _) = await FindAsync(id, isLinear: false).ConfigureAwait(false);
         return last.HasEnded ? last with { Hosts = [.. last.Hosts.Take(hosts)] } : status;
+    }
+
+    /// <summary>Says in the status of a running crawl for which hosts it waits, and why.</summary>
+    public async Task<CrawlStatus> ExplainWaitAsync(CrawlStatus status)
+    {
+        if (status is not { State: CrawlState.Running, Reason: "" })
+        {
+            return status;
+        }
+
+        var now = (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        var waits = await store
+            .ListAsync(CrawlNames.Keys(status.Id) + WaitNote.Folder, isLinear: false)
+            .Where(key => key.Expires > now)
+            .Take(CrawlLimits.WaitNotesShownMax)
+            .Select(key => WaitNote.Describe(key, now))
+            .ToListAsync()
+            .ConfigureAwait(false);
+        return status with { Reason = string.Join("; ", waits) };
     }
 
     public async Task<List<CrawlStatus>> ListAsync()

@@ -15,7 +15,8 @@ internal static class CrawlRequests
         Math.Max(seed.Url.Length, seed.Referrer.Length) > Crawler.Limits.UrlCharactersMax
         || seed.Validators.Length > Limits.ValidatorCharactersMax
             ? throw new WetwareException(FailureReason.Invalid, "a start URL or its validators are too long")
-        : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, seed.Referrer) { Validators = seed.Validators }
+        : CanonicalUrl.TryParse(seed.Url, out var url)
+            ? new UrlTask(url, seed.Depth, seed.Referrer) { Validators = seed.Validators, IsDone = seed.IsDone }
         : throw new WetwareException(FailureReason.Invalid, $"'{seed.Url}' is not an http or https URL");
 
     public static bool HasSelectors(CrawlRequest request) => request.Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None };
@@ -46,6 +47,9 @@ internal static class CrawlRequests
             : request.HostRequestsMax is 0 or > QueueLimits.LeaseCountMax
                 ? $"a host gets 1 to {QueueLimits.LeaseCountMax} requests at a time"
             : request.Delay.TotalMilliseconds > QueueLimits.DelayMillisecondsMax ? "the delay is at most one day"
+            : request.HostWait > TimeSpan.FromDays(1) ? "the wait for a host is at most one day"
+            : request.AcceptedStatuses.Any(static status => status is < 400 or > 999) ? "an accepted status is between 400 and 999"
+            : request is { CheckFragments: true, CheckLinks: false } ? "a check of fragments needs a link check"
             : request.DelayFactor is not (>= 0 and <= 1000) ? "the factor of the delay is between 0 and 1000"
             : HasSelectors(request) && request.Extract.Handler.Length > 0 ? "a crawl has selectors or a page handler, not both"
             : FetchRules.Reject(request.Fetch);

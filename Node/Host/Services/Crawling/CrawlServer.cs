@@ -60,6 +60,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
                     new CrawlSeed(seed.Url.ToString())
                     {
                         Depth = seed.Depth,
+                        IsDone = seed.IsDone,
                         Referrer = seed.Referrer.ToString(),
                         Validators = seed.Validators.ToString(),
                     }
@@ -80,6 +81,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
             var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true).ConfigureAwait(false);
             RequireOwn(status);
+            status = await book.ExplainWaitAsync(status).ConfigureAwait(false);
             CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0 });
         });
 
@@ -163,15 +165,20 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         call.Results.Next = next;
     }
 
-    /// <summary>Nodes of the first level would ignore the options that they do not know, so a crawl cannot have them there.</summary>
-    private CrawlRequest AtLevel(CrawlRequest request) =>
-        book.Level() is >= Protocol.ClusterLevel.Second and var level ? request with { Level = level }
-        : request.NewOption is { } option
+    /// <summary>Nodes of a lower level would ignore the options that they do not know, so a crawl cannot have them there.</summary>
+    private CrawlRequest AtLevel(CrawlRequest request)
+    {
+        var level = book.Level();
+        return request.NewOption is { } option && level < option.Level
             ? throw new WetwareException(
                 FailureReason.Unsupported,
-                $"a crawl with {option} needs cluster level 2; run 'ww upgrade finalize'"
+                $"a crawl with {option.Name} needs cluster level {option.Level}; run 'ww upgrade finalize'"
             )
-        : request with { Level = 0 };
+            : request with
+            {
+                Level = level >= Protocol.ClusterLevel.Second ? level : 0,
+            };
+    }
 
     private string? RejectExtraction(CrawlRequest request, int programs) =>
         programs > 0 && (CrawlRequests.HasSelectors(request) || request.Extract.Handler.Length > 0)

@@ -134,6 +134,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
         }
 
         var plan = await book.PlanAsync(id, hosts, drain).WaitAsync(drain).ConfigureAwait(false);
+        plan = book.Renewal is { } renewal && renewal.Id == id ? renewal.Apply(plan) : plan;
         var processor = await roms.LoadAsync(id, plan.Request, book.Handlers).ConfigureAwait(false);
         using var owned = processor as IDisposable;
         var options = new FetcherOptions { Settings = plan.Request.Fetch };

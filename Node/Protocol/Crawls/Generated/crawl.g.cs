@@ -65,6 +65,9 @@ internal static class UrlTask
         /// <summary>For a sitemap, 1 plus the number of indexes above it; otherwise 0.</summary>
         public byte SitemapLevel => _raw.GetUInt8(5);
 
+        /// <summary>An earlier crawl has its result, so it gets no request.</summary>
+        public bool IsDone => _raw.GetBool(33);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -208,6 +211,13 @@ internal static class UrlTask
         {
             get => _raw.GetUInt8(5);
             set => _raw.SetUInt8(5, value);
+        }
+
+        /// <summary>An earlier crawl has its result, so it gets no request.</summary>
+        public bool IsDone
+        {
+            get => _raw.GetBool(33);
+            set => _raw.SetBool(33, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -382,8 +392,20 @@ internal static class PageItem
         /// <summary>Whether skipped is set.</summary>
         public bool HasSkipped => _raw.HasPointer(16);
 
-        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.</summary>
+        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps, sign-out. Null if there are none.</summary>
         public global::Wetware.Capnp.ScalarListReader<uint> Skipped => _raw.GetPointer(16).Get<global::Wetware.Capnp.ScalarListReader<uint>>();
+
+        /// <summary>Whether anchors is set.</summary>
+        public bool HasAnchors => _raw.HasPointer(17);
+
+        /// <summary>In a check of fragments, the ids of the page, one on a line. Null if they are not known.</summary>
+        public global::Wetware.Capnp.TextReader Anchors => _raw.GetPointer(17).GetText();
+
+        /// <summary>Whether fragmentTargets is set.</summary>
+        public bool HasFragmentTargets => _raw.HasPointer(18);
+
+        /// <summary>In a check of fragments, the links that have one, one on a line.</summary>
+        public global::Wetware.Capnp.TextReader FragmentTargets => _raw.GetPointer(18).GetText();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -797,7 +819,7 @@ internal static class PageItem
         /// <summary>Whether skipped is set.</summary>
         public bool HasSkipped => _raw.HasPointer(16);
 
-        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.</summary>
+        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps, sign-out. Null if there are none.</summary>
         public global::Wetware.Capnp.ScalarListBuilder<uint> Skipped => _raw.GetPointer(16).Get<global::Wetware.Capnp.ScalarListBuilder<uint>>();
 
         /// <summary>Copies a list in.</summary>
@@ -812,14 +834,50 @@ internal static class PageItem
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownSkipped() => _raw.GetPointer(16).Disown();
 
+        /// <summary>Whether anchors is set.</summary>
+        public bool HasAnchors => _raw.HasPointer(17);
+
+        /// <summary>In a check of fragments, the ids of the page, one on a line. Null if they are not known.</summary>
+        public global::Wetware.Capnp.TextBuilder Anchors => _raw.GetPointer(17).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetAnchors(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(17).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetAnchors(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(17).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptAnchors(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(17).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownAnchors() => _raw.GetPointer(17).Disown();
+
+        /// <summary>Whether fragmentTargets is set.</summary>
+        public bool HasFragmentTargets => _raw.HasPointer(18);
+
+        /// <summary>In a check of fragments, the links that have one, one on a line.</summary>
+        public global::Wetware.Capnp.TextBuilder FragmentTargets => _raw.GetPointer(18).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetFragmentTargets(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(18).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetFragmentTargets(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(18).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFragmentTargets(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(18).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFragmentTargets() => _raw.GetPointer(18).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 17);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 19);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 17)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 19)));
     }
 
     /// <summary>The enum Outcome.</summary>

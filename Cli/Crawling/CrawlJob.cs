@@ -1,0 +1,174 @@
+using Wetware.Cli.Export;
+using Wetware.Client;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>
+/// Turns a crawl into the outputs of its command. What an earlier run has lost is fetched by a further crawl, so that a resume or a retry
+/// gives the rows of a fresh run.
+/// </summary>
+internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isResumed)
+{
+    private readonly ulong _began = (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly RetrySet? _retries = isResumed || plan.IsRetry ? new() : null;
+    private readonly Mirror? _mirror = plan.Mirror is null ? null : new(plan.Mirror, plan.Request.Fetch.Normalize);
+    private readonly Dictionary<PageOutcome, ulong> _outcomes = [];
+
+    public CrawlGaps Gaps { get; } = new();
+
+    /// <summary>Takes a result of the run that is retried.</summary>
+    public void TakeEarlier(PageItem item) => Take(item, isRetried: files.Missing.Judge(item) is { Kind: not MissingRows.Kind.Skipped });
+
+    /// <summary>Starts a crawl of the URLs that wait for a better result.</summary>
+    public async Task<ulong> StartRetryAsync(CrawlClient crawls, CancellationToken stop)
+    {
+        await Console.Error.WriteLineAsync($"URLs to retry: {_retries!.Open.Count}").ConfigureAwait(false);
+        return await crawls
+            .StartWithAsync(plan.Request with { Seeds = [] }, _retries.Seeds(plan.Request).ToAsyncEnumerable(), stop)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Follows a crawl to its end, writes the outputs, and returns the exit code.</summary>
+    public async Task<int> RunAsync(CrawlWatch watch, ulong id, CancellationToken stop)
+    {
+        if (!plan.KeepsSomething)
+        {
+            return await watch
+                .SummarizeAsync(await watch.FollowAsync(id, take: null, stop).ConfigureAwait(false), stop)
+                .ConfigureAwait(false);
+        }
+
+        var (code, notes) = await (plan.Request.CheckLinks ? CheckAsync(watch, id, stop) : ExportAsync(watch, id, stop)).ConfigureAwait(
+            false
+        );
+        notes.ForEach(static note => Console.Error.WriteLine($"ww: {note}"));
+        return code;
+    }
+
+    private async Task<(int Code, List<string> Notes)> ExportAsync(CrawlWatch watch, ulong id, CancellationToken stop)
+    {
+        var status = await watch.FollowAsync(id, item => Take(item, isRetried: WasLostBefore(item)), stop).ConfigureAwait(false);
+        if (isResumed && _retries!.Open.Count > 0 && !IsBrokenOff(status))
+        {
+            var next = await StartRetryAsync(watch.Crawls, stop).ConfigureAwait(false);
+            status = await watch.FollowAsync(next, item => Take(item, isRetried: false), stop).ConfigureAwait(false);
+        }
+
+        _retries?.Open.ToList().ForEach(Keep);
+        status = plan.IsRetry || status.Id != id ? Total(status) : status;
+        await WriteArchivesAsync(watch, status.Id == id ? [id] : [id, status.Id], stop).ConfigureAwait(false);
+        var notes = files.Commit(status, IsBrokenOff(status));
+        var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
+        return (files.HasLostPages && !IsBrokenOff(status) ? ExitCode.Incomplete : code, notes);
+    }
+
+    private async Task<(int Code, List<string> Notes)> CheckAsync(CrawlWatch watch, ulong id, CancellationToken stop)
+    {
+        var report = new LinkReport(plan.Request);
+        var status = await watch.FollowAsync(id, TakeOutcome, stop).ConfigureAwait(false);
+        await watch.ReadAsync<PageItem>(id, crawls => crawls.ResultsAsync, report.TakeLinks, stop).ConfigureAwait(false);
+        var broken = report.Targets.ToList();
+        broken.ForEach(target => files.Output?.Write(LinkReport.Format(plan.Format, plan.Csv, target)));
+        if (!IsBrokenOff(status))
+        {
+            files.Output?.Commit();
+        }
+
+        if (plan.File != OutputFile.StandardOutput)
+        {
+            broken.ForEach(target =>
+                Console.Write(LinkReport.Format(watch.IsJson ? ResultFormat.Jsonl : ResultFormat.Text, plan.Csv, target))
+            );
+        }
+
+        Gaps.Add(report.Unchecked, "fragments were not checked, because their targets were not read as HTML", "");
+        var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
+        return broken.Count > 0 ? (ExitCode.Failure, [$"{broken.Count} broken {(broken.Count == 1 ? "link" : "links")}"]) : (code, []);
+
+        void TakeOutcome(PageItem item)
+        {
+            Gaps.Take(item);
+            report.TakeOutcome(item);
+        }
+    }
+
+    /// <summary>A crawl also fails if it has worked through its URLs without getting a page.</summary>
+    private static bool IsBrokenOff(CrawlStatus status) =>
+        status is { State: CrawlState.Cancelled } or { State: CrawlState.Failed, Reason: Host.Services.Crawling.CrawlBook.FrontierLost };
+
+    private bool WasLostBefore(PageItem item) => isResumed && item.FetchedAt < _began && files.Missing.Judge(item) is { IsLost: true };
+
+    private void Take(PageItem item, bool isRetried)
+    {
+        if (_retries?.Take(item, isRetried) != false)
+        {
+            Keep(item);
+        }
+    }
+
+    private void Keep(PageItem item)
+    {
+        _outcomes[item.Outcome] = _outcomes.GetValueOrDefault(item.Outcome) + 1;
+        Gaps.Take(item);
+        files.Take(item);
+        _mirror?.Take(item);
+    }
+
+    /// <summary>The status of the last crawl with the counts of all.</summary>
+    private CrawlStatus Total(CrawlStatus last)
+    {
+        var pages = _outcomes.GetValueOrDefault(PageOutcome.Page) + _outcomes.GetValueOrDefault(PageOutcome.Unchanged);
+        var isDone = pages > 0 && !IsBrokenOff(last);
+        return last with
+        {
+            State = isDone ? CrawlState.Done : last.State,
+            Reason = isDone ? "" : last.Reason,
+            Found = Gaps.Results,
+            Results = Gaps.Results,
+            Pages = pages,
+            Failed = _outcomes.GetValueOrDefault(PageOutcome.Failed),
+            Refused = _outcomes.GetValueOrDefault(PageOutcome.Refused),
+        };
+    }
+
+    private async Task WriteArchivesAsync(CrawlWatch watch, ulong[] ids, CancellationToken stop)
+    {
+        var isWarc = plan.Format == ResultFormat.Warc;
+        if (isWarc)
+        {
+            files.TakeRecords(Warc.Info($"crawl-{ids[0]}", Path.GetFileName(plan.File), TimeProvider.System.GetUtcNow()));
+        }
+
+        foreach (var id in isWarc || _mirror is not null ? ids : [])
+        {
+            await watch
+                .ReadAsync<ArchivedResponse>(
+                    id,
+                    crawls =>
+                        (crawl, from, token) =>
+                            crawls.ArchiveAsync(crawl, from, token).Select<(ulong, ArchivedResponse), (ulong, ArchivedResponse)>(SaveAsync),
+                    Append,
+                    stop
+                )
+                .ConfigureAwait(false);
+        }
+
+        Gaps.Add(_mirror?.Incomplete ?? 0, "files are not in the mirror, because they are cut or cannot be decoded", "--max-body");
+
+        async ValueTask<(ulong, ArchivedResponse)> SaveAsync((ulong, ArchivedResponse Response) one, CancellationToken token)
+        {
+            await (_mirror?.WriteAsync(one.Response, token) ?? Task.CompletedTask).ConfigureAwait(false);
+            return one;
+        }
+
+        void Append(ArchivedResponse response)
+        {
+            if (isWarc)
+            {
+                files.TakeRecords(response.Records);
+            }
+        }
+    }
+}

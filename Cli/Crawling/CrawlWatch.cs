@@ -1,0 +1,50 @@
+using Wetware.Cli.Connections;
+using Wetware.Client;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Follows the crawls of one command: their progress, their results and their summary.</summary>
+internal sealed class CrawlWatch(Connector connector, WetwareClient client, uint hosts, bool json)
+{
+    /// <inheritdoc cref="CrawlProgressView.Advice"/>
+    public string? Advice { get; init; }
+
+    /// <inheritdoc cref="CrawlProgressView.Output"/>
+    public required TextWriter Output { get; init; }
+
+    public required CrawlGaps Gaps { get; init; }
+
+    public bool IsJson => json;
+
+    public CrawlClient Crawls => client.Session.Crawls;
+
+    /// <summary>Shows the progress to the end of a crawl, while its results are taken. If one of the two fails, the other stops.</summary>
+    public async Task<CrawlStatus> FollowAsync(ulong id, Action<PageItem>? take, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var following = ViewOf(id).FollowAsync(stop.Token);
+        var reading = take is null ? Task.CompletedTask : ReadAsync(id, crawls => crawls.ResultsAsync, take, stop.Token);
+        var first = await Task.WhenAny(following, reading).ConfigureAwait(false);
+        await (first.IsCompletedSuccessfully ? Task.CompletedTask : stop.CancelAsync()).ConfigureAwait(false);
+        await Task.WhenAll(following, reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
+        await reading.ConfigureAwait(false);
+        return await following.ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the results or the archive of a crawl, from its start to its end.</summary>
+    public Task ReadAsync<T>(ulong id, Func<CrawlClient, ResultsFollower.Source<T>> source, Action<T> take, CancellationToken stop) =>
+        new ResultsFollower(connector, id, 0) { Idle = static () => { } }.RunAsync(client, source, (_, one) => take(one), stop);
+
+    /// <inheritdoc cref="CrawlProgressView.SummarizeAsync"/>
+    public Task<int> SummarizeAsync(CrawlStatus status, CancellationToken stop) => ViewOf(status.Id).SummarizeAsync(status, stop);
+
+    private CrawlProgressView ViewOf(ulong id) =>
+        new(connector, id, hosts, json)
+        {
+            Advice = Advice,
+            Gaps = Gaps,
+            Output = Output,
+        };
+}

@@ -1,0 +1,14 @@
+namespace Wetware.Cli.Export;
+
+/// <summary>For whom a CSV file is written.</summary>
+internal enum CsvMode
+{
+    /// <summary>Formulas are guarded, and control characters escaped.</summary>
+    Safe,
+
+    /// <summary>As <see cref="Safe"/>, after the byte order mark by which Excel recognizes UTF-8.</summary>
+    Excel,
+
+    /// <summary>Values are unchanged.</summary>
+    Raw,
+}

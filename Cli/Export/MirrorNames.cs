@@ -1,0 +1,80 @@
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core.Files;
+using Wetware.Crawler;
+
+namespace Wetware.Cli.Export;
+
+/// <summary>
+/// Names the files of a mirror: HOST/PATH. A site chooses the names, so none leaves the folder, hides, names a device or
+/// takes the place of another, also on a disk that ignores case.
+/// </summary>
+internal sealed class MirrorNames
+{
+    /// <summary>Bytes of a name before its hash, and of the folders above a file. Common file systems allow 255 and 1,024.</summary>
+    private const int NameBytesMax = 150;
+    private const int FoldersBytesMax = 500;
+    private const int ExtensionCharactersMax = 8;
+
+    /// <summary>For each path so far, the hash of the file's URL; empty for a folder.</summary>
+    private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The path below the folder, with slashes. A hash of the URL tells names apart that would be equal.</summary>
+    public string NameOf(CanonicalUrl url, string mediaType)
+    {
+        var segments = url.Path.ToString().Split('/')[1..].Select(Uri.UnescapeDataString).ToList();
+        var name = segments[^1];
+        segments.RemoveAt(segments.Count - 1);
+        var path = Safe(url.Authority);
+        foreach (var segment in segments.Where(static one => one.Length > 0).Select(Safe))
+        {
+            if (Encoding.UTF8.GetByteCount(path) < FoldersBytesMax)
+            {
+                path = _owners.GetValueOrDefault($"{path}/{segment}", "") == "" ? $"{path}/{segment}" : $"{path}/{segment}@folder";
+                _owners[path] = "";
+            }
+        }
+
+        name = name.Length == 0 ? "index" : name;
+        var extension =
+            Path.GetExtension(name) is { Length: > 1 and <= ExtensionCharactersMax } end && end[1..].All(char.IsAsciiLetterOrDigit)
+                ? end
+                : "";
+        var added = ExtensionFor(mediaType, extension.ToLowerInvariant());
+        var stem = $"{path}/{Safe(added is not null ? name : name[..^extension.Length])}";
+        extension = added ?? extension;
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(url.Text)), 0, 8);
+        var isFree = url.PathAndQuery.Length == url.Path.Length && _owners.GetValueOrDefault(stem + extension, hash) == hash;
+        path = isFree ? stem + extension : $"{stem}@{hash}{extension}";
+        _owners[path] = hash;
+        return path;
+    }
+
+    /// <summary>The extension that a name lacks, or null. On disk, it is all that tells a browser the type.</summary>
+    private static string? ExtensionFor(string mediaType, string extension) =>
+        (mediaType, extension) switch
+        {
+            ("text/html", not (".html" or ".htm")) => ".html",
+            ("application/xhtml+xml", not ".xhtml") => ".xhtml",
+            ("text/css", not ".css") => ".css",
+            ("image/svg+xml", not ".svg") => ".svg",
+            ("text/javascript" or "application/javascript", not (".js" or ".mjs")) => ".js",
+            ("application/pdf", not ".pdf") => ".pdf",
+            _ => null,
+        };
+
+    /// <summary>A name of letters, digits and harmless signs. It never has an at sign, which marks what this class adds.</summary>
+    private static string Safe(string name)
+    {
+        var (safe, bytes) = (new StringBuilder(), 0);
+        foreach (var rune in name.EnumerateRunes().TakeWhile(rune => (bytes += rune.Utf8SequenceLength) <= NameBytesMax))
+        {
+            var isInner = safe.Length > 0 && rune.Value is '.' or '-' or ' ' or '+' or ',' or '(' or ')' or '=';
+            safe.Append(Rune.IsLetterOrDigit(rune) || isInner ? rune.ToString() : "_");
+        }
+
+        name = safe.ToString();
+        name = name is [] or [.., '.' or ' '] ? name + "_" : name;
+        return WindowsNames.IsDevice(name) ? "_" + name : name;
+    }
+}

@@ -1,0 +1,118 @@
+using System.Text;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Core.Files;
+
+namespace Wetware.Cli.Export;
+
+/// <summary>
+/// A file that is written beside its place, and takes that place only when it is committed. Standard output, pipes and devices get their
+/// bytes at once.
+/// </summary>
+internal sealed class OutputFile : IDisposable
+{
+    public const string StandardOutput = "-";
+    private const int BufferBytes = 64 << 10;
+    private readonly FileStream? _file;
+    private readonly string _target;
+    private string? _temporary;
+
+    /// <param name="path">The file. If it is a link, its target is replaced.</param>
+    /// <param name="model">The file whose permissions it gets, if that exists; null for the one that it replaces.</param>
+    /// <exception cref="IOException">It cannot be written, or another command writes it.</exception>
+    public OutputFile(string path, string? model = null)
+    {
+        _target = path;
+        if (path == StandardOutput)
+        {
+            return;
+        }
+
+        var info = new FileInfo(path);
+        _target = (info.LinkTarget is null ? info : info.ResolveLinkTarget(returnFinalTarget: true)!).FullName;
+        if (Path.Exists(_target) || _target.StartsWith("/proc/", StringComparison.Ordinal))
+        {
+            _file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, BufferBytes);
+            if (!_file.CanSeek || Path.GetDirectoryName(_target) == "/dev")
+            {
+                return;
+            }
+
+            _file.Dispose();
+        }
+
+        if (!Directory.Exists(Path.GetDirectoryName(_target)))
+        {
+            throw new DirectoryNotFoundException($"the folder of {path} does not exist");
+        }
+
+        // The name is fixed, so it locks out a second command, and the next run reuses what a killed one has left.
+        _temporary = Hidden(_target, "new");
+        if (new FileInfo(_temporary).LinkTarget is not null)
+        {
+            File.Delete(_temporary);
+        }
+
+        _file = new FileStream(_temporary, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
+        if (!OperatingSystem.IsWindows() && File.Exists(model ?? _target))
+        {
+            File.SetUnixFileMode(_file.SafeFileHandle, File.GetUnixFileMode(model ?? _target));
+        }
+
+        IsAtomic = true;
+    }
+
+    public bool IsAtomic { get; }
+
+    /// <summary>The file that is replaced, without links.</summary>
+    public string Target => _target;
+
+    /// <summary>Not for standard output.</summary>
+    public Stream Stream => _file!;
+
+    /// <summary>A hidden file beside another one.</summary>
+    public static string Hidden(string path, string extension) =>
+        Path.Join(Path.GetDirectoryName(path), $".{Path.GetFileName(path)}.{extension}");
+
+    public void Write(string text) => Write(Encoding.UTF8.GetBytes(text));
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        if (_file is not null)
+        {
+            _file.Write(bytes);
+        }
+        else if (!ProgramOutput.TryWriteRaw(bytes))
+        {
+            throw new BrokenPipeException();
+        }
+    }
+
+    /// <summary>Makes the file durable under its name, with a suffix if it must not replace the earlier one.</summary>
+    public void Commit(string suffix = "")
+    {
+        _file?.Flush();
+        if (_temporary is not null)
+        {
+            DiskSync.Sync(_file!);
+            _file!.Dispose();
+            DiskSync.Replace(_temporary, _target + suffix);
+            _temporary = null;
+            DiskSync.SyncParent(_target);
+        }
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            _file?.Dispose();
+        }
+        finally
+        {
+            if (_temporary is not null)
+            {
+                File.Delete(_temporary);
+            }
+        }
+    }
+}

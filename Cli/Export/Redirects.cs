@@ -1,0 +1,36 @@
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Export;
+
+/// <summary>Knows from the results of a crawl where each link ends.</summary>
+internal sealed class Redirects(UrlNormalization normalization)
+{
+    /// <summary>Results that lead to each other, as many as the redirects that browsers follow. More are a loop.</summary>
+    private const int StepsMax = 20;
+    private readonly Dictionary<string, string> _targets = new(StringComparer.Ordinal);
+
+    /// <summary>The text by which the crawl tells URLs apart.</summary>
+    public string KeyOf(string url) =>
+        normalization != UrlNormalization.None && CanonicalUrl.TryParse(url, out var parsed) ? parsed.Key(normalization) : url;
+
+    public void Take(PageItem item)
+    {
+        if (item.Url != item.FinalUrl)
+        {
+            _targets[KeyOf(item.Url)] = KeyOf(item.FinalUrl);
+        }
+    }
+
+    /// <summary>The key of the URL at the end of all redirects.</summary>
+    public string EndOf(string url)
+    {
+        var key = KeyOf(url);
+        for (var step = 0; step < StepsMax && _targets.TryGetValue(key, out var next); step++)
+        {
+            key = next;
+        }
+
+        return key;
+    }
+}

@@ -1,0 +1,76 @@
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// The circuit breakers of a crawl on this node. Each node finds an outage by itself, and the rests that it sets hold for all. Safe for
+/// concurrent use.
+/// </summary>
+internal sealed class HostCircuits(CrawlPlan plan)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, HostCircuit> _circuits = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the page to request in place of a URL, or why the URL fails without a request, or neither.</summary>
+    public (CanonicalUrl? Probe, string? Failure) Admit(CanonicalUrl url, ulong now)
+    {
+        lock (_gate)
+        {
+            var circuit = _circuits.GetValueOrDefault(url.Origin);
+            return circuit?.Admit(now) switch
+            {
+                HostCircuit.Admission.Probe => (circuit.GoodPage, null),
+                HostCircuit.Admission.Fail => (null, circuit.Cause),
+                _ => default,
+            };
+        }
+    }
+
+    /// <summary>Takes the outcome of a lease that began at a time. Returns the rest of its host if that is down; else null.</summary>
+    public uint? Record(UrlTask task, Visit visit, ulong began, bool isProbe, bool hasAnswered)
+    {
+        if (!plan.HandlesOutages)
+        {
+            return null;
+        }
+
+        var (origin, now) = (task.Target.Origin, began + visit.ElapsedMilliseconds);
+        lock (_gate)
+        {
+            var circuit = CircuitOf(origin);
+            if (!plan.MayPass(visit))
+            {
+                // A proxy often serves files while the application behind it is down.
+                var isGood = visit.IsPage && !isProbe && ContentType.IsHtml(visit.MediaType);
+                circuit.OnAnswer(isGood ? visit.FinalUrl : null, isProbe);
+                return null;
+            }
+
+            if (plan.IsTooLong(CrawlStep.AskedRest(visit)))
+            {
+                circuit.OnRefusal(visit, now);
+                return null;
+            }
+
+            var referrer = CanonicalUrl.TryParse(task.Referrer, out var url) && url.Origin == origin ? url : null;
+            return circuit.OnFailure(visit, now, isProbe, hasAnswered, referrer);
+        }
+    }
+
+    private HostCircuit CircuitOf(string origin)
+    {
+        if (_circuits.TryGetValue(origin, out var circuit))
+        {
+            return circuit;
+        }
+
+        // A host that is down must keep the start of its outage. The frontier bounds the number of those.
+        if (_circuits.Count > 0 && _circuits.Count % CrawlLimits.CircuitsMax == 0)
+        {
+            foreach (var (name, _) in _circuits.Where(static one => !one.Value.IsDown))
+            {
+                _circuits.Remove(name);
+            }
+        }
+
+        return _circuits[origin] = new HostCircuit(plan.Request.HostWait);
+    }
+}

@@ -1,0 +1,112 @@
+namespace Wetware.Crawler;
+
+/// <summary>
+/// The circuit breaker of one host. Failures alone do not tell an outage from broken pages, and a crawl must not wait minutes for those.
+/// So after some failures in a row, it probes a page that has worked. Times are in milliseconds. One thread uses it at a time.
+/// Invariant: a URL keeps its attempt only during an outage, and an outage lasts at most the wait.
+/// </summary>
+/// <param name="wait">The longest outage; null for the default, which applies only to a host that has answered.</param>
+internal sealed class HostCircuit(TimeSpan? wait)
+{
+    /// <summary>Failures in a row before a probe. It is half of the attempts of a URL, so none fails before its host is probed.</summary>
+    private const int FailuresMin = 3;
+
+    /// <summary>Each probe that finds the host up doubles the failures before the next one, up to this.</summary>
+    private const int FailuresMax = 48;
+
+    private readonly ulong _wait = (ulong)(wait?.TotalMilliseconds ?? CrawlLimits.HostWaitMilliseconds);
+    private int _failures;
+    private int _threshold = FailuresMin;
+    private bool _needsProbe;
+    private ulong? _downSince;
+
+    /// <summary>Until then, URLs fail without a request.</summary>
+    private ulong _openUntil;
+
+    public enum Admission
+    {
+        /// <summary>The URL gets its request.</summary>
+        Request,
+
+        /// <summary>The lease is used for <see cref="GoodPage"/>.</summary>
+        Probe,
+
+        /// <summary>The URL fails, because the wait is over.</summary>
+        Fail,
+    }
+
+    /// <summary>A page of the host that has worked; null if none is known.</summary>
+    public CanonicalUrl? GoodPage { get; private set; }
+
+    /// <summary>The last failure.</summary>
+    public string Cause { get; private set; } = "";
+
+    public bool IsDown => _downSince is not null;
+
+    public Admission Admit(ulong now)
+    {
+        if (now < _openUntil)
+        {
+            return Admission.Fail;
+        }
+
+        var admission = _needsProbe ? Admission.Probe : Admission.Request;
+        _needsProbe = false;
+        return admission;
+    }
+
+    /// <summary>The host has given a final answer, also an error such as 404.</summary>
+    public void OnAnswer(CanonicalUrl? page, bool isProbe)
+    {
+        _threshold = isProbe && !IsDown ? Math.Min(2 * _threshold, FailuresMax) : FailuresMin;
+        GoodPage = page ?? GoodPage;
+        _failures = 0;
+        _needsProbe = false;
+        _downSince = null;
+        _openUntil = 0;
+    }
+
+    /// <summary>The host has asked for a longer rest than the crawl waits. It gets no request meanwhile.</summary>
+    public void OnRefusal(Visit visit, ulong now)
+    {
+        Cause = WaitNote.CauseOf(visit);
+        _openUntil = now + CrawlStep.AskedRest(visit);
+    }
+
+    /// <summary>Takes a failure that may be temporary. Returns the rest of the host if it is down; null if the attempt counts.</summary>
+    /// <param name="visit">The failure.</param>
+    /// <param name="now">Its time.</param>
+    /// <param name="isProbe">Whether the request was one that a working host would answer.</param>
+    /// <param name="hasAnswered">Whether the host has answered any node of the crawl.</param>
+    /// <param name="referrer">A page of the host that has worked, if the task names one.</param>
+    public uint? OnFailure(Visit visit, ulong now, bool isProbe, bool hasAnswered, CanonicalUrl? referrer)
+    {
+        GoodPage ??= referrer;
+        Cause = WaitNote.CauseOf(visit);
+        _failures++;
+        var isUnreachable = visit.Problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown or FetchProblem.ProxyFailed;
+        var isSuspect = _failures >= _threshold;
+        var isAwaited = hasAnswered || GoodPage is not null || wait is not null;
+        if ((isAwaited && (isProbe || isUnreachable)) || (isSuspect && GoodPage is null && wait is not null))
+        {
+            _downSince ??= now;
+        }
+
+        // During an outage, URLs and probes take turns, because either page can be broken by itself.
+        _needsProbe = GoodPage is not null && !isProbe && !isUnreachable && (IsDown || _failures % _threshold == 0);
+        if (_downSince is not { } since)
+        {
+            return null;
+        }
+
+        var elapsed = now - Math.Min(since, now);
+        if (elapsed >= _wait)
+        {
+            _openUntil = now + CrawlLimits.OutageRestMillisecondsMax;
+            return null;
+        }
+
+        return (uint)
+            Math.Min(Math.Clamp(elapsed / 2, CrawlLimits.WaitNoteMillisecondsMin, CrawlLimits.OutageRestMillisecondsMax), _wait - elapsed);
+    }
+}

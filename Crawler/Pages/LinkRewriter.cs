@@ -1,0 +1,112 @@
+using System.Net;
+using System.Text;
+using Wetware.Crawler.Encodings;
+using Wetware.Crawler.Urls;
+
+namespace Wetware.Crawler.Pages;
+
+/// <summary>
+/// Points the references of a page or a style sheet at local copies, and makes the others absolute. The rest of the text stays as it is.
+/// </summary>
+/// <param name="url">The URL of the text.</param>
+/// <param name="encoding">Its encoding, which applies to queries.</param>
+/// <param name="locate">Returns the reference to the copy of a URL; null if it has none.</param>
+internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<CanonicalUrl, string?> locate)
+{
+    private static readonly string[] s_attributes =
+    [
+        "href",
+        "src",
+        "xlink:href",
+        "poster",
+        "background",
+        "action",
+        "data",
+        "srcset",
+        "imagesrcset",
+        "style",
+        "content",
+        "integrity",
+        "crossorigin",
+    ];
+
+    private WebUrl _base = url.Parts;
+
+    public string RewriteStyle(string css) => StyleLinks.Rewrite(css, Replace);
+
+    public string RewritePage(string html, Markup markup)
+    {
+        _base = HtmlLinks.BaseOf(html, markup, url);
+        var edits = new List<(int Start, int Length, string Text)>();
+        for (var scanner = new HtmlScanner(html, markup); scanner.MoveNext(); )
+        {
+            foreach (var name in s_attributes)
+            {
+                if (
+                    scanner.Tag.TryFind(name, out var whole, out var raw)
+                    && HtmlText.Decode(raw, isAttribute: true) is var value
+                    && ValueFor(scanner.Tag, name, value) is var changed
+                    && changed != value
+                    && html.AsSpan().Overlaps(whole, out var start)
+                )
+                {
+                    edits.Add((start, whole.Length, changed is null ? "" : $"{name}=\"{WebUtility.HtmlEncode(changed)}\""));
+                }
+            }
+
+            if (scanner.Tag.Is("style") && html.AsSpan().Overlaps(scanner.Style, out var at))
+            {
+                edits.Add((at, scanner.Style.Length, RewriteStyle(scanner.Style.ToString())));
+            }
+        }
+
+        var (result, end) = (new StringBuilder(html.Length), 0);
+        foreach (var (start, length, text) in edits.OrderBy(static edit => edit.Start))
+        {
+            result.Append(html.AsSpan(end..start)).Append(text);
+            end = start + length;
+        }
+
+        return result.Append(html.AsSpan(end)).ToString();
+    }
+
+    /// <summary>The new value of an attribute; null removes it.</summary>
+    private string? ValueFor(HtmlTag tag, string name, string value) =>
+        name switch
+        {
+            // With these, a browser refuses a file from disk.
+            "integrity" or "crossorigin" => IsLocal(tag["src"] ?? tag["href"]) ? null : value,
+            "href" when tag.Is("base") => null,
+            "style" => RewriteStyle(value),
+            "srcset" or "imagesrcset" => ReplaceEach(value, SourceSet.References(value)),
+            "content" => tag.Has("http-equiv", "refresh") && MetaRefresh.Target(value) is { Length: > 0 } target
+                ? $"{HtmlText.Before(value.AsSpan().TrimStart(), HtmlText.White + ";,")}; url={Replace(target)}"
+                : value,
+            "data" when !tag.Is("object") => value,
+            "action" when !tag.Is("form") => value,
+            _ => Replace(value),
+        };
+
+    private string ReplaceEach(string text, List<string> references)
+    {
+        var (result, end) = (new StringBuilder(), 0);
+        foreach (var reference in references)
+        {
+            var start = text.IndexOf(reference, end, StringComparison.Ordinal);
+            result.Append(text.AsSpan(end..start)).Append(Replace(reference));
+            end = start + reference.Length;
+        }
+
+        return result.Append(text.AsSpan(end)).ToString();
+    }
+
+    private bool IsLocal(string? reference) => CanonicalUrl.Of(Resolve(reference)) is { } target && locate(target) is not null;
+
+    private WebUrl? Resolve(string? reference) =>
+        reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, _base, encoding) : null;
+
+    private string Replace(string reference) =>
+        reference.AsSpan().Trim() is not ([] or ['#', ..]) && Resolve(reference) is { } parsed && CanonicalUrl.Of(parsed) is { } target
+            ? (locate(target) ?? target.Text) + (parsed.Fragment is { } fragment ? "#" + fragment : "")
+            : reference;
+}

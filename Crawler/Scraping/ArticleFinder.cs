@@ -1,0 +1,104 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using SmartReader;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>
+/// Asks SmartReader, a port of Mozilla's Readability, which texts of a page belong to its article. The library rebuilds what it reads, so
+/// it gets a copy in which each text has its number, and which has no URL.
+/// </summary>
+internal sealed class ArticleFinder
+{
+    private readonly StringBuilder _copy = new("<!doctype html>");
+    private readonly PageTree _tree;
+    private long _cost;
+
+    private ArticleFinder(PageTree tree) => _tree = tree;
+
+    /// <summary>The numbers of the article's texts; empty if the page has no article, or is too large for the library.</summary>
+    public static HashSet<int> Find(PageTree tree)
+    {
+        var (finder, kept) = (new ArticleFinder(tree), new HashSet<int>());
+        finder.Copy(0, depth: 1);
+        if (finder._cost > ScrapeLimits.ArticleCostMax)
+        {
+            return kept;
+        }
+
+        using var reader = new Reader("http://page.invalid/", finder._copy.ToString()) { DisableJSONLD = true, KeepClasses = true };
+        var isVisible = reader.IsNodeVisible;
+        reader.IsNodeVisible = element =>
+        {
+            tree.CheckTime();
+            return isVisible(element);
+        };
+        reader.AddCustomOperationEnd(article =>
+        {
+            kept.UnionWith(
+                article
+                    .QuerySelectorAll("data[value]")
+                    .Select(static mark => int.Parse(mark.GetAttribute("value")!, CultureInfo.InvariantCulture))
+            );
+
+            // The library would go on to format it.
+            article.TextContent = "";
+        });
+        _ = reader.GetArticle();
+
+        // The library catches every exception.
+        tree.CheckTime();
+        return kept;
+    }
+
+    private void Copy(int index, int depth)
+    {
+        var (element, next) = (_tree[index].Element, _tree[index].FirstText);
+        if (Boilerplate.IsNeverText(element))
+        {
+            return;
+        }
+
+        _copy.Append('<').Append(element.LocalName);
+        foreach (var one in element.Attributes)
+        {
+            var value = one.Name switch
+            {
+                "class" or "id" or "role" or "style" or "hidden" or "aria-hidden" or "aria-modal" or "rel" or "itemprop" or "lang" =>
+                    TextCut.At(one.Value, Limits.TextCharactersMax),
+                "href" when one.Value is ['#', _, ..] => "#a",
+                _ => null,
+            };
+            _copy.Append(value is null ? "" : $" {one.Name}=\"{WebUtility.HtmlEncode(value)}\"");
+        }
+
+        _copy.Append('>');
+        var children = element.ChildNodes.Length;
+        _cost += depth + ((long)children * children / ScrapeLimits.ArticleSiblingPairsPerCost);
+
+        // The tokens of highlighted code say nothing about the article.
+        foreach (var child in element.LocalName is "pre" or "code" ? [] : _tree.ChildrenOf(index))
+        {
+            CopyTexts(next, _tree[child].FirstText, depth);
+            Copy(child, depth + 1);
+            next = _tree[child].TextEnd;
+        }
+
+        CopyTexts(next, _tree[index].TextEnd, depth);
+        _copy.Append(element.LocalName == "br" ? "" : $"</{element.LocalName}>");
+    }
+
+    private void CopyTexts(int first, int end, int depth)
+    {
+        var text = string.Concat(Enumerable.Range(first, end - first).Select(i => _tree.Texts[i].Node.Data));
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            _copy.Append(text is "" ? "" : " ");
+            return;
+        }
+
+        _cost += depth * (1L + (text.Length / ScrapeLimits.ArticleCharactersPerCost));
+        _copy.Append(CultureInfo.InvariantCulture, $"<data value={first}>{WebUtility.HtmlEncode(text)}</data>");
+    }
+}

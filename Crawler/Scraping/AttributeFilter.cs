@@ -1,0 +1,32 @@
+using System.Text.RegularExpressions;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>
+/// Tells the attributes that some selectors may read from the others, which would take much of a tree's memory. Safe for concurrent use.
+/// </summary>
+internal sealed partial class AttributeFilter(string selectors)
+{
+    private readonly string _names = selectors
+        .ToLowerInvariant()
+        .Replace(".", " class ", StringComparison.Ordinal)
+        .Replace("#", " id ", StringComparison.Ordinal);
+
+    /// <summary>Escapes, ::html and pseudo-classes such as :checked can read attributes that they do not name.</summary>
+    [GeneratedRegex(
+        @"\\|\[[^=\]]*[.|]|:(?!:|text|attr|url|not|has|is|scope|nth-|first-|last-|only-|contains)",
+        RegexOptions.None,
+        Timeout.Infinite
+    )]
+    private static partial Regex Indirect { get; }
+
+    /// <summary>Returns null if the selectors may need every attribute.</summary>
+    public static AttributeFilter? For(IEnumerable<string> selectors) =>
+        string.Join(' ', selectors) is var all && Indirect.IsMatch(all) ? null : new(all);
+
+    /// <summary>The attributes of other tags can change how the tree is built or how links are resolved, or they are few.</summary>
+    public bool Keeps(ReadOnlySpan<char> tag, ReadOnlySpan<char> name) =>
+        tag is not ("span" or "div" or "a" or "li" or "p" or "td" or "tr" or "img" or "path" or "dt" or "dl" or "ul")
+        || _names.AsSpan().IndexOf(name) >= 0
+        || name.Contains('.');
+}

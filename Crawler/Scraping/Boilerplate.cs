@@ -1,0 +1,82 @@
+using System.Text.RegularExpressions;
+using AngleSharp.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>What the markup of an element says about whether it is content.</summary>
+internal static partial class Boilerplate
+{
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+
+    [GeneratedRegex(
+        "share|sharing|social|related|recommend|promo|sponsor|advert|newsletter|subscri|signup|comment|disqus|sidebar|breadcrumb|footer|menu|navbar|navbox|navigation|pagination|popup|modal|consent|banner|byline|toolbar|outbrain|taboola|trending|popular|(?<!elementor-)widget|editsection|sr-only|screen-reader|visually|"
+            + "(^|[^a-z])(ads?|nav|tags|meta|author|skip|hidden|tools|more|rail)($|[^a-z])",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex Clutter { get; }
+
+    [GeneratedRegex(
+        "(foot|end|side|margin)-?note|admonition|callout|(^|[ -])(note|topic|citation|tip|warning|caution)($| )",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex Note { get; }
+
+    [GeneratedRegex(@"display\s{0,8}:\s{0,8}none|visibility\s{0,8}:\s{0,8}hidden", Options, Timeout.Infinite)]
+    private static partial Regex Invisible { get; }
+
+    [GeneratedRegex("comment|disqus|sidebar|footer|navbox|(?<!elementor-)widget|related", Options, Timeout.Infinite)]
+    private static partial Regex Beside { get; }
+
+    /// <summary>Whether even its code and its tables are not those of the page's author.</summary>
+    public static bool IsBeside(IElement element) => Beside.IsMatch($"{element.ClassName} {element.Id}");
+
+    public static bool IsNeverText(IElement element) =>
+        element.LocalName
+            is "head"
+                or "title"
+                or "script"
+                or "style"
+                or "template"
+                or "noscript"
+                or "svg"
+                or "iframe"
+                or "select"
+                or "datalist"
+                or "noembed"
+                or "video"
+                or "audio";
+
+    /// <summary>Whether it declares itself as something around the content.</summary>
+    public static bool IsLandmark(IElement element) =>
+        element.GetAttribute("role") is "navigation" or "banner" or "contentinfo" or "complementary" or "search" or "dialog"
+        || (element.GetAttribute("hidden") is not (null or "until-found") && element.GetAttribute("role") != "tabpanel")
+        || element.LocalName switch
+        {
+            "nav" or "dialog" or "aside" => true,
+            "footer" => element.ParentElement?.LocalName is not ("blockquote" or "figure"),
+            "header" => !element.Ancestors<IElement>().Any(static one => one.LocalName is "article" or "section" || IsMain(one)),
+            // The headings of an accordion and of a sortable table are buttons.
+            "button" => element.ParentElement?.LocalName is not (['h', _] or "th" or "dt"),
+            "a" => element.ChildNodes is [IText { Data: "\u00B6" }],
+            _ => false,
+        };
+
+    public static bool IsMain(IElement element) =>
+        (element.LocalName == "main" || element.GetAttribute("role") == "main") && !element.HasAttribute("hidden");
+
+    public static bool IsNote(IElement element) =>
+        Note.IsMatch($"{element.GetAttribute("role")} {element.GetAttribute("epub:type")} {element.ClassName} {element.Id}");
+
+    /// <summary>Whether its names suggest clutter. The id of a section is made of its heading, and says nothing.</summary>
+    public static bool IsSuspect(IElement element) =>
+        element.LocalName is "div" or "section" or "ul" or "ol" or "form" or "header" or "p" or "figure"
+        && (
+            Clutter.IsMatch(element.ClassName ?? "")
+            || (element.LocalName is "div" or "ul" && element.ClassName != "section" && Clutter.IsMatch(element.Id ?? ""))
+        );
+
+    public static bool IsInvisible(IElement element) =>
+        element.LocalName != "body" && Invisible.IsMatch(element.GetAttribute("style") ?? "");
+}

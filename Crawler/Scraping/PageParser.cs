@@ -1,0 +1,126 @@
+using System.Buffers;
+using AngleSharp.Dom;
+using AngleSharp.Html.Parser;
+using AngleSharp.Html.Parser.Tokens.Struct;
+using AngleSharp.Text;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Parses one page as a browser without scripts would, within limits, and only as far as it is needed.</summary>
+/// <param name="html">The page, which must not change while its document is in use.</param>
+/// <param name="stop">Ends the work.</param>
+internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken stop)
+{
+    /// <summary>These tags change the elements or the links before them.</summary>
+    private static readonly SearchValues<string> s_retroactive = SearchValues.Create(
+        ["<html", "<body", "<frameset", "<base"],
+        StringComparison.OrdinalIgnoreCase
+    );
+
+    private readonly long _allocated = GC.GetAllocatedBytesForCurrentThread();
+    private IElement? _last;
+    private int _elements;
+
+    /// <summary>The number of elements at which it asks whether it has enough. It doubles, so that the questions take linear time.</summary>
+    private int _nextQuestion = ScrapeLimits.ElementsPerCheck;
+
+    /// <summary>The attributes that are needed; null for all.</summary>
+    public AttributeFilter? Attributes { get; init; }
+
+    /// <summary>
+    /// Says whether a start of the document is enough; null to parse all. It gets only documents to which the rest of the page can do
+    /// nothing but append.
+    /// </summary>
+    public Func<IDocument, bool>? IsEnough { get; init; }
+
+    /// <exception cref="InvalidDataException">A count exceeds its limit.</exception>
+    public static void Require(int count, int most, string what)
+    {
+        if (count > most)
+        {
+            throw new InvalidDataException(FormattableString.Invariant($"the page has more than {most:N0} {what}"));
+        }
+    }
+
+    /// <exception cref="InvalidDataException">The page exceeds a limit.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public IDocument Parse()
+    {
+        var source = new TextSource(new ReadOnlyMemoryTextSource(html));
+        var parser = new HtmlParser(
+            new HtmlParserOptions
+            {
+                DisableElementPositionTracking = true,
+                MaximumDepth = 2 * ScrapeLimits.DepthMax,
+                OnCreated = (element, _) => OnElement(element, source),
+                ShouldEmitAttribute = OnAttribute,
+                // This copies each token. A smaller page can cost much only through its elements and its errors.
+                OnToken = html.Length > ScrapeLimits.UnwatchedCharactersMax ? (_, _) => CheckCost() : null,
+            }
+        );
+        parser.Error += (_, _) => CheckCost();
+
+        // The generic overload, which takes a middleware, drops every text node that is only white space.
+        return parser.ParseDocument(source);
+    }
+
+    /// <summary>
+    /// An open table moves stray content before itself, and the end tag of a formatting element moves the blocks in it (WHATWG HTML,
+    /// "foster parenting" and "adoption agency algorithm").
+    /// </summary>
+    private static bool OnlyAppends(IDocument document)
+    {
+        for (IElement? open = document.Body; open is not null; open = open.LastElementChild)
+        {
+            if (open.LocalName is "table" or "select" or "template" || open.Flags.HasFlag(NodeFlags.HtmlFormatting))
+            {
+                return false;
+            }
+        }
+
+        return document.Body is not null;
+    }
+
+    private void OnElement(IElement element, TextSource source)
+    {
+        Require(++_elements, ScrapeLimits.ElementsMax, "elements");
+        if (_elements % ScrapeLimits.ElementsPerCheck == 1)
+        {
+            CheckCost();
+            var depth = 0;
+            for (var above = _last; above is not null; above = above.ParentElement)
+            {
+                Require(++depth, ScrapeLimits.DepthMax, "levels of elements");
+            }
+        }
+
+        _last = element;
+        if (
+            IsEnough is not null
+            && _elements >= _nextQuestion
+            && element.LocalName != "base"
+            && element.Owner is { } document
+            && OnlyAppends(document)
+        )
+        {
+            _nextQuestion = _elements < ScrapeLimits.EarlyElementsMax ? 2 * _elements : int.MaxValue;
+            if (source.Index < html.Length && IsEnough(document) && !html.Span[source.Index..].ContainsAny(s_retroactive))
+            {
+                source.Index = html.Length;
+            }
+        }
+    }
+
+    private bool OnAttribute(ref StructHtmlToken token, ReadOnlyMemory<char> name)
+    {
+        Require(token.Attributes.Count + 1, ScrapeLimits.AttributesMax, "attributes in a tag");
+        return Attributes?.Keeps(token.Name.Memory.Span, name.Span) != false;
+    }
+
+    /// <summary>The parser also copies elements and texts without a call, so only its allocations show all that a page costs.</summary>
+    private void CheckCost()
+    {
+        Require((int)((GC.GetAllocatedBytesForCurrentThread() - _allocated) >> 20), ScrapeLimits.TreeMebibytesMax, "MiB as a tree");
+        stop.ThrowIfCancellationRequested();
+    }
+}

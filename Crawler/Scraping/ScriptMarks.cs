@@ -1,0 +1,59 @@
+using AngleSharp.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Keeps superscripts, subscripts and denominators apart from their neighbours, as in 2^64, x_i and 1/2.</summary>
+internal static class ScriptMarks
+{
+    /// <summary>What goes before and after the text of an element.</summary>
+    /// <param name="element">Any inline element.</param>
+    /// <param name="before">The character before it.</param>
+    public static (string Open, string Close) Of(IElement element, char before)
+    {
+        var mark = (element.LocalName, element.ParentElement?.LocalName) switch
+        {
+            ("sup", _) => "^",
+            ("sub", _) => "_",
+            (_, "msup" or "msub" or "msubsup" or "mfrac") when element.ParentElement!.FirstElementChild == element => "",
+            (_, "msup") => "^",
+            (_, "msub") => "_",
+            (_, "msubsup") => element.ParentElement!.LastElementChild == element ? "^" : "_",
+            (_, "mfrac") => "/",
+            _ => "",
+        };
+        if (mark is "" || element.TextContent.Trim() is not [var first, ..] text)
+        {
+            return ("", "");
+        }
+
+        // These read the same on the line: [1], the trademark sign, 1st and H2O.
+        var after = CharacterAfter(element);
+        if (
+            !(char.IsLetterOrDigit(first) || first is '-' or '+' or '\u2212' or '\u2013' or '(')
+            || (mark is "^" && text is "st" or "nd" or "rd" or "th" or "er")
+            || (mark is "_" && char.IsLetter(before) && text.All(char.IsAsciiDigit) && !char.IsDigit(after))
+        )
+        {
+            return ("", "");
+        }
+
+        var isOneTerm = text is ['(', .., ')'] || (text.Skip(1).All(char.IsLetterOrDigit) && !char.IsLetterOrDigit(after));
+        return isOneTerm ? (mark, "") : (mark + "(", ")");
+    }
+
+    private static char CharacterAfter(INode node)
+    {
+        while (node.NextSibling is null && node.Parent is IElement parent && !PageText.IsBlock(parent))
+        {
+            node = parent;
+        }
+
+        var next = node.NextSibling;
+        while (next is IElement { LocalName: not ("sup" or "sub") } element && !PageText.IsBlock(element))
+        {
+            next = element.FirstChild;
+        }
+
+        return next is IText { Data: [var first, ..] } ? first : ' ';
+    }
+}

@@ -1,0 +1,10 @@
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>A part of a paragraph that has one style.</summary>
+/// <param name="Text">Its text; a line feed alone is a line break.</param>
+/// <param name="Style">Its style.</param>
+internal sealed record TextRun(string Text, TextStyle Style)
+{
+    /// <summary>The URL of an image, which the text describes; null for text.</summary>
+    public string? Image { get; init; }
+}

@@ -1,0 +1,37 @@
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>
+/// The options with which the only node of a crawl resumes it. They apply from its first request, and are not stored. The caller ensures
+/// that they differ from the stored ones only in how pages are requested.
+/// </summary>
+internal sealed record CrawlRenewal(ulong Id, CrawlRequest Request)
+{
+    public CrawlPlan Apply(CrawlPlan plan) =>
+        plan with
+        {
+            Request = plan.Request with
+            {
+                Delay = Request.Delay,
+                DelayFactor = Request.DelayFactor,
+                WorkersPerNode = Request.WorkersPerNode,
+                HostRequestsMax = Request.HostRequestsMax,
+                HostWait = Request.HostWait,
+                Fetch = Request.Fetch,
+            },
+            // What the site has set during the old login would take the place of the new cookies.
+            CookieJar = LoginOf(Request) == LoginOf(plan.Request) ? "" : LoginOf(Request),
+        };
+
+    private static string LoginOf(CrawlRequest request)
+    {
+        var secrets = request
+            .Fetch.Headers.Select(static one => $"{one.Name}:{one.Value}")
+            .Concat(request.Fetch.GivenCookies.Select(static one => $"{one.Name}={one.Value}"));
+        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', secrets))), 0, 8);
+    }
+}

@@ -1,0 +1,188 @@
+using Microsoft.AspNetCore.Http;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Testing;
+using static Wetware.Cli.Tests.Crawling.ScriptedSite;
+
+namespace Wetware.Cli.Tests.Crawling;
+
+/// <summary>Exit code 0 of <c>ww crawl</c> means that its output is complete.</summary>
+[Long]
+public sealed class CompleteFileTests : IDisposable
+{
+    private readonly Folder _folder = new();
+
+    private string Csv => _folder.File("items.csv");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task An_outage_keeps_the_earlier_file_and_a_retry_completes_the_new_one()
+    {
+        var isDown = true;
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/" => Links("p/1", "gone", "list"),
+                    "/list" when Volatile.Read(ref isDown) && context.Response.Headers.TryAdd("Retry-After", "1") => Results.StatusCode(
+                        503
+                    ),
+                    "/list" => Links("/", "p/1", "p/2"),
+                    "/p/1" or "/p/2" => $"<h1>{path[^1]}</h1>",
+                    _ => null,
+                }
+        );
+        await File.WriteAllTextAsync(Csv, "yesterday");
+        var command = Scrape(site.Root, "--extract-on", "/p/", "--host-requests", "1");
+
+        var ended = await Ww.RunAsync([.. command, "--host-wait", "0"]);
+
+        Assert.True(ended.Code == ExitCode.Incomplete, ended.ToString());
+        Assert.Equal("yesterday", await File.ReadAllTextAsync(Csv));
+        Assert.Equal(["/p/1,1"], Rows(Csv + ".partial", site));
+        Assert.Equal(
+            ["/,200,skipped,it does not match --extract-on,", "/gone,404,answered,status 404,/", "/list,503,outage,status 503,/"],
+            Rows(Csv + ".missing", site)
+        );
+
+        Volatile.Write(ref isDown, false);
+        site.Requested.Clear();
+        (await Ww.RunAsync([.. command, "--retry", "--each", "p"])).Refused(2, "--each");
+        (await Ww.RunAsync([.. command, "--retry"])).Succeeded();
+
+        Assert.Equal(["/p/1,1", "/p/2,2"], Rows(Csv, site));
+        Assert.Equal(["/gone", "/list", "/p/2", "/robots.txt"], site.Requested.Order(StringComparer.Ordinal));
+        Assert.False(File.Exists(Csv + ".partial"));
+    }
+
+    [Fact]
+    public async Task A_resume_after_a_hangup_takes_a_new_login_and_refuses_a_new_list()
+    {
+        var reached = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/robots.txt" => null,
+                    "/a" when context.Response.Headers.TryAdd("Set-Cookie", "sid=stale") => "<h1>first</h1>",
+                    _ when context.Request.Cookies["sid"] == "new" => "<h1>second</h1>",
+                    "/b" => Results.Redirect("/login"),
+                    "/c" => Results.Stream(_ =>
+                        reached.TrySetResult(true) ? Task.Delay(Timeout.Infinite, context.RequestAborted) : Task.CompletedTask
+                    ),
+                    _ => "<h1>Sign in</h1>",
+                }
+        );
+        var list = _folder.File("urls.txt");
+        var command = Scrape(site.Root + "/a", "--urls", list, "--host-requests", "1");
+        await File.WriteAllLinesAsync(list, [site.Root + "/b", site.Root + "/c"]);
+        var start = Ww.StartInfo([.. command, "--cookie", "sid=old"]);
+        start.Environment["TMPDIR"] = _folder.FullPath;
+        using (var first = Ww.Start(start))
+        {
+            await Patience.For(first.StandardError.ReadLineAsync(), "the first line of progress");
+            await Patience.For(reached.Task, "the last page");
+            Signals.Send("HUP", first.Id);
+            await Patience.For(first.StandardError.ReadToEndAsync(), "the end of the command");
+        }
+
+        Assert.Empty(Directory.GetDirectories(_folder.FullPath, "ww-crawl-*"));
+        Assert.Empty(Directory.GetFiles(_folder.FullPath, "*items*"));
+        await File.WriteAllLinesAsync(list, [site.Root + "/b"]);
+        (await Ww.RunAsync([.. command, "--cookie", "sid=old"])).Refused(2, "--urls");
+        await File.WriteAllLinesAsync(list, [site.Root + "/c", site.Root + "/b"]);
+        (await Ww.RunAsync([.. command, "--cookie", "sid=new", "--delay", "1"])).Succeeded();
+
+        Assert.Equal(["/a,first", "/b,second", "/c,second"], Rows(Csv, site));
+    }
+
+    [Fact]
+    public async Task A_recrawl_has_the_rows_of_unchanged_pages_and_standard_output_has_only_rows()
+    {
+        await using var site = await StartAsync((_, _) => Results.Bytes("<h1>-20%</h1>"u8.ToArray(), "text/html", entityTag: new("\"1\"")));
+        (await Ww.RunAsync(Scrape(site.Root))).Succeeded();
+
+        var ended = await Ww.RunAsync(
+            "crawl",
+            site.Root,
+            "--data",
+            _folder.File("data"),
+            "--extract",
+            "title=h1",
+            "--recrawl",
+            "1",
+            "--out",
+            "-",
+            "--csv",
+            "raw"
+        );
+
+        Assert.Equal($"url,title\n{site.Root}/,-20%", ended.Succeeded().Output.ReplaceLineEndings("\n").TrimEnd());
+    }
+
+    [Fact]
+    public async Task A_link_check_accepts_statuses_and_finds_missing_fragments()
+    {
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/" => Links("busy", "#top", "#none", "old#caf%C3%A9", "old#lost", "new#name"),
+                    "/busy" when context.Response.Headers.TryAdd("Retry-After", "600") => Results.StatusCode(429),
+                    "/old" => Results.Redirect("/new"),
+                    "/new" => "<p id=café><a name=name></a>",
+                    _ => null,
+                }
+        );
+
+        var ended = await Ww.RunAsync(
+            "crawl",
+            site.Root,
+            "--data",
+            _folder.File("data"),
+            "--check-fragments",
+            "--accept-status",
+            "429",
+            "--out",
+            Csv
+        );
+
+        Assert.True(ended.Code == ExitCode.Failure, ended.ToString());
+        Assert.Equal(["/#none,200,the page has no such fragment,/", "/old#lost,200,the page has no such fragment,/"], Rows(Csv, site));
+    }
+
+    [Fact]
+    public async Task The_status_says_what_a_crawl_waits_for()
+    {
+        await using var site = await StartAsync(
+            (path, context) => path == "/" && context.Response.Headers.TryAdd("Retry-After", "600") ? Results.StatusCode(429) : null
+        );
+        var start = Ww.StartInfo(Scrape(site.Root));
+        start.Environment["TMPDIR"] = _folder.FullPath;
+        using var crawl = Ww.Start(start);
+        try
+        {
+            Assert.EndsWith(
+                $"s for {site.Root}/: status 429 with Retry-After",
+                await Patience.For(ReadReasonAsync(), "the reason"),
+                StringComparison.Ordinal
+            );
+        }
+        finally
+        {
+            crawl.Kill();
+            await crawl.WaitForExitAsync();
+        }
+
+        async Task<string?> ReadReasonAsync() =>
+            await crawl.StandardError.ReadLineAsync() is var line && line?.Contains("it waits", StringComparison.Ordinal) == false
+                ? await ReadReasonAsync()
+                : line;
+    }
+
+    private static IEnumerable<string> Rows(string file, ScriptedSite site) =>
+        File.ReadAllLines(file).Skip(1).Select(row => row.Replace(site.Root, "", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+
+    private string[] Scrape(params string[] options) =>
+        ["crawl", .. options, "--extract", "title=h1", "--out", Csv, "--data", _folder.File("data")];
+}
