@@ -5,55 +5,111 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;
 
-/// <summary>One command writes three fields of each page into a CSV file, and so does a Scrapy spider. Their rows must be equal.</summary>
+/// <summary>
+/// One command crawls a real site on loopback, and writes three fields of each page into a CSV file. So does a Scrapy spider, and their
+/// rows must be equal. Neither follows a link to another host.
+/// </summary>
 internal static class ScrapeBench
 {
+    public const string Manual = "/usr/share/doc/python3.11/html";
+
     private const string Spider = """
         import sys, scrapy
         from scrapy.crawler import CrawlerProcess
-        class Shop(scrapy.Spider):
-            name, start_urls = 'shop', sys.argv[1:2]
+        from scrapy.linkextractors import LinkExtractor
+        root, starts, follows, output, *fields = sys.argv[1:]
+        links = LinkExtractor(allow='^' + root + r'[^?#]*\.html(#|$)')
+        class Site(scrapy.Spider):
+            name = 'site'
+            async def start(self):
+                for url in open(starts).read().split():
+                    yield scrapy.Request(url)
             def parse(self, page):
-                yield {'url': page.url} | {name: page.css(css).get() for name, css in (field.split('=') for field in sys.argv[3:])}
-                yield from page.follow_all(link for link in page.css('a::attr(href)').getall() if link != '/0')
+                yield {'url': page.url} | {name: page.css(css).get() for name, css in (field.split('=') for field in fields)}
+                if follows == 'True':
+                    yield from page.follow_all({link.url.partition('#')[0] for link in links.extract_links(page)})
         process = CrawlerProcess({'LOG_LEVEL': 'ERROR', 'ROBOTSTXT_OBEY': True, 'CONCURRENT_REQUESTS_PER_DOMAIN': 16,
-            'TELNETCONSOLE_ENABLED': False, 'HTTPPROXY_ENABLED': False, 'FEEDS': {sys.argv[2]: {'format': 'csv'}}})
-        process.crawl(Shop)
+            'TELNETCONSOLE_ENABLED': False, 'HTTPPROXY_ENABLED': False, 'METAREFRESH_ENABLED': False, 'FEEDS': {output: {'format': 'csv'}}})
+        process.crawl(Site)
         process.start()
         """;
 
-    private static readonly string[] s_fields = ["title=h1::text", "price=.product .price::text", "author=span.author::text"];
+    private static readonly string[] s_fields = ["title=title::text", "heading=h1 ::text, h2 ::text", "link=li > a::attr(href)"];
 
     public static Command Command()
     {
-        var pages = new CountOption("--pages", 5000, "Pages of the site.", 1);
+        var source = new Option<string>("--site")
+        {
+            Description = "A folder of pages with an index.html. The default is in Debian's python3.11-doc.",
+            DefaultValueFactory = _ => Manual,
+        };
+        var pages = new CountOption("--pages", 100_000, "The most pages of the folder to serve.", 1);
+        var list = new Option<bool>("--list") { Description = "Fetch a list of all pages, and follow no link." };
+        var whole = new Option<bool>("--whole")
+        {
+            Description = "Add a field that no page has, so that Wetware cannot stop parsing early.",
+        };
         var ww = new Option<string>("--ww") { Description = "The program.", DefaultValueFactory = _ => WwProgram.Built };
-        var command = new Command("scrape", "Pages per second with three selectors, beside the Scrapy on the PATH.") { pages, ww };
+        var command = new Command("scrape", "Pages per second with three selectors, beside the Scrapy on the PATH.")
+        {
+            source,
+            pages,
+            list,
+            whole,
+            ww,
+        };
         command.SetAction(
-            async (parsed, stop) =>
-            {
-                using var folder = new TemporaryFolder();
-                using var site = new GeneratedHost(parsed.GetValue(pages), TimeSpan.Zero) { HasProducts = true };
-                var (start, own, rival) = (site.Root + "0", folder.Take() + ".csv", folder.Take() + ".csv");
-                Console.WriteLine("| scraper | whole command | pages/s from the first request to the exit |\n| --- | --- | --- |");
-                var fields = s_fields.Select(static field => "--extract=" + field);
-                var rows = await RunAsync(
-                    "Wetware",
-                    [parsed.GetValue(ww)!, "crawl", start, "--data", folder.Take(), "--out", own, .. fields],
-                    own,
-                    site,
+            (parsed, stop) =>
+                CompareAsync(
+                    parsed.GetValue(ww)!,
+                    Load(parsed.GetValue(source)!, parsed.GetValue(pages)),
+                    parsed.GetValue(whole) ? [.. s_fields, "price=p.price::text"] : s_fields,
+                    follows: !parsed.GetValue(list),
                     stop
-                );
-                if (
-                    CrawlBench.ScrapyPython() is { } python
-                    && !rows.SetEquals(await RunAsync("Scrapy", [python, "-c", Spider, start, rival, .. s_fields], rival, site, stop))
                 )
-                {
-                    throw new InvalidOperationException("Wetware and Scrapy have written different rows");
-                }
-            }
         );
         return command;
+    }
+
+    private static Dictionary<string, byte[]> Load(string folder, int count) =>
+        Directory
+            .GetFiles(folder, "*.html", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal)
+            .Take(count)
+            .ToDictionary(file => Path.GetRelativePath(folder, file).Replace('\\', '/'), File.ReadAllBytes, StringComparer.Ordinal);
+
+    private static async Task CompareAsync(
+        string ww,
+        Dictionary<string, byte[]> files,
+        string[] selectors,
+        bool follows,
+        CancellationToken stop
+    )
+    {
+        using var folder = new TemporaryFolder();
+        using var site = new GeneratedHost(files.Count, TimeSpan.Zero) { Files = files };
+        var (starts, own, rival) = (folder.Take() + ".txt", folder.Take() + ".csv", folder.Take() + ".csv");
+        await File.WriteAllLinesAsync(starts, follows ? [site.Root + "index.html"] : files.Keys.Select(path => site.Root + path), stop);
+        Console.WriteLine("| scraper | rows | whole command | pages/s from the first request to the exit |\n| --- | --- | --- | --- |");
+        string[] scope = ["--urls", starts, "--allow-network", new Uri(site.Root).Authority, follows ? "--include=*.html" : "--depth=0"];
+        var fields = selectors.Select(static field => "--extract=" + field);
+        var rows = await RunAsync(
+            "Wetware",
+            [ww, "crawl", .. scope, "--data", folder.Take(), "--out", own, "--csv=raw", .. fields],
+            own,
+            site,
+            stop
+        );
+        if (CrawlBench.ScrapyPython() is { } python)
+        {
+            rows.SymmetricExceptWith(
+                await RunAsync("Scrapy", [python, "-c", Spider, site.Root, starts, $"{follows}", rival, .. selectors], rival, site, stop)
+            );
+            if (rows.Count > 0)
+            {
+                throw new InvalidOperationException($"Wetware and Scrapy differ in {rows.Count} rows, such as {rows.First()}");
+            }
+        }
     }
 
     private static async Task<HashSet<string>> RunAsync(
@@ -67,14 +123,23 @@ internal static class ScrapeBench
         var clock = Stopwatch.StartNew();
         using var child = new Child(command[0], command[1..]);
         var (code, seconds) = (await child.EndedAsync(stop), clock.Elapsed.TotalSeconds);
-        var rate = site.Pages / Stopwatch.GetElapsedTime(site.RobotsAt).TotalSeconds;
-        var rows = code == 0 ? await File.ReadAllLinesAsync(file, stop) : [];
-        if (rows.Length != site.Pages + 1)
+        var crawling = Stopwatch.GetElapsedTime(site.RobotsAt).TotalSeconds;
+        using var csv = new Microsoft.VisualBasic.FileIO.TextFieldParser(
+            code == 0 ? file : throw new InvalidOperationException(child.ExitReport)
+        )
         {
-            throw new InvalidOperationException($"{name} ended with {code}, and wrote {rows.Length} lines for {site.Pages} pages");
+            Delimiters = [","],
+            TrimWhiteSpace = false,
+        };
+        var rows = new HashSet<string>(StringComparer.Ordinal);
+        while (csv.ReadFields() is { } cells)
+        {
+            rows.Add(string.Join('\t', cells));
         }
 
-        Console.WriteLine(FormattableString.Invariant($"| {name} | {seconds:0.0} s | {rate:N0} |"));
-        return [.. rows];
+        Console.WriteLine(
+            FormattableString.Invariant($"| {name} | {rows.Count - 1:N0} | {seconds:0.0} s | {(rows.Count - 1) / crawling:N0} |")
+        );
+        return rows;
     }
 }

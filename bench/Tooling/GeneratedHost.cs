@@ -41,8 +41,8 @@ internal sealed class GeneratedHost : IDisposable
     /// <summary>Writes the links of each page instead of the usual ones. Safe for concurrent use.</summary>
     public Func<string>? OwnLinks { get; init; }
 
-    /// <summary>Whether each page has a heading, a price and mostly an author.</summary>
-    public bool HasProducts { get; init; }
+    /// <summary>The pages that it serves instead of generated ones, by their paths without the first slash.</summary>
+    public IReadOnlyDictionary<string, byte[]>? Files { get; init; }
 
     public int Pages { get; }
 
@@ -104,6 +104,19 @@ internal sealed class GeneratedHost : IDisposable
     {
         // As a proxy, it gets whole URLs.
         path = path[..path.IndexOf((byte)' ')];
+        if (Files is not null && !path.SequenceEqual("robots.txt"u8))
+        {
+            var file = Files.GetValueOrDefault(Encoding.UTF8.GetString(path), []);
+            var status = file.Length > 0 ? "200 OK" : "404 Not Found";
+            return
+            [
+                Encoding.ASCII.GetBytes(
+                    $"HTTP/1.1 {status}\r\nContent-Type: text/html; charset=utf-8\r\nContent-Length: {file.Length}\r\n\r\n"
+                ),
+                file,
+            ];
+        }
+
         var isPage = long.TryParse(path[(path.LastIndexOf((byte)'/') + 1)..], CultureInfo.InvariantCulture, out var page);
         lock (_gate)
         {
@@ -137,12 +150,6 @@ internal sealed class GeneratedHost : IDisposable
             {
                 html.Append("<a href=\"").Append(Linked).Append(link).Append("\">link</a>");
             }
-        }
-
-        if (HasProducts)
-        {
-            html.Append("<div class=product><h1>Caf&eacute; &amp; \"tea\", part ").Append(page).Append("</h1><p class=price>&pound;");
-            html.Append(page % 97).Append(".50</p>").Append(page % 7 == 0 ? "" : "<span class=author>O'Neil</span>").Append("</div>");
         }
 
         return html.ToString();
