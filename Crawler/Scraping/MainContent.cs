@@ -180,11 +180,23 @@ internal sealed class MainContent
     }
 
     /// <summary>What an element holds, without the parts that are left out.</summary>
-    /// <param name="Shown">Characters of text.</param>
-    /// <param name="Article">Those of them that belong to the article.</param>
-    /// <param name="Linked">Those of them in links.</param>
-    /// <param name="HasData">Whether it has code, a price, or a table with headers.</param>
-    /// <param name="HasMain">Whether it has a main element.</param>
-    /// <param name="HasNote">Whether it has a footnote or the like.</param>
-    private record struct Weight(int Shown, int Article, int Linked, bool HasData, bool HasMain, bool HasNote);
+    private struct Weight
+    {
+        /// <summary>Characters of text.</summary>
+        public int Shown { get; set; }
+
+        /// <summary>Those of them that belong to the article.</summary>
+        public int Article { get; set; }
+
+        /// <summary>Those of them in links.</summary>
+        public int Linked { get; set; }
+
+        /// <summary>Whether it has code, a price, or a table with headers.</summary>
+        public bool HasData { get; set; }
+
+        public bool HasMain { get; set; }
+
+        /// <summary>Whether it has a footnote or the like.</summary>
+        public bool HasNote { get; set; }
+    }
 }

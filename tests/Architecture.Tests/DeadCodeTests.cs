@@ -40,6 +40,8 @@ public partial class DeadCodeTests
             )
             || (method.DeclaringType is { Namespace: "Wetware.Core.Text" } reader && cli.Contains(reader.Name) && cli.Contains(method.Name))
             || (method.IsConstructor && pooled.Contains(method.DeclaringType!.Name.Split('`')[0]))
+            // Only ww creates these.
+            || (method.DeclaringType is { Name: "LinkRewriter" or "CrawlRenewal" } own && cli.Contains(own.Name) && method.IsPublic)
             // The serializer creates the bodies of requests.
             || (method.IsConstructor && method.DeclaringType!.Namespace == "Wetware.AspNetCore.Api.Contracts"));
         var (programs, tests) = (Words("Cli/", "Testing/"), Words("tests/", "fuzz/", "bench/"));

@@ -66,6 +66,8 @@ def browser_tree(html: str) -> Element:
     with warnings.catch_warnings(action="ignore"):
         root = html5lib.parse(html.removeprefix("\ufeff"), treebuilder="lxml", namespaceHTMLElements=False).getroot()
     for element in list(root.iter(etree.Element)):
+        # html5lib leaves empty texts, which XPath would select.
+        element.text, element.tail = element.text or None, element.tail or None
         element.tag = etree.QName(element).localname.lower()
         for name in [name for name in element.attrib if name != name.lower()]:
             element.set(name.lower(), element.attrib.pop(name))
