@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using Wetware.Cli.Connections;
+using Wetware.Cli.Health;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Health;
 using Wetware.Raft.Log;
 
@@ -49,7 +49,7 @@ internal static class Failures
         {
             await using var client = await connector.ConnectAsync(limit.Token);
             return
-                HealthReport.Of(await client.Session.StatusAsync(limit.Token)).State == HealthState.NoLeader
+                RemoteHealth.Of(await client.Session.StatusAsync(limit.Token)).State == HealthState.NoLeader
                 || (await client.Session.Groups.ListAsync(limit.Token)).Skip(1).Any(static group => group.Leader == NodeId.None)
                 ? ExitCode.NoQuorum
                 : ExitCode.Failure;

@@ -69,7 +69,7 @@ internal static class HealthCommand
         {
             await using var client = await connector.ConnectAsync(stop);
             var groups = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
-            var report = HealthReport.Of(groups);
+            var report = RemoteHealth.Of(groups);
             return Verdict(report.State, report.Problem);
         }
         catch (ConnectException failure)
@@ -106,7 +106,7 @@ internal static class HealthCommand
                 response.Headers.TryGetValues(HealthReport.Header, out var values)
                 && Enum.TryParse<HealthState>(values.First(), out var sent)
                     ? sent
-                    : LegacyHealth.StateOf(isOk, body);
+                    : RemoteHealth.StateOf(isOk, body);
             return Verdict(state, lines.ElementAtOrDefault(isOk ? 1 : 0));
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })

@@ -55,7 +55,7 @@ internal static class StatusCommand
                             voters = group.Voters.Select(voter => voter.ToFullString()),
                             learners = group.Learners.Select(learner => learner.ToFullString()),
                             note = group.Note,
-                            conditions = HealthReport.Of([group]).Conditions.Select(ConditionDisplay.Row),
+                            conditions = group.Conditions.Select(ConditionDisplay.Row),
                             level = group.Level,
                             digestState = JsonNamingPolicy.CamelCase.ConvertName($"{group.DigestState}"),
                             version = client.Session.Release.Version,
@@ -102,12 +102,12 @@ internal static class StatusCommand
             Console.WriteLine($"Wetware {client.Session.Release}, cluster level {groups[0].Level}");
         }
 
-        return HealthReport.Of(groups).State == HealthState.NoLeader ? ExitCode.NoQuorum : ExitCode.Success;
+        return RemoteHealth.Of(groups).State == HealthState.NoLeader ? ExitCode.NoQuorum : ExitCode.Success;
     }
 
     private static string Role(GroupStatus group) =>
         group.IsLeader ? "leader"
-        : group.Leader == NodeId.None && HealthReport.Of([group]).Conditions.Any(ConditionText.IsNoted) ? "no leader"
+        : group.Leader == NodeId.None && RemoteHealth.Of([group]).Conditions.Any(ConditionText.IsNoted) ? "no leader"
         : group.Leader == NodeId.None ? QuorumAdvice.NoLeader(group.Voters.Length)
         : $"follows {group.Leader}";
 }

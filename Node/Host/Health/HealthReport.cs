@@ -1,4 +1,3 @@
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;
@@ -40,10 +39,6 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
             HealthState.RefusingWrites => ConditionText.Note(Faults),
             _ => ConditionText.Reason(Faults.First(), conditions),
         };
-
-    /// <summary>The report of another node, from its status.</summary>
-    public static HealthReport Of(IEnumerable<GroupStatus> groups) =>
-        new([.. groups.SelectMany(static group => group.IsLegacy ? LegacyHealth.ConditionsOf(group) : group.Conditions)]);
 
     /// <summary>Whether a condition stops only writes. Reads, and the commands that free space, must still reach the node.</summary>
     public static bool RefusesWrites(HealthCondition condition) =>

@@ -1,4 +1,3 @@
-using Wetware.Core;
 using Wetware.Fuzz.Raft.Placed;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;

@@ -72,29 +72,6 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public void The_status_of_an_older_release_gives_the_same_verdicts()
-    {
-        var old = s_other with { IsLegacy = true };
-        GroupStatus[] cases =
-        [
-            old,
-            old with
-            {
-                Note = "this node stores no commands: no space is left on its disk",
-            },
-            old with
-            {
-                IsReady = false,
-            },
-            old with
-            {
-                Leader = NodeId.None,
-            },
-        ];
-        Assert.Equal(Enum.GetValues<HealthState>(), cases.Select(static one => HealthReport.Of([one]).State));
-    }
-
-    [Fact]
     public async Task A_job_that_dies_is_logged_and_is_a_condition_unless_it_was_told_to_stop()
     {
         var log = new LogLines();

@@ -1,0 +1,38 @@
+using Wetware.Host.Health;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Cli.Health;
+
+/// <summary>Decodes the health of a node. Those up to release 0.3.3 send only text, whose wording can no longer change.</summary>
+internal static class RemoteHealth
+{
+    private const string NoCommands = " stores no commands: ";
+
+    /// <summary>A later node without conditions has no note either, so both kinds can be read alike then.</summary>
+    public static HealthReport Of(IReadOnlyList<GroupStatus> groups) =>
+        new(groups.SelectMany(static group => group.Conditions).ToList() is [_, ..] sent ? sent : [.. groups.SelectMany(ConditionsOf)]);
+
+    /// <summary>Decodes an answer of <c>/readyz</c> without a header for the state.</summary>
+    public static HealthState StateOf(bool isOk, string body) =>
+        isOk ? (body.Contains(NoCommands, StringComparison.Ordinal) ? HealthState.RefusingWrites : HealthState.Ready)
+        : body.StartsWith(ConditionText.NoLeader, StringComparison.Ordinal) ? HealthState.NoLeader
+        : HealthState.NotReady;
+
+    private static IEnumerable<HealthCondition> ConditionsOf(GroupStatus group)
+    {
+        if (group.Note.Length > 0)
+        {
+            var kind =
+                group.DigestState != DigestState.Agreed ? ConditionKind.DigestMismatch
+                : group.Note.Contains(NoCommands, StringComparison.Ordinal) ? ConditionKind.QuorumCannotStore
+                : ConditionKind.Unknown;
+            yield return new(kind, new(group.Group), group.Note);
+        }
+
+        if (GroupConditions.OfProgress(group) is { } progress)
+        {
+            yield return progress;
+        }
+    }
+}
