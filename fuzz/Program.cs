@@ -33,6 +33,7 @@ Area[] areas =
         "interleavings --seconds 15",
         "interleavings --canary --scenario pipelined --seed 1"
     ),
+    new(Wetware.Fuzz.Schedules.ScheduleFuzz.Command(), "--seed 1 --schedules 200") { IsSimulated = true },
 ];
 
 return Areas.Run("Looks for what breaks Wetware: simulations, hostile input and planted bugs. Every run prints its seed.", areas, args);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Text;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Linearizability;
@@ -10,19 +11,48 @@ internal sealed class CheckCommand
 {
     private readonly Argument<string> _history = new("history")
     {
-        Description = "A file in JSON Lines, Jepsen's EDN or Jepsen's text log; - for standard input.",
+        Description = "A file in JSON Lines, a JSON array, Jepsen's EDN or Jepsen's text log; - for standard input.",
     };
 
     private readonly Option<string> _model = new("--model") { Description = "The object that the calls use.", Required = true };
     private readonly Option<string?> _html = new("--html") { Description = "Write a timeline into this file.", HelpName = "file" };
 
-    private readonly Option<double?> _time = Durations.Seconds("--time-limit", "The longest search, such as 90s or 10m. [default: 1m]");
+    private readonly Option<double?> _time = Durations.Seconds(
+        "--time-limit",
+        "The longest time to read and search, such as 90s or 10m. [default: 1m of search]"
+    );
 
     private readonly Option<ulong> _memory = SharedOptions.Limit(
         "--memory-limit",
-        "The most memory for the search. [default: 1GiB]",
+        "The most memory for the history and the search. [default: 1GiB for the search]",
         "size"
     );
+
+    private readonly Option<string?> _initial = new("--initial")
+    {
+        Description = "The object's first value, in JSON or EDN. [default: null, 0 or empty]",
+        HelpName = "value",
+    };
+
+    private readonly Option<bool?> _independent = new("--independent")
+    {
+        Description = "Each value is [key, value], and each key an object of its own. [default: detected]",
+    };
+
+    private readonly Option<string> _failedSwap = new Option<string>("--failed-cas")
+    {
+        Description = "Whether a cas that fails without an error has found another value. [default: mismatch in a text log, else ignored]",
+    }.AcceptOnlyFromAmong("ignored", "mismatch");
+
+    private readonly Option<string> _nullRead = new Option<string>("--null-read")
+    {
+        Description = "What a register's read of null means. [default: value]",
+    }.AcceptOnlyFromAmong("value", "unknown");
+
+    private readonly Option<string> _order = new Option<string>("--order")
+    {
+        Description = "What orders the events, if their times contradict their lines.",
+    }.AcceptOnlyFromAmong("lines", "time");
 
     public static Command Create()
     {
@@ -31,7 +61,7 @@ internal sealed class CheckCommand
         var command = new Command(
             "check",
             "Check a recorded history for linearizability, without a node. Exit codes: 0 linearizable, 1 not linearizable, 2 bad input, "
-                + "4 no such file, 6 undecided within the limits."
+                + "4 no such file, 6 undecided within the limits or without a known outcome."
         )
         {
             check._history,
@@ -39,6 +69,11 @@ internal sealed class CheckCommand
             check._html,
             check._time,
             check._memory,
+            check._initial,
+            check._independent,
+            check._failedSwap,
+            check._nullRead,
+            check._order,
         };
         var line = new ResultLine(command);
 
@@ -51,6 +86,33 @@ internal sealed class CheckCommand
         path == "-"
             ? new(Console.OpenStandardInput(), "standard input")
             : new(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), path);
+
+    /// <summary>Returns null if the input stalls beyond the time limit, which the reader itself cannot notice.</summary>
+    private static HistoryFile? Read(string path, HistoryOptions meaning, CancellationToken cancellationToken)
+    {
+        var reading = Task.Run(
+            () =>
+            {
+                using var text = Open(path);
+                return HistoryFile.ReadWith(text, meaning, cancellationToken);
+            },
+            cancellationToken
+        );
+        var patience = meaning.Timeout is { } limit ? int.CreateSaturating(limit.TotalMilliseconds + 1000) : Timeout.Infinite;
+        return Task.WaitAny([reading], patience, cancellationToken) < 0 ? null : reading.GetAwaiter().GetResult();
+    }
+
+    private static CheckOptions Remaining(HistoryOptions limits, TimeSpan spent)
+    {
+        var options = CheckOptions.Default with { MemoryBytesMax = limits.MemoryBytesMax ?? CheckOptions.Default.MemoryBytesMax };
+        return limits.Timeout is { } limit
+            ? options with
+            {
+                Timeout = TimeSpan.FromTicks(Math.Max(1, (limit - spent).Ticks)),
+                MinimizeTimeout = TimeSpan.FromTicks(Math.Min(options.MinimizeTimeout.Ticks, limit.Ticks / 2)),
+            }
+            : options;
+    }
 
     private int Run(ParseResult parsed, ResultLine line, CancellationToken cancellationToken)
     {
@@ -71,18 +133,25 @@ internal sealed class CheckCommand
             InputFiles.Require(path);
         }
 
-        var options = new CheckOptions
+        var meaning = new HistoryOptions
         {
-            Timeout = seconds is null ? CheckOptions.Default.Timeout : TimeSpan.FromSeconds(seconds.Value),
-            MemoryBytesMax = parsed.GetValue(_memory) is > 0 and var bytes
-                ? long.CreateSaturating(bytes)
-                : CheckOptions.Default.MemoryBytesMax,
+            Timeout = seconds is null ? null : TimeSpan.FromSeconds(seconds.Value),
+            MemoryBytesMax = parsed.GetValue(_memory) is > 0 and var bytes ? long.CreateSaturating(bytes) : null,
+            Initial = parsed.GetValue(_initial),
+            HasIndependentKeys = parsed.GetValue(_independent),
+            FailedSwapIsMismatch = parsed.GetValue(_failedSwap) is { } swap ? swap == "mismatch" : null,
+            NullReadIsUnknown = parsed.GetValue(_nullRead) is { } read ? read == "unknown" : null,
+            IsOrderedByTime = parsed.GetValue(_order) is { } order ? order == "time" : null,
         };
         try
         {
-            using var text = Open(path);
-            var file = HistoryFile.Read(text, cancellationToken);
-            var result = file.Check(parsed.GetValue(_model)!, options, cancellationToken);
+            var clock = Stopwatch.StartNew();
+            if (Read(path, meaning, cancellationToken) is not { } file)
+            {
+                return Commands.Complain("undecided: the history was not read within --time-limit", ExitCode.Undecided);
+            }
+
+            var result = file.Check(parsed.GetValue(_model)!, Remaining(meaning, clock.Elapsed), cancellationToken);
             var (verdict, code) = result.Verdict switch
             {
                 Verdict.Linearizable => ("linearizable", ExitCode.Success),
@@ -96,6 +165,10 @@ internal sealed class CheckCommand
                 {
                     verdict,
                     operations = result.Operations,
+                    known = result.Counts.Known,
+                    failed = result.Counts.Failed,
+                    unknown = result.Counts.Unknown,
+                    overlapping = result.Counts.Overlapping,
                     lines,
                     explanation = result.Explanation,
                 },
@@ -113,7 +186,7 @@ internal sealed class CheckCommand
         {
             return Complain($"{(path == "-" ? "standard input" : path)}, {failure.Message}");
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return Complain(failure.Message);
         }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability;
 
@@ -12,7 +13,7 @@ public static class Certificate
     /// <summary>Returns null if the order proves the history linearizable, and otherwise why not. Another order may still do so.</summary>
     /// <param name="model">A model with one outcome for each call, and with <c>IsReadOnly</c> if reads bypass the log.</param>
     /// <param name="replies">The operations, in any order.</param>
-    /// <exception cref="ArgumentException">The model is nondeterministic.</exception>
+    /// <exception cref="ArgumentException">The model is nondeterministic, or its partitions share a state.</exception>
     public static string? FindFault<TState, TInput, TOutput>(
         Model<TState, TInput, TOutput> model,
         ReadOnlySpan<Certified<TInput, TOutput>> replies
@@ -20,6 +21,8 @@ public static class Certificate
     {
         var step = model.Step ?? throw new ArgumentException("a certificate needs a model with one outcome for each call", nameof(model));
         var order = OrderOf(replies, model.IsReadOnly);
+        var prints = new Fingerprints();
+        var initial = prints.Of(model.Initial);
         var (latest, whole) = (long.MinValue, model.Initial);
         var partitions = new Dictionary<ValueTuple<object?>, TState>(new ValueComparer<ValueTuple<object?>>());
         for (var i = 0; i < order.Length; i++)
@@ -50,7 +53,13 @@ public static class Certificate
             }
         }
 
-        return null;
+        Lookalikes.RefuseKeys(partitions.Keys.Select(static key => key.Item1));
+        return partitions.Count > 1 && prints.Of(model.Initial) != initial
+            ? throw new ArgumentException(
+                "the model changes its initial state, which all partitions share; return a changed copy",
+                nameof(model)
+            )
+            : null;
     }
 
     /// <summary>The positions of the replies by index; at one index the write first, and then by invocation. Sorts plain numbers.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability;
 
@@ -19,6 +20,12 @@ public sealed record CheckOptions
 
     /// <summary>The longest time to minimize a counterexample. After it, the smallest so far is reported. 5 s by default.</summary>
     public TimeSpan MinimizeTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    internal Budget Start(CancellationToken cancellationToken)
+    {
+        Validate();
+        return Budget.Start(Timeout, MemoryBytesMax, cancellationToken);
+    }
 
     [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     internal void Validate()

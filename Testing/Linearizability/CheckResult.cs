@@ -6,15 +6,19 @@ namespace Wetware.Linearizability;
 public sealed class CheckResult
 {
     private readonly Lazy<Report> _report;
+    private readonly Lazy<CallCounts> _counts;
 
-    internal CheckResult(Verdict verdict, int operations, Func<Report> report) =>
-        (Verdict, Operations, _report) = (verdict, operations, new(report));
+    private CheckResult(Verdict verdict, int operations, Lazy<CallCounts> counts, Func<Report> report) =>
+        (Verdict, Operations, _counts, _report) = (verdict, operations, counts, new(report));
 
     /// <summary>Whether the history is linearizable.</summary>
     public Verdict Verdict { get; }
 
     /// <summary>The number of operations in the history.</summary>
     public int Operations { get; }
+
+    /// <summary>How many of them have each outcome, and how many overlap.</summary>
+    public CallCounts Counts => _counts.Value;
 
     /// <summary>
     /// The positions in the history of a minimal sub-history that is not linearizable; empty for other verdicts. It keeps the operations
@@ -44,4 +48,26 @@ public sealed class CheckResult
 
     /// <inheritdoc cref="Explanation"/>
     public override string ToString() => Explanation;
+
+    internal static CheckResult Of<TInput, TOutput>(
+        Verdict verdict,
+        IReadOnlyList<Operation<TInput, TOutput>> history,
+        Func<Report> explain
+    )
+    {
+        var counts = new Lazy<CallCounts>(() => CallCounts.Of(history));
+        return new(verdict, history.Count, counts, () =>
+        {
+            var report = explain();
+            return report with { Text = report.Text.Insert(report.Headline.Length, $"\ncalls: {counts.Value}") };
+        });
+    }
+
+    internal static CheckResult Undecided<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, string reason) =>
+        Of(Verdict.Undecided, history, () => new($"undecided: {reason}", $"undecided: {reason}", [], []));
+
+    internal CheckResult With(Interleaving steps) => new(Verdict, Operations, _counts, () => _report.Value with { Interleaving = steps });
+
+    internal CheckResult WithNote(string note) =>
+        new(Verdict, Operations, _counts, () => _report.Value with { Text = $"{Explanation}\n{note}" });
 }

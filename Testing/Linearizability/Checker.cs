@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Wetware.Linearizability.Engine;
 using Wetware.Linearizability.Reports;
 
@@ -6,13 +7,16 @@ namespace Wetware.Linearizability;
 /// <summary>Decides whether a history is linearizable (Herlihy and Wing, 1990).</summary>
 public static class Checker
 {
-    /// <summary>Checks a history against a model, on the calling thread.</summary>
+    /// <summary>Checks a history against a model, on the calling thread. A history without a known outcome is undecided.</summary>
     /// <param name="model">What the object does when one thread uses it.</param>
     /// <param name="history">The operations, in any order. The result refers to it, so do not change it afterwards.</param>
     /// <param name="options">The budgets.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <exception cref="ArgumentException">An operation returns before it is invoked.</exception>
-    /// <exception cref="InvalidOperationException">The model changes a state in place, or in a call that it declares read-only.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The model changes a state in place or in a call that it declares read-only, or depends on more than its state and the call.
+    /// </exception>
+    /// <exception cref="NotSupportedException">Values or keys have a type that cannot be compared.</exception>
     public static CheckResult Check<TState, TInput, TOutput>(
         this Model<TState, TInput, TOutput> model,
         IReadOnlyList<Operation<TInput, TOutput>> history,
@@ -22,58 +26,110 @@ public static class Checker
     {
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(history);
-        return Check(new PartitionChecker<TState, TInput, TOutput>(model), history, default, options, cancellationToken);
+        options ??= CheckOptions.Default;
+        return Check(
+            new PartitionChecker<TState, TInput, TOutput>(model),
+            history as Operation<TInput, TOutput>[] ?? [.. history],
+            default,
+            options,
+            options.Start(cancellationToken)
+        );
     }
 
     /// <summary>The same with a checker that is used again, and with what a file knows about its operations.</summary>
     internal static CheckResult Check<TState, TInput, TOutput>(
         PartitionChecker<TState, TInput, TOutput> checker,
-        IReadOnlyList<Operation<TInput, TOutput>> history,
+        Operation<TInput, TOutput>[] history,
         Origins origins,
-        CheckOptions? options,
-        CancellationToken cancellationToken
+        CheckOptions options,
+        Budget budget
     )
     {
-        options ??= CheckOptions.Default;
-        options.Validate();
-        var budget = Budget.Start(options.Timeout, options.MemoryBytesMax, cancellationToken);
-        var model = checker.Model;
-        var partitions = Partition.Split(history, at => (origins.Keys?[at], model.PartitionKey?.Invoke(history[at].Input)));
+        var partitions = Partition.Split(history, at => (origins.Keys?[at], checker.Model.PartitionKey?.Invoke(history[at].Input)));
+        if (!Array.Exists(history, static one => one.IsKnown))
+        {
+            return CheckResult.Undecided(history, "no call has a known outcome, so nothing was checked");
+        }
+
+        var result = Decide(checker, history, partitions, origins, options, budget);
+        if (
+            result.Verdict != Verdict.Linearizable
+            || partitions.Count == 1
+            || !checker.KeepsClientOrder
+            || ClientOrder.Previous(history) is not { } previous
+        )
+        {
+            return result;
+        }
+
+        // Partitions whose orders contradict those of the clients are checked as one.
+        for (var groups = partitions; ClientOrder.FindCycle(history, previous, groups) is [_, ..] cycle; )
+        {
+            var joint = new Partition(default, [.. cycle.SelectMany(static group => group.Positions).Order()]);
+            var parts = partitions.FindAll(part => joint.Positions.BinarySearch(part.Positions[0]) >= 0);
+            var calls = Array.ConvertAll(history, static one => one.With(default(JointModel.Call<TInput>), one.Output));
+            foreach (var (number, part) in parts.Index())
+            {
+                part.Positions.ForEach(at => calls[at] = calls[at] with { Input = new(number, part.Key.Object, history[at].Input) });
+            }
+
+            var together = new PartitionChecker<ImmutableArray<TState>, JointModel.Call<TInput>, TOutput>(
+                JointModel.Of(checker.Model, parts.Count),
+                keepsClientOrder: true
+            );
+            if (Decide(together, calls, [joint], origins, options, budget) is { Verdict: not Verdict.Linearizable } other)
+            {
+                return other;
+            }
+
+            groups = [.. groups.Except(cycle), joint];
+        }
+
+        return result;
+    }
+
+    private static CheckResult Decide<TState, TInput, TOutput>(
+        PartitionChecker<TState, TInput, TOutput> checker,
+        Operation<TInput, TOutput>[] history,
+        List<Partition> partitions,
+        Origins origins,
+        CheckOptions options,
+        Budget budget
+    )
+    {
+        var diagnosis = new Diagnosis<TState, TInput, TOutput>(checker, history, origins, options, budget.Cancellation);
 
         // A partition that exhausts the budget must not hide a quick failure in another one.
-        var (verdict, open, decisive) = (Verdict.Linearizable, partitions, default(Partition));
-        for (var round = partitions.Count > 1 ? 0 : 1; round < 2 && verdict != Verdict.NotLinearizable; round++)
+        var open = partitions;
+        for (var round = partitions.Count > 1 ? 0 : 1; round < 2; round++)
         {
             var undecided = new List<Partition>();
             foreach (var partition in open)
             {
                 var steps = round == 0 ? Limits.QuickSteps(partition.Positions.Count) : long.MaxValue;
-                verdict = checker.Check(partition.View(history), budget with { StepsMax = steps });
-                cancellationToken.ThrowIfCancellationRequested();
+                var verdict = budget.IsLate ? Verdict.Undecided : checker.Check(partition.Of(history), budget with { StepsMax = steps });
+                budget.Cancellation.ThrowIfCancellationRequested();
                 if (verdict == Verdict.NotLinearizable)
                 {
-                    decisive = partition;
-                    break;
+                    return CheckResult.Of(verdict, history, () => diagnosis.OfFailure(partition));
                 }
 
-                undecided.AddRange(verdict == Verdict.Undecided ? [partition] : []);
+                if (verdict == Verdict.Undecided)
+                {
+                    undecided.Add(partition);
+                }
+                else if (checker.KeepsClientOrder)
+                {
+                    partition.Order.AddRange(checker.Order.Select(at => partition.Positions[at]));
+                }
             }
 
             open = undecided;
         }
 
-        if (decisive is null && open.Count > 0)
-        {
-            (verdict, decisive) = (Verdict.Undecided, open[0]);
-        }
-
-        var exhausted = budget.IsLate ? "time" : "memory";
-        var diagnosis = new Diagnosis<TState, TInput, TOutput>(model, history, origins, options, cancellationToken);
-        return new CheckResult(verdict, history.Count, () => verdict switch
-            {
-                Verdict.Linearizable => diagnosis.OfSuccess(partitions),
-                Verdict.NotLinearizable => diagnosis.OfFailure(decisive!),
-                _ => diagnosis.OfUndecided(decisive!, exhausted),
-            });
+        var exhausted = budget.Exhausted;
+        return open.Count == 0
+            ? CheckResult.Of(Verdict.Linearizable, history, () => diagnosis.OfSuccess(partitions))
+            : CheckResult.Of(Verdict.Undecided, history, () => diagnosis.OfUndecided(open[0], exhausted));
     }
 }

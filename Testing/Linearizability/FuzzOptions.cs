@@ -19,8 +19,8 @@ public sealed record FuzzOptions
     public int CallsMax { get; init; } = 4;
 
     /// <summary>
-    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times if its calls are synchronous, and up
-    /// to 20 times otherwise, for at most 0.1 s. While a program is shrunk, it gets five times as much.
+    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times, for at most 0.1 s.
+    /// While a program is shrunk, it gets five times as much.
     /// </summary>
     public int? Runs { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record FuzzOptions
     /// </summary>
     public Func<Exception, CallOutcome?>? OutcomeOf { get; init; }
 
-    /// <summary>The longest run of a program. A longer one counts as a deadlock. One minute by default.</summary>
+    /// <summary>The longest run of a program. A longer one is a deadlock, unless the model lets it block. One minute by default.</summary>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The longest time to shrink a failing program. After it, the smallest so far is reported. 20 s by default.</summary>
@@ -41,6 +41,9 @@ public sealed record FuzzOptions
 
     /// <summary>Where the timeline of a failure is written; null for nowhere. By default, <c>linearizability</c> beside the tests.</summary>
     public string? ReportFolder { get; init; } = Path.Combine(AppContext.BaseDirectory, "linearizability");
+
+    /// <summary>Receives the counts of a test that passes.</summary>
+    public Action<FuzzSummary>? OnPassed { get; init; }
 
     /// <summary>The budgets for the check of each run.</summary>
     public CheckOptions Check { get; init; } = CheckOptions.Default;

@@ -5,7 +5,8 @@ namespace Wetware.Linearizability;
 
 /// <summary>
 /// Generates concurrent programs, runs them on a real object, and checks each history against a model. A failure is shrunk and thrown, so
-/// it works in any test framework. A seed decides the programs, but not how the system schedules their threads.
+/// it works in any test framework. A seed decides the programs, but not how the system schedules their threads. For that,
+/// use <see cref="Explorer"/>. Only real threads show missing barriers and torn values, and can call a service.
 /// </summary>
 public static class Fuzzer
 {
@@ -16,7 +17,7 @@ public static class Fuzzer
     /// <param name="execute">Makes a call and returns its output.</param>
     /// <param name="options">The number and the size of the programs.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
-    /// <exception cref="LinearizabilityException">A history is not linearizable or is undecided, or a call throws or hangs.</exception>
+    /// <exception cref="LinearizabilityException">A history is not linearizable or is undecided, a call throws or hangs, or none overlap.</exception>
     public static void Fuzz<TState, TInput, TOutput, TSystem>(
         this Model<TState, TInput, TOutput> model,
         Arbitrary<TInput> calls,
@@ -28,14 +29,10 @@ public static class Fuzzer
     {
         ArgumentNullException.ThrowIfNull(create);
         ArgumentNullException.ThrowIfNull(execute);
-        var campaign = new Campaign<TState, TInput, TOutput>(model, calls, options ?? FuzzOptions.Default, cancellationToken);
-        using var runner = new ThreadRunner<TSystem, TInput, TOutput>(create, execute, campaign.Options);
-
-        // This runner completes its tasks before it returns them, so nothing blocks here.
-        campaign.RunAsync(runner).GetAwaiter().GetResult();
+        Run(model, calls, create, execute, static system => (system as IDisposable)?.Dispose(), options, cancellationToken);
     }
 
-    /// <summary>Tests an object or a service with asynchronous calls. Each client is a task on the thread pool.</summary>
+    /// <summary>Tests an object or a service with asynchronous calls. Each client starts its calls on a thread of its own.</summary>
     /// <inheritdoc cref="Fuzz"/>
     public static Task FuzzAsync<TState, TInput, TOutput, TSystem>(
         this Model<TState, TInput, TOutput> model,
@@ -48,7 +45,53 @@ public static class Fuzzer
     {
         ArgumentNullException.ThrowIfNull(create);
         ArgumentNullException.ThrowIfNull(execute);
-        var campaign = new Campaign<TState, TInput, TOutput>(model, calls, options ?? FuzzOptions.Default, cancellationToken);
-        return campaign.RunAsync(new TaskRunner<TSystem, TInput, TOutput>(create, execute, campaign.Options, cancellationToken));
+        return OnOwnThread(
+            () =>
+                Run(
+                    model,
+                    calls,
+                    () => create().GetAwaiter().GetResult(),
+                    (system, call) => execute(system, call).GetAwaiter().GetResult(),
+                    Dispose,
+                    options,
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+
+        static void Dispose(TSystem system)
+        {
+            if (system is IAsyncDisposable disposable)
+            {
+                disposable.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            }
+            else
+            {
+                (system as IDisposable)?.Dispose();
+            }
+        }
+    }
+
+    /// <summary>A test blocks its thread for seconds, which the pool's threads are not for.</summary>
+    internal static Task<FuzzSummary> OnOwnThread(Func<FuzzSummary> test, CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(test, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private static FuzzSummary Run<TState, TInput, TOutput, TSystem>(
+        Model<TState, TInput, TOutput> model,
+        Arbitrary<TInput> calls,
+        Func<TSystem> create,
+        Func<TSystem, TInput, TOutput> execute,
+        Action<TSystem> dispose,
+        FuzzOptions? options,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(calls);
+        options ??= FuzzOptions.Default;
+        using var runner = new ThreadRunner<TSystem, TInput, TOutput>(create, execute, dispose, options, cancellationToken);
+        var summary = new Campaign<TState, TInput, TOutput, TSystem>(model, calls, runner, options, cancellationToken).Run();
+        options.OnPassed?.Invoke(summary);
+        return summary;
     }
 }

@@ -1,55 +1,90 @@
+using Wetware.Linearizability.Engine;
 using Wetware.Linearizability.Files;
 
 namespace Wetware.Linearizability;
 
-/// <summary>A history that another program has recorded, in JSON Lines, in Jepsen's EDN, or as Jepsen's text log.</summary>
+/// <summary>A history that another program has recorded, in JSON, in Jepsen's EDN, or as Jepsen's text log.</summary>
 public sealed class HistoryFile
 {
     /// <summary>How far the first name of a file may be from its first brace.</summary>
     private const int LookAheadChars = 256;
 
-    private readonly List<Operation<FileCall, bool>> _operations;
+    private readonly EventPairing _events = new();
+    private readonly HistoryOptions _options;
 
-    private HistoryFile(List<Operation<FileCall, bool>> operations) => _operations = operations;
+    /// <summary>The result of each check, if the file was not read to its end.</summary>
+    private CheckResult? _unread;
+
+    private HistoryFile(HistoryOptions options) => _options = options;
 
     /// <summary>The names of the models that files can be checked against.</summary>
-    public static IReadOnlyList<string> Models { get; } = ["register", "cas-register", "map", "set", "counter", "queue", "lock"];
+    public static IReadOnlyList<string> Models { get; } =
+    ["register", "cas-register", "map", "set", "counter", "queue", "lock", "multi-register", "unordered-queue"];
 
     /// <summary>Detects the format, and reads to the end.</summary>
     /// <exception cref="HistoryFormatException">A line is invalid, or there is no operation.</exception>
-    public static HistoryFile Read(TextReader text, CancellationToken cancellationToken = default)
+    public static HistoryFile Read(TextReader text, CancellationToken cancellationToken = default) =>
+        ReadWith(text, HistoryOptions.Default, cancellationToken);
+
+    /// <inheritdoc cref="Read"/>
+    public static HistoryFile ReadWith(TextReader text, HistoryOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var (scanner, pairing) = (new Scanner(text), new EventPairing());
-        foreach (var next in EventsOf(scanner))
+        ArgumentNullException.ThrowIfNull(options);
+        var budget = Budget.Start(options.Timeout ?? TimeSpan.MaxValue, options.MemoryBytesMax ?? long.MaxValue, cancellationToken);
+        var (file, scanner) = (new HistoryFile(options), new Scanner(text) { Budget = budget });
+        try
+        {
+            foreach (var next in EventsOf(scanner))
+            {
+                file._events.Add(next);
+                budget.Require(file._events.Bytes);
+            }
+        }
+        catch (BudgetException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            pairing.Add(next);
+            file._unread = CheckResult.Undecided(
+                file._events.Operations,
+                $"reading reached its {budget.Exhausted} budget in line {scanner.Line}"
+            );
+            return file;
         }
 
+        file._events.End();
+
         // An empty file is more likely a broken recorder than a correct system.
-        return pairing.Operations.Count > 0 ? new(pairing.Operations) : throw scanner.Bad("the history has no operations");
+        return file._events.Operations.Count > 0 ? file : throw scanner.Bad("the history has no operations");
     }
 
     /// <summary>Checks the history against one of the <see cref="Models"/>. Its reports name the lines of the file.</summary>
-    /// <exception cref="HistoryFormatException">The model does not have a call of the file.</exception>
-    /// <exception cref="ArgumentException">There is no such model.</exception>
-    public CheckResult Check(string model, CheckOptions? options = null, CancellationToken cancellationToken = default) =>
-        new FileModels(_operations, options, cancellationToken).Check(model);
+    /// <exception cref="HistoryFormatException">The model does not have a call or an output of the file.</exception>
+    /// <exception cref="ArgumentException">There is no such model, or it cannot have the initial value.</exception>
+    public CheckResult Check(string model, CheckOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        options ??= CheckOptions.Default;
+        if (_options.MemoryBytesMax - _events.Bytes is { } left)
+        {
+            options = options with { MemoryBytesMax = Math.Min(options.MemoryBytesMax, Math.Max(1, left)) };
+        }
+
+        return _unread ?? new Interpretations(_events, model, options, options.Start(cancellationToken)).Check(_options);
+    }
 
     /// <summary>The line in which an operation is invoked.</summary>
     /// <param name="position">Its position, as in <see cref="CheckResult.Counterexample"/>.</param>
-    public int LineOf(int position) => _operations[position].Input.Line;
+    public int LineOf(int position) => _events.Operations[position].Input.Line;
 
     private static IEnumerable<FileEvent> EventsOf(Scanner text)
     {
         text.BeginEvent();
-        var next = Enumerable.Range(1, LookAheadChars).Select(text.Peek).Where(static one => one is not (' ' or '\t' or '\r' or '\n'));
-        return (text.Peek(), next.FirstOrDefault()) switch
+        var start = Enumerable.Range(0, LookAheadChars).Select(text.Peek).Where(static one => one is not (' ' or '\t' or '\r' or '\n'));
+        return start.Take(3).ToArray() switch
         {
-            ('{', '"') => JsonLines.Read(text),
-            ('[', '{') when next.ElementAtOrDefault(1) == '"' => throw text.Bad("write one JSON object on each line, not an array"),
-            ('{' or '[' or '(' or '#' or ';', _) => new EdnReader(text).Events(),
+            ['{', '"', ..] => JsonEvents.ReadLines(text),
+            ['[', '{', '"'] => JsonEvents.ReadArray(text),
+            ['[', var second, ..] when char.IsAsciiLetterOrDigit((char)second) => JepsenLog.Read(text),
+            ['{' or '[' or '(' or '#' or ';', ..] => new EdnReader(text).Events(),
             _ => JepsenLog.Read(text),
         };
     }

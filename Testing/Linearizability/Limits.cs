@@ -15,8 +15,17 @@ internal static class Limits
     /// <summary>Words of 8 bytes for the visited configurations of one search, which share an array. Then it is undecided.</summary>
     public const int ConfigurationWordsMax = 1 << 29;
 
-    /// <summary>The first steps of a model that are checked for changing their state. Each check hashes a state twice.</summary>
-    public const int GuardedSteps = 64;
+    /// <summary>The bytes that a monitor or a search is charged for each operation, in its arrays and tables.</summary>
+    public const int OperationBytes = 96;
+
+    /// <summary>The bytes that an operation of a file is charged beside its values: in a growing list, and in two translations.</summary>
+    public const int FileOperationBytes = 512;
+
+    /// <summary>The bytes that a character is charged while its event is parsed. In a list of digits, two of them make an object.</summary>
+    public const int EventBytesPerChar = 32;
+
+    /// <summary>Steps of a controlled run that are kept for its report. Later ones are left out.</summary>
+    public const int TraceStepsMax = 50_000;
 
     /// <summary>Operations drawn in a timeline, around the failure: a browser stays usable.</summary>
     public const int TimelineOperationsMax = 2_000;

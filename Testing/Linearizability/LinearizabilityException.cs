@@ -13,4 +13,7 @@ public class LinearizabilityException(string message, Exception? innerException 
 
     /// <summary>The number of calls in the shrunk program; zero for a recorded history.</summary>
     public int Calls { get; init; }
+
+    /// <summary>What the threads did, step by step, with source lines; null unless the schedule was controlled.</summary>
+    public string? Interleaving { get; init; }
 }

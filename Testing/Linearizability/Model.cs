@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Wetware.Linearizability.Engine;
+using Wetware.Linearizability.Monitors;
 
 namespace Wetware.Linearizability;
 
@@ -66,6 +66,10 @@ public static class Model
                 && state is string start
                 && !(output is string all && all.StartsWith(start, StringComparison.Ordinal)),
             Resets = static call => call.Verb != Verb.Append,
+            Monitor = static first => new RegisterMonitor<MapCall<TKey, TValue>>(first, static call =>
+                new(call.Verb, call.Value, call.Expected)
+            ),
+            IsBuiltIn = true,
         };
     }
 
@@ -89,6 +93,8 @@ public static class Model
                 expected is ImmutableHashSet<T> all
                     ? recorded is IEnumerable<T> read && read.Count() == all.Count && all.SetEquals(read)
                     : Equals(expected, recorded) || (recorded is null && call.Verb != Verb.Contains),
+            Monitor = first => new SetMonitor<T>(first, readsAll),
+            IsBuiltIn = true,
         };
 
     /// <summary>A counter. <see cref="CounterCall"/> gives the outputs.</summary>
@@ -116,9 +122,64 @@ public static class Model
                 : (state.RemoveAt(0), state[0]),
             OutputMatches = (call, expected, recorded) => call.Verb == Verb.Enqueue || values.Equals(expected, recorded),
             HadNoEffect = static (call, output) => call.Verb == Verb.Dequeue && output is null,
-            Monitor = static initial => initial.IsEmpty ? new QueueMonitor<T>() : null,
+            Monitor = static initial => initial.IsEmpty ? new QueueMonitor<T>(isOrdered: true) : null,
+            IsBuiltIn = true,
         };
     }
+
+    /// <summary>A queue that delivers its values in any order. It has the calls and the speed of <see cref="Queue{T}"/>.</summary>
+    public static Model<ImmutableArray<T>, QueueCall<T>, object?> UnorderedQueue<T>()
+        where T : notnull
+    {
+        var (queue, values) = (Queue<T>(), new ValueComparer<T>());
+        return queue with
+        {
+            Step = null,
+            Outcomes = (state, call) =>
+                call.Verb == Verb.Dequeue && !state.IsEmpty
+                    ? state.Distinct(values).Select(value => (state.Remove(value, values), (object?)value))
+                    : [queue.Step!(state, call)],
+            StateComparer = EqualityComparer<ImmutableArray<T>>.Create(
+                (left, right) => left.Length == right.Length && right.Aggregate(left, (rest, value) => rest.Remove(value, values)).IsEmpty,
+                state => state.Aggregate(0, (hash, value) => hash + HashCode.Combine(values.GetHashCode(value)))
+            ),
+            HadNoEffect = null,
+            Monitor = static initial => initial.IsEmpty ? new QueueMonitor<T>(isOrdered: false) : null,
+        };
+    }
+
+    /// <summary>Registers with transactions. A call is a list of gets and puts, and its output lists what the gets have read.</summary>
+    /// <param name="initial">The first value of each register.</param>
+    public static Model<ImmutableDictionary<TKey, TValue?>, ImmutableArray<MapCall<TKey, TValue>>, ImmutableArray<TValue?>> MultiRegister<
+        TKey,
+        TValue
+    >(TValue? initial = default)
+        where TKey : notnull =>
+        new(ImmutableDictionary.Create(new ValueComparer<TKey>(), new ValueComparer<TValue?>()))
+        {
+            Step = (state, accesses) =>
+            {
+                var read = ImmutableArray.CreateBuilder<TValue?>();
+                foreach (var access in accesses)
+                {
+                    if (access.Verb == Verb.Read)
+                    {
+                        read.Add(state.TryGetValue(access.Key, out var value) ? value : initial);
+                    }
+                    else
+                    {
+                        state =
+                            access.Verb == Verb.Write
+                                ? state.SetItem(access.Key, access.Value)
+                                : throw NoSuch(access.Verb, "multi-register");
+                    }
+                }
+
+                return (state, read.ToImmutable());
+            },
+            IsReadOnly = static accesses => accesses.All(static access => access.Verb == Verb.Read),
+            IsBuiltIn = true,
+        };
 
     /// <summary>A lock that is not reentrant. <see cref="LockCall"/> gives the outputs.</summary>
     public static Model<(bool IsHeld, object? Owner), LockCall, bool> Lock()
@@ -134,6 +195,7 @@ public static class Model
                     _ => throw NoSuch(call.Verb, "lock"),
                 },
             HadNoEffect = static (_, succeeded) => !succeeded,
+            IsBuiltIn = true,
             DescribeState = static state =>
                 !state.IsHeld ? "free"
                 : state.Owner is null ? "held"
@@ -157,6 +219,8 @@ public static class Model
             IsReadOnly = static call => call.Verb == Verb.Read,
             OutputMatches = (call, expected, recorded) => call.Verb == Verb.Write || outputs.Equals(expected, recorded),
             HadNoEffect = static (call, output) => call.Verb == Verb.CompareAndSwap && output is false,
+            Monitor = static first => new RegisterMonitor<RegisterCall<T>>(first, static call => new(call.Verb, call.Value, call.Expected)),
+            IsBuiltIn = true,
         };
     }
 

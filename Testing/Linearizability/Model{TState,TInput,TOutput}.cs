@@ -23,7 +23,24 @@ public sealed record Model<TState, TInput, TOutput>
     public Func<TInput, bool>? IsReadOnly { get; init; }
 
     /// <summary>Whether a call's recorded output (third) is acceptable for the model's (second). By default, they must be equal.</summary>
-    public Func<TInput, TOutput, TOutput, bool>? OutputMatches { get; init; }
+    public Func<TInput, TOutput, TOutput, bool>? OutputMatches
+    {
+        get;
+        init
+        {
+            // The shortcuts of a built-in model hold only for its own comparison, so it sets them after this.
+field = value;
+            Monitor = null;
+            HadNoEffect = null;
+            Excludes = null;
+        }
+    }
+
+    /// <summary>
+    /// Whether a call may wait in a state, like a take from an empty queue. A fuzzer reports no deadlock for it. A call for which a
+    /// nondeterministic model has no outcome may always wait.
+    /// </summary>
+    public Func<TState, TInput, bool>? MayBlock { get; init; }
 
     /// <summary>Compares states. States that are equal must behave equally.</summary>
     public IEqualityComparer<TState> StateComparer { get; init; } = new ValueComparer<TState>();
@@ -50,7 +67,16 @@ public sealed record Model<TState, TInput, TOutput>
     /// <summary>Decides some histories without a search.</summary>
     internal Func<TState, IMonitor<TInput, TOutput>?>? Monitor { get; init; }
 
+    /// <summary>Whether its steps are known to change no state in place.</summary>
+    internal bool IsBuiltIn { get; init; }
+
     private ValueComparer<TOutput> OutputComparer { get; } = new();
+
+    internal IEnumerable<(TState State, TOutput Output)> OutcomesOf(TState state, TInput input) =>
+        Outcomes?.Invoke(state, input) ?? [Step!(state, input)];
+
+    internal bool Blocks(TState state, TInput input) =>
+        MayBlock?.Invoke(state, input) == true || Outcomes?.Invoke(state, input).Any() == false;
 
     internal bool Matches(TInput input, TOutput expected, TOutput recorded) =>
         OutputMatches?.Invoke(input, expected, recorded) ?? OutputComparer.Equals(expected, recorded);

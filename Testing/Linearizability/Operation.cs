@@ -24,6 +24,9 @@ public readonly record struct Operation<TInput, TOutput>(
     /// <summary>The time by which it has taken effect, if it ever does.</summary>
     internal long End => Outcome == CallOutcome.Unknown ? Engine.Schedule.Never : Math.Min(Returned, Engine.Schedule.Never - 1);
 
+    internal Operation<TCall, TResult> With<TCall, TResult>(TCall input, TResult? output) =>
+        new(Client, input, output, Invoked, Returned, Outcome);
+
     /// <summary>The input and the output, such as <c>read -> 3</c>.</summary>
     public override string ToString() =>
         Outcome switch

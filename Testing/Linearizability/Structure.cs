@@ -1,49 +1,27 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability;
 
 /// <summary>
-/// Compares objects by their content: collections by their items, and tuples and records by their fields. Other types decide for
-/// themselves. The base library compares collections by reference, which would make equal states and outputs differ. Thread-safe.
+/// Compares objects by their content, as their <see cref="Shape"/> says. The base library compares collections by reference, which would
+/// make equal states and outputs differ. Thread-safe.
 /// </summary>
-internal sealed class Structure : IEqualityComparer<object?>
+/// <param name="isExact">
+/// Whether to tell apart all that a model's step could: the order in a hash table, and fields that a type's own equality ignores.
+/// </param>
+internal sealed class Structure(bool isExact = false) : IEqualityComparer<object?>
 {
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new(concurrencyLevel: 1, capacity: 3);
 
-    public static bool IsScalar(Type type) =>
-        (Nullable.GetUnderlyingType(type) ?? type) is var plain
-        && (plain.IsPrimitive || plain.IsEnum || plain == typeof(string) || plain == typeof(decimal) || plain == typeof(Guid));
+    /// <summary>Whether it has called values equal that an exact comparison may tell apart.</summary>
+    public bool WasLenient { get; set; }
 
-    /// <summary>The fields of a tuple or record whose own equality and text would miss some content; otherwise null.</summary>
-    public static FieldInfo[]? FieldsOf(Type type)
-    {
-        var isComposite =
-            typeof(ITuple).IsAssignableFrom(type)
-            || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>))
-            || type.GetMethod(nameof(Equals), [type])?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
-        var fields = new List<FieldInfo>();
-        for (var level = type; isComposite && level is not null; level = level.BaseType)
-        {
-            fields.AddRange(
-                level.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
-            );
-        }
-
-        return fields.TrueForAll(static field => IsScalar(field.FieldType)) ? null : [.. fields];
-    }
-
-    public static object? Unwrap(object? value) =>
-        value switch
-        {
-            int number => (long)number,
-            ReadOnlyMemory<byte> bytes => bytes.ToArray(),
-            Memory<byte> bytes => bytes.ToArray(),
-            _ => value,
-        };
+    /// <summary>The last class without an equality of which it has hashed an object.</summary>
+    public Type? HashedByIdentity { get; set; }
 
     /// <summary>The number if a value is an <see cref="int"/> or a <see cref="long"/>, which compare as equal. Boxes nothing.</summary>
     public static long? AsWhole<T>(T value) =>
@@ -54,6 +32,7 @@ internal sealed class Structure : IEqualityComparer<object?>
             _ => null,
         };
 
+    /// <exception cref="NotSupportedException">The values cannot be compared.</exception>
     public bool AreEqual(object? left, object? right)
     {
         if (AsWhole(left) is { } number)
@@ -61,23 +40,36 @@ internal sealed class Structure : IEqualityComparer<object?>
             return number == AsWhole(right);
         }
 
-        (left, right) = (Unwrap(left), Unwrap(right));
         if (ReferenceEquals(left, right) || left is null or string or bool || right is null or string)
         {
             return Equals(left, right);
         }
 
-        var shape = ShapeOf(left);
-        if (left is IEnumerable some && right is IEnumerable others)
+        var (shape, other) = (ShapeOf(left), ShapeOf(right));
+        if (shape != other && !isExact && (ListsItemsOf(shape, other, right) || ListsItemsOf(other, shape, left)))
         {
-            return shape.IsUnordered || ShapeOf(right).IsUnordered
-                ? HaveSameItems(some, others)
-                : some.Cast<object?>().SequenceEqual(others.Cast<object?>(), this);
+            return HaveSameItems(left, shape, right, other);
         }
 
-        return shape.Fields is { } fields && left.GetType() == right.GetType()
-            ? Array.TrueForAll(fields, field => AreEqual(field.GetValue(left), field.GetValue(right)))
-            : left.Equals(right);
+        switch (shape.Equality)
+        {
+            case Equality.Own when isExact:
+                return shape.SaysEqual(left, right) && (Shape.IsScalar(left.GetType()) || HaveSameFields(left, right, shape));
+            case Equality.Document when isExact:
+                return shape == other && shape.TextOf(left) == shape.TextOf(right);
+            case Equality.Own or Equality.Document:
+                return shape.SaysEqual(left, right);
+            case Equality.Fields:
+            case Equality.Items when isExact && !shape.IsPlainCollection:
+                return HaveSameFields(left, right, shape);
+            case Equality.Items:
+                WasLenient |= !shape.IsPlainCollection;
+                return other.Equality == Equality.Items
+                    && HaveSameItems(left, shape, right, other)
+                    && shape.MembersOf(left).SequenceEqual(other.MembersOf(right), this);
+            default:
+                return false;
+        }
     }
 
     public int Hash(object? value)
@@ -87,22 +79,27 @@ internal sealed class Structure : IEqualityComparer<object?>
             return number.GetHashCode();
         }
 
-        value = Unwrap(value);
         if (value is null or string or bool)
         {
             return value?.GetHashCode() ?? 0;
         }
 
         var shape = ShapeOf(value);
-        if ((value as IEnumerable ?? shape.Fields?.Select(field => field.GetValue(value))) is not { } parts)
+        if (shape.Equality == Equality.Identity)
         {
-            return value.GetHashCode();
+            HashedByIdentity = shape.Fields.Length > 0 ? value.GetType() : HashedByIdentity;
+            return RuntimeHelpers.GetHashCode(value);
         }
 
-        var hash = 0;
-        foreach (var part in parts)
+        if (shape.Equality is Equality.Own or Equality.Document)
         {
-            hash = shape.IsUnordered ? hash + HashCode.Combine(Hash(part)) : HashCode.Combine(hash, Hash(part));
+            return shape.HasOwnHash ? value.GetHashCode() : 0;
+        }
+
+        var (hash, isUnordered) = (0, !isExact && IsUnordered(shape, value));
+        foreach (var part in shape.Equality == Equality.Items ? shape.ItemsOf(value) : ValuesOf(shape, value))
+        {
+            hash = isUnordered ? hash + HashCode.Combine(Hash(part)) : HashCode.Combine(hash, Hash(part));
         }
 
         return hash;
@@ -112,22 +109,59 @@ internal sealed class Structure : IEqualityComparer<object?>
 
     int IEqualityComparer<object?>.GetHashCode(object obj) => Hash(obj);
 
-    private static bool IsUnordered(Type contract) =>
-        contract == typeof(IDictionary)
-        || (
-            contract.IsGenericType
-            && contract.GetGenericTypeDefinition() is var open
-            && (open == typeof(ISet<>) || open == typeof(IImmutableSet<>) || open == typeof(IReadOnlyDictionary<,>))
+    private static IEnumerable<object?> ValuesOf(Shape shape, object value) => shape.Fields.Select(field => field.GetValue(value));
+
+    /// <summary>A model may give an array for whatever collection the system returns.</summary>
+    private static bool ListsItemsOf(Shape plain, Shape other, object value) =>
+        plain.IsPlainCollection && !other.IsPlainCollection && other.Equality != Equality.Document && value is IEnumerable;
+
+    private static NotSupportedException Refuse(object value, string reason) =>
+        new(
+            $"values of the type {value.GetType().Name} cannot be compared, because {reason}; give the type Equals and GetHashCode, or convert its values to records or strings"
         );
 
-    private bool HaveSameItems(IEnumerable some, IEnumerable others)
+    private bool IsUnordered(Shape shape, object value) =>
+        shape.Wrapped?.GetValue(value) is { } inner ? IsUnordered(ShapeOf(inner), inner) : shape.IsUnordered;
+
+    private bool HaveSameFields(object left, object right, Shape shape) =>
+        left.GetType() == right.GetType() && ValuesOf(shape, left).SequenceEqual(ValuesOf(shape, right), this);
+
+    private bool HaveSameItems(object left, Shape shape, object right, Shape other)
     {
-        var (left, right) = (some.Cast<object?>().ToArray(), others.Cast<object?>().ToArray());
-        return left.Length == right.Length && new HashSet<object?>(left, this).SetEquals(right);
+        if (shape.ItemsOf(left).SequenceEqual(other.ItemsOf(right), this))
+        {
+            return true;
+        }
+
+        if (isExact || !(IsUnordered(shape, left) || IsUnordered(other, right)))
+        {
+            return false;
+        }
+
+        var (surplus, nothing) = (new Dictionary<object, int>(this), new object());
+        foreach (var item in shape.ItemsOf(left))
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(surplus, item ?? nothing, out _)++;
+        }
+
+        foreach (var item in other.ItemsOf(right))
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(surplus, item ?? nothing, out _)--;
+        }
+
+        var areSame = surplus.Values.All(static count => count == 0);
+        WasLenient |= areSame;
+        return areSame;
     }
 
-    private Shape ShapeOf(object value) =>
-        _shapes.GetOrAdd(value.GetType(), static type => new(FieldsOf(type), Array.Exists(type.GetInterfaces(), IsUnordered)));
+    private Shape ShapeOf(object value)
+    {
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        {
+            throw Refuse(value, "they contain themselves or are nested too deeply");
+        }
 
-    private sealed record Shape(FieldInfo[]? Fields, bool IsUnordered);
+        var shape = _shapes.GetOrAdd(value.GetType(), static type => new(type));
+        return shape is { HasHiddenItems: true, Equality: Equality.Fields } ? throw Refuse(value, "it is an inline array") : shape;
+    }
 }

@@ -1,9 +1,11 @@
+using Wetware.Linearizability.Values;
+
 namespace Wetware.Linearizability;
 
 /// <summary>Compares values of one type by their content. See <see cref="Structure"/>.</summary>
-internal sealed class ValueComparer<T> : IEqualityComparer<T>
+internal sealed class ValueComparer<T>(Structure? structure = null) : IEqualityComparer<T>
 {
-    private readonly Structure? _structure = Structure.IsScalar(typeof(T)) ? null : new();
+    private readonly Structure? _structure = Shape.IsScalar(typeof(T)) ? null : structure ?? new();
 
     public bool Equals(T? x, T? y) => _structure?.AreEqual(x, y) ?? EqualityComparer<T>.Default.Equals(x, y);
 

@@ -1,6 +1,6 @@
-using System.Collections;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability;
 
@@ -22,16 +22,16 @@ internal static class ValueText
     private static bool IsHidden(char one) => char.IsControl(one) || one is (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 
     private static string Show(object? value, int depth) =>
-        Structure.Unwrap(value) switch
+        value switch
         {
             null => "null",
             bool truth => truth ? "true" : "false",
             string text => $"\"{text}\"",
             IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
             _ when depth == DepthMax => "...",
-            IEnumerable items => $"[{List(items.Cast<object?>(), depth)}]",
+
             ITuple tuple => $"({List(Enumerable.Range(0, tuple.Length).Select(at => tuple[at]), depth)})",
-            var other => Composite(other, depth),
+            _ => Composite(value, depth),
         };
 
     // The text that the compiler writes for a record names the types of its collections instead of their items.
@@ -45,9 +45,21 @@ internal static class ValueText
             return $"{Show(type.GetProperty("Key")!.GetValue(value), depth + 1)}: {Show(type.GetProperty("Value")!.GetValue(value), depth + 1)}";
         }
 
-        return isGenerated && Structure.FieldsOf(type) is { } fields
-            ? $"{type.Name.Split('`')[0]}({List(fields.Select(field => field.GetValue(value)), depth)})"
-            : value.ToString() ?? "";
+        var shape = new Shape(type);
+        var hasText =
+            type.GetMethod(nameof(ToString), [])?.DeclaringType is var owner && owner != typeof(object) && owner != typeof(ValueType);
+        if (shape.Equality == Equality.Items)
+        {
+            var members = shape.MembersOf(value);
+            return $"[{List(shape.ItemsOf(value), depth)}]" + (members.Length > 0 ? $" with {List(members, depth)}" : "");
+        }
+
+        var showsFields = hasText
+            ? isGenerated && !Array.TrueForAll(shape.Fields, static field => Shape.IsScalar(field.FieldType))
+            : !Shape.IsIn(type, "System");
+        return showsFields
+            ? $"{type.Name.Split('`')[0]}({List(shape.Fields.Select(field => field.GetValue(value)), depth)})"
+            : shape.TextOf(value);
     }
 
     private static string List(IEnumerable<object?> items, int depth) => string.Join(", ", items.Select(item => Show(item, depth + 1)));

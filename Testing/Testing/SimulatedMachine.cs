@@ -20,4 +20,7 @@ public sealed record SimulatedMachine<TInput, TOutput>(
 
     /// <summary>The version at which the group starts. It then switches to the later ones in turn. By default, the latest.</summary>
     public int? FirstVersion { get; init; }
+
+    /// <summary>Whether all timers must end when commands do. By default, one may repeat for ever, every 10 ms or more slowly.</summary>
+    public bool TimersMustEnd { get; init; }
 }

@@ -15,9 +15,15 @@ public enum SimulationProblem
     /// <summary>An instance that has answered queries behaves differently from one that has not.</summary>
     QueryChangesState,
 
-    /// <summary>The machine or its invariant throws, or no call has a known output.</summary>
+    /// <summary>The machine or its invariant throws, or it rejects all commands or all queries.</summary>
     MachineFailed,
 
     /// <summary>The cluster breaks one of its own guarantees, and the machine does not explain it.</summary>
     ClusterFailed,
+
+    /// <summary>Timers keep firing without a command: at once, every few milliseconds, or although they must end.</summary>
+    EndlessTimer,
+
+    /// <summary>The machine behaves differently from a recorded earlier build, or has another snapshot format, at the same version.</summary>
+    IncompatibleBuild,
 }

@@ -1,3 +1,5 @@
+using Wetware.Linearizability;
+
 namespace Wetware.Testing;
 
 /// <summary>What the scenarios of a passing simulation have done, in total. The same seed and code give an equal summary.</summary>
@@ -9,6 +11,12 @@ public sealed record SimulationSummary(ulong Seed)
 
     /// <summary>Calls with a known output.</summary>
     public long Calls { get; init; }
+
+    /// <summary>All calls by their outcomes.</summary>
+    public CallCounts Counts { get; init; }
+
+    /// <summary>A check that was not possible for this machine, and why; null if all have run.</summary>
+    public string? Unchecked { get; init; }
 
     /// <summary>Elections that somebody won.</summary>
     public long Elections { get; init; }

@@ -29,18 +29,80 @@ public static class Simulator
     )
     {
         ArgumentNullException.ThrowIfNull(model);
+        options ??= SimulatorOptions.Default;
+        return Run(
+            new HistorySpecification<TState, TInput, TOutput>(model, options.Check, cancellationToken),
+            calls,
+            machine,
+            options,
+            cancellationToken
+        );
+    }
+
+    /// <summary>The same with a model that sees time, timers and published messages.</summary>
+    /// <exception cref="SimulationException">A scenario has failed.</exception>
+    /// <exception cref="WetwareOptionsException">The registration is invalid.</exception>
+    public static SimulationSummary Simulate<TState, TInput, TOutput>(
+        this MachineModel<TState, TInput, TOutput> model,
+        Arbitrary<TInput> calls,
+        SimulatedMachine<TInput, TOutput> machine,
+        SimulatorOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        return Run(
+            new LogSpecification<TState, TInput, TOutput>(model),
+            calls,
+            machine,
+            options ?? SimulatorOptions.Default,
+            cancellationToken
+        );
+    }
+
+    private static void RequireCompatible(MachineRegistration build, IEnumerable<string> recordings, bool allowsOtherBytes)
+    {
+        foreach (var path in recordings)
+        {
+            if (Recording.Read(path).Compare(build, allowsOtherBytes) is { } difference)
+            {
+                throw new SimulationException(
+                    SimulationProblem.IncompatibleBuild,
+                    $"incompatible with the build that recorded {path}: this one {difference}\n"
+                        + "Raise the machine's version, and keep the earlier behaviour until MachineContext.Version has it."
+                );
+            }
+        }
+    }
+
+    private static SimulationSummary Run<TInput, TOutput>(
+        ISpecification<TInput, TOutput> specification,
+        Arbitrary<TInput> calls,
+        SimulatedMachine<TInput, TOutput> machine,
+        SimulatorOptions options,
+        CancellationToken cancellationToken
+    )
+    {
         ArgumentNullException.ThrowIfNull(calls);
         ArgumentNullException.ThrowIfNull(machine);
         MachineRegistration.Validate([machine.Registration]);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(machine.FirstVersion ?? 1, nameof(machine));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(machine.FirstVersion ?? 1, machine.Registration.Version, nameof(machine));
-        options ??= SimulatorOptions.Default;
+
         options.Validate();
         var seed = FuzzOptions.SeedOr(options.Seed);
-        var (random, runner) = (
-            new Prng(seed),
-            new ScenarioRunner<TState, TInput, TOutput>(model, machine, options.Check, cancellationToken)
+        var isRecorded = File.Exists(options.RecordTo);
+        RequireCompatible(
+            machine.Registration,
+            isRecorded ? [.. options.EarlierBuilds, options.RecordTo!] : options.EarlierBuilds,
+            options.AllowsOtherSnapshotBytes
         );
+        using var processes = new ProcessComparison(machine.Registration);
+        var runner = new ScenarioRunner<TInput, TOutput>(specification, machine, processes, cancellationToken)
+        {
+            Recorded = options.RecordTo is null || isRecorded ? null : [],
+        };
+        var random = new Prng(seed);
         var summary = new SimulationSummary(seed);
         for (var number = 0; number < options.Scenarios; number++)
         {
@@ -60,8 +122,19 @@ public static class Simulator
             }
         }
 
-        return summary.Calls > 0
-            ? summary
-            : throw new SimulationException(SimulationProblem.MachineFailed, "the machine rejected every call") { Seed = seed };
+        if (runner.Acceptance.Problem is { } problem)
+        {
+            throw new SimulationException(SimulationProblem.MachineFailed, problem) { Seed = seed };
+        }
+
+        if (runner.Recorded is { } runs)
+        {
+            new Recording(Recording.CurrentFormat, processes.HasStableSnapshots, runs).Write(options.RecordTo!);
+        }
+
+        return summary with
+        {
+            Unchecked = processes.Obstacle,
+        };
     }
 }

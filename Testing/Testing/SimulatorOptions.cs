@@ -30,6 +30,18 @@ public sealed record SimulatorOptions
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>
     public string? ReportFolder { get; init; } = FuzzOptions.Default.ReportFolder;
 
+    /// <summary>
+    /// A file that receives the logs, replies and snapshots of a passing run. Keep it with a release. If it exists, it is not written again,
+    /// but checked like one of the <see cref="EarlierBuilds"/>.
+    /// </summary>
+    public string? RecordTo { get; init; }
+
+    /// <summary>Recordings that this build must reproduce, as it must in a rolling upgrade and when it replays an old log.</summary>
+    public IReadOnlyList<string> EarlierBuilds { get; init; } = [];
+
+    /// <summary>Whether this build may save other bytes than an earlier one at the same version. It must load the earlier ones anyway.</summary>
+    public bool AllowsOtherSnapshotBytes { get; init; }
+
     /// <summary>The budgets for the check of each history.</summary>
     public CheckOptions Check { get; init; } = CheckOptions.Default;
 
@@ -41,6 +53,7 @@ public sealed record SimulatorOptions
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(CallsMax);
         ArgumentOutOfRangeException.ThrowIfNegative(FaultsMax);
         ArgumentOutOfRangeException.ThrowIfNegative(ShrinksMax);
+        ArgumentNullException.ThrowIfNull(EarlierBuilds);
         Check.Validate();
     }
 }

@@ -64,6 +64,7 @@ internal static class CheckerBench
         Console.WriteLine("| --- | --- |");
         var isRight =
             Registers()
+            & Timeouts(10_000 / scale)
             & Keys(50)
             & Map(100_000 / scale)
             & Map(1_000_000 / scale)
@@ -103,6 +104,49 @@ internal static class CheckerBench
             $"{wrong} wrong, on average {total.TotalMilliseconds / histories.Length:0.00} ms, at most {slowest.TotalMilliseconds:0.0} ms"
         );
         return wrong == 0;
+    }
+
+    /// <summary>A fault test's register. A write that times out takes effect or not, and the invalid history has one stale read.</summary>
+    private static bool Timeouts(int operations)
+    {
+        const int Callers = 10;
+        var (random, value) = (new Prng(5), -1);
+        var history = new Operation<RegisterCall<int>, object?>[operations];
+        for (var i = 0; i < operations; i++)
+        {
+            var (isWrite, timesOut) = (random.Chance(0.5), random.Chance(0.1));
+            value = isWrite && (!timesOut || random.Chance(0.5)) ? i : value;
+            var (invoked, returned) = ((8L * i) - (long)random.Below(4 * Callers), (8L * i) + (long)random.Below(4 * Callers));
+            history[i] = new(
+                i % Callers,
+                new(isWrite ? Verb.Write : Verb.Read, i),
+                value,
+                invoked,
+                returned,
+                timesOut ? CallOutcome.Unknown : CallOutcome.Known
+            );
+        }
+
+        var holds = Decide("valid") == Verdict.Linearizable;
+        var read = Array.FindLastIndex(history, static one => one is { Input.Verb: Verb.Read, Outcome: CallOutcome.Known });
+        var written = Array.FindLastIndex(history, read - (5 * Callers), static one =>
+            one is { Input.Verb: Verb.Write, Outcome: CallOutcome.Known }
+        );
+        history[read] = history[read] with { Output = written };
+        return holds & (Decide("invalid") == Verdict.NotLinearizable);
+
+        Verdict Decide(string kind)
+        {
+            var clock = Stopwatch.StartNew();
+            var result = Model.Register(-1).Check(history);
+            var decided = clock.Elapsed;
+            _ = result.Explanation;
+            Row(
+                $"{operations} register calls, {Callers} clients, 10 % timeouts, {kind}",
+                $"{decided.TotalMilliseconds:0} ms, {clock.Elapsed.TotalMilliseconds:0} ms with the report"
+            );
+            return result.Verdict;
+        }
     }
 
     /// <summary>Many clients append to a few keys and read them, so that most orders of concurrent operations are wrong.</summary>

@@ -132,7 +132,7 @@ internal static class Scenarios
         try
         {
             using var next = bench.Next(cancellationToken);
-            using var ping = next.Pipeline.Node.Ping(value);
+            using var ping = next.Pipeline.Node.Ping(value, CancellationToken.None);
             Check((await ping).X == value, "the answer belongs to another call");
         }
         catch (RpcException)

@@ -68,6 +68,11 @@ internal static class LinearizabilityFuzz
         var disagreements = 0L;
         QueueHistories.Each(operations, hasNonsense: false, history =>
         {
+            if (!Array.Exists(history, static one => one.Outcome == CallOutcome.Known))
+            {
+                return;
+            }
+
             var searched = QueueHistories.Plain.Check(history).Verdict;
             verdicts[(int)searched]++;
             if (searched != monitored.Check(history).Verdict && disagreements++ == 0)

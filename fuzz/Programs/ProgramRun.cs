@@ -68,7 +68,7 @@ internal static class ProgramRun
 
     private static string? Conclude(string? trouble, CheckResult searched, TextWriter? timeline)
     {
-        if (trouble is null && searched.Verdict == Verdict.Linearizable)
+        if (trouble is null && (searched.Verdict == Verdict.Linearizable || searched.Counts.Known == 0))
         {
             return null;
         }

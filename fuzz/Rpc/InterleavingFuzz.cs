@@ -21,7 +21,7 @@ internal static class InterleavingFuzz
     );
 
     /// <summary>Races between a pipelined call and its results, each with the scenario that finds it.</summary>
-    private static readonly (string Scenario, Mutant Fault)[] s_planted =
+    public static readonly (string Scenario, Mutant Fault)[] Planted =
     [
         (
             "pipelined",
@@ -62,7 +62,7 @@ internal static class InterleavingFuzz
     /// <returns>The exit code.</returns>
     public static int RunCanary(string scenario, int seconds, ulong seed)
     {
-        var planted = Array.FindAll(s_planted, planted => scenario == "all" || planted.Scenario == scenario);
+        var planted = Array.FindAll(Planted, planted => scenario == "all" || planted.Scenario == scenario);
         if (planted.Length == 0)
         {
             Console.Error.WriteLine($"no fault is planted for a scenario '{scenario}'");

@@ -40,6 +40,7 @@ public class StaticStateTests
             "SpanErrors",
             "StubAssembly",
             "WetwareOptions",
+            "WovenImage",
         ],
         ["diagnostics of the process"] = ["CleanupFailures", "Gauges", "LeakDetector"],
         ["what has no owner, because no node or client uses it"] = ["GuestStacks", "ReceiveThreads"],

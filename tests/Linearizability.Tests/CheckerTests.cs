@@ -30,6 +30,11 @@ public sealed class CheckerTests
             }
 
             var result = model.Check(history, Histories.Patient);
+            if (result.Counts.Known == 0)
+            {
+                continue;
+            }
+
             Assert.Equal(SomeOrderFits(0, [.. history]) ? Verdict.Linearizable : Verdict.NotLinearizable, result.Verdict);
             Assert.Equal(result.Verdict, twin.Check(history).Verdict);
             Assert.Equal(result.Verdict == Verdict.Linearizable, SomeOrderFits(0, [.. result.Counterexample.Select(at => history[at])]));
@@ -63,6 +68,7 @@ public sealed class CheckerTests
         Assert.Equal(
             """
             not linearizable: no valid order exists for 3 of 803 operations
+            calls: 803 known, 0 failed, 0 unknown, 0 overlapping
               #400, client 1, time 800..801: write 1 -> "ok"
               #401, client 2, time 802..803: write 2 -> "ok"
               #402, client 0, time 804..805: read -> 1

@@ -1,4 +1,6 @@
+using System.Formats.Tar;
 using System.Globalization;
+using System.IO.Compression;
 using Wetware.Testing;
 
 namespace Wetware.Linearizability.Tests;
@@ -27,6 +29,34 @@ public sealed class ConformanceTests
     [InlineData("c10-bad", Verdict.NotLinearizable)]
     public void Every_map_history_gets_its_verdict(string name, Verdict verdict) =>
         Assert.Equal(verdict, Check(Conformance.Require($"linearizability/kv/{name}.txt"), "map").Verdict);
+
+    [Fact]
+    [Long]
+    public void The_histories_of_other_checkers_get_their_verdicts()
+    {
+        var rows = File.ReadLines(Conformance.Require("histories/verdicts.tsv"))
+            .Skip(1)
+            .Select(line => line.Split('\t'))
+            .ToDictionary(row => row[0]);
+        using var archive = new TarReader(
+            new GZipStream(File.OpenRead(Conformance.Require("histories/histories.tar.gz")), CompressionMode.Decompress)
+        );
+        while (archive.GetNextEntry(copyData: true) is { } entry)
+        {
+            if (rows.Remove(entry.Name.TrimStart('.', '/'), out var row))
+            {
+                using var text = new StreamReader(entry.DataStream!);
+                var model = row[1].Split(' ')[0];
+                var result = HistoryFile.ReadWith(text, new() { Initial = model == "multi-register" ? "0" : null }).Check(model);
+
+                // Knossos calls a history without any answer valid.
+                var valid = result.Counts.Known == 0 ? Verdict.Undecided : Verdict.Linearizable;
+                Assert.Equal((row[0], row[2] == "valid" ? valid : Verdict.NotLinearizable), (row[0], result.Verdict));
+            }
+        }
+
+        Assert.Empty(rows);
+    }
 
     private static CheckResult Check(string file, string model)
     {

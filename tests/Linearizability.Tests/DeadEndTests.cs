@@ -11,7 +11,7 @@ public sealed class DeadEndTests
     {
         var random = new Prng(Property.Seed());
         var early = Model.Map<string, string>(missing: "");
-        var patient = early with { Excludes = null, HadNoEffect = null, IsReadOnly = null };
+        var patient = early with { Monitor = null, Excludes = null, HadNoEffect = null, IsReadOnly = null };
         var verdicts = new int[3];
         for (var round = 0; round < 20_000; round++)
         {

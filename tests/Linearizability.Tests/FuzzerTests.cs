@@ -35,6 +35,8 @@ public sealed class FuzzerTests
                         return null;
                     }
 
+                    // On one core, calls overlap only if they give it up.
+                    Thread.Yield();
                     return queue.TryDequeue(out var value) ? value : null;
                 },
                 Few
@@ -84,7 +86,7 @@ public sealed class FuzzerTests
         var failure = await Assert.ThrowsAsync<LinearizabilityException>(() => RunAsync(Few));
         Assert.Equal(1, failure.Calls);
         Assert.IsType<TimeoutException>(failure.InnerException);
-        await RunAsync(Few with { OutcomeOf = _ => CallOutcome.Failed });
+        await RunAsync(Few with { ClientsMax = 1, OutcomeOf = _ => CallOutcome.Failed });
 
         static Task RunAsync(FuzzOptions options) =>
             Model
@@ -102,6 +104,25 @@ public sealed class FuzzerTests
         Assert.Throws<LinearizabilityException>(() =>
             Model.Queue<int>().Fuzz(Calls, () => 0, (_, _) => throw new IOException(), Few with { OutcomeOf = _ => CallOutcome.Unknown })
         );
+
+    [Fact]
+    public void A_call_that_the_model_lets_block_is_no_deadlock()
+    {
+        var model = Model.Nondeterministic<int, bool, bool>(0, (count, waits) =>
+            waits && count == 0 ? [] : [(count + (waits ? -1 : 1), true)]
+        );
+        FuzzSummary? summary = null;
+        model.Fuzz(
+            Gen.Elements(true, false).ToArbitrary(),
+            () => new SemaphoreSlim(0),
+            (semaphore, waits) => waits ? semaphore.Wait(Timeout.Infinite) : semaphore.Release() >= 0,
+            Few with
+            {
+                OnPassed = passed => summary = passed,
+            }
+        );
+        Assert.NotEqual(0, summary!.Calls.Unknown);
+    }
 
     [Fact]
     public async Task A_deadlock_is_reported()

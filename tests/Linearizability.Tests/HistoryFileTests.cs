@@ -47,7 +47,7 @@ public sealed class HistoryFileTests
     [Theory]
     [InlineData("", 1, "no operations")]
     [InlineData("\n\nhello", 3, "expected JSON Lines")]
-    [InlineData("[\n  {\n    'process': 0\n  }\n]", 1, "not an array")]
+    [InlineData("[\n  {\n    'process': 0\n  }\n]", 2, "'f' must")]
     [InlineData("{'process':0,'type':'invoke','f':'read'}\n{'process':0,", 2, "JSON")]
     [InlineData("{'process':0,'type':'ok','f':'read'}", 1, "has not invoked")]
     [InlineData("{'process':0,'type':'done','f':'read'}", 1, "'type' must be")]

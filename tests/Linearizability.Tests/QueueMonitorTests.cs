@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Fuzz.Programs;
 using Wetware.Linearizability.Engine;
+using Wetware.Linearizability.Monitors;
 using Wetware.Testing;
 
 namespace Wetware.Linearizability.Tests;
@@ -8,20 +9,18 @@ namespace Wetware.Linearizability.Tests;
 /// <summary>Compares the queue monitor with the search, on all small histories and on random ones with open operations.</summary>
 public sealed class QueueMonitorTests
 {
-    private static readonly Budget Unlimited = new(long.MaxValue, long.MaxValue, long.MaxValue, default);
-
     [Fact]
     public void AgreesWithTheSearchOnSmallHistories()
     {
         var random = new Random((int)(Property.Seed() & int.MaxValue));
         var checker = new PartitionChecker<ImmutableArray<long>, QueueCall<long>, object?>(Model.Queue<long>());
-        var monitor = new QueueMonitor<long>();
+        var monitor = new QueueMonitor<long>(isOrdered: true);
         var verdicts = new int[3];
         for (var round = 0; round < 50_000; round++)
         {
             var history = Draw(random, 1 + random.Next(7));
-            var searched = checker.Search(history, Unlimited);
-            Assert.Equal(searched, monitor.Check(history));
+            var searched = checker.Search(history, Budget.Unlimited);
+            Assert.Equal(searched, monitor.Check(history, [], Budget.Unlimited));
             verdicts[(int)searched]++;
         }
 
@@ -39,12 +38,12 @@ public sealed class QueueMonitorTests
     public void AgreesWithTheSearchOnEveryHistoryOfSoManyOperations(int operations, bool hasNonsense, int expected)
     {
         var checker = new PartitionChecker<ImmutableArray<long>, QueueCall<long>, object?>(Model.Queue<long>());
-        var monitor = new QueueMonitor<long>();
+        var monitor = new QueueMonitor<long>(isOrdered: true);
         var verdicts = new long[3];
         QueueHistories.Each(operations, hasNonsense, history =>
         {
-            var searched = checker.Search(history, Unlimited);
-            if (searched != monitor.Check(history))
+            var searched = checker.Search(history, Budget.Unlimited);
+            if (searched != monitor.Check(history, [], Budget.Unlimited))
             {
                 Assert.Fail($"search says {searched}: {string.Join("; ", history)}");
             }

@@ -26,6 +26,8 @@ public sealed class SimulatorTests(ITestOutputHelper output)
         CaptureIsNoCopy,
         LoadThrows,
         Rejects,
+        RejectsCommands,
+        QueryThrows,
     }
 
     [Fact]
@@ -63,6 +65,8 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [InlineData(Bug.CaptureIsNoCopy, SimulationProblem.IncompleteSnapshot, "Capture")]
     [InlineData(Bug.LoadThrows, SimulationProblem.IncompleteSnapshot, "EndOfStreamException")]
     [InlineData(Bug.Rejects, SimulationProblem.MachineFailed, "rejected every call")]
+    [InlineData(Bug.RejectsCommands, SimulationProblem.MachineFailed, "rejected every command")]
+    [InlineData(Bug.QueryThrows, SimulationProblem.MachineFailed, "rejected every query")]
     public void Each_bug_is_told_apart(Bug bug, SimulationProblem problem, string text)
     {
         var shared = new int[1];
@@ -87,7 +91,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
 
         public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
         {
-            if (bug == Bug.Rejects)
+            if (bug is Bug.Rejects or Bug.RejectsCommands)
             {
                 context.Reject("closed");
                 return;
@@ -99,7 +103,9 @@ public sealed class SimulatorTests(ITestOutputHelper output)
         }
 
         public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) =>
-            answer.Write(BitConverter.GetBytes(bug == Bug.QueryWrites ? _sum++ : _sum));
+            answer.Write(
+                bug == Bug.QueryThrows ? throw new KeyNotFoundException() : BitConverter.GetBytes(bug == Bug.QueryWrites ? _sum++ : _sum)
+            );
 
         public Action<Stream>? Capture(int version) => bug == Bug.CaptureIsNoCopy ? stream => Save(stream, version) : null;
 

@@ -9,8 +9,31 @@ namespace Wetware.Linearizability.Engine;
 /// <param name="Cancellation">Ends it like the deadline.</param>
 internal readonly record struct Budget(long Deadline, long BytesMax, long StepsMax, CancellationToken Cancellation)
 {
+    public static Budget Unlimited => new(long.MaxValue, long.MaxValue, long.MaxValue, default);
+
+    /// <summary>What has run out, for a report.</summary>
+    public string Exhausted => IsLate ? "time" : "memory";
+
     public bool IsLate => Stopwatch.GetTimestamp() > Deadline || Cancellation.IsCancellationRequested;
 
     public static Budget Start(TimeSpan time, long bytesMax, CancellationToken cancellationToken) =>
         new((long)(Stopwatch.GetTimestamp() + (time.TotalSeconds * Stopwatch.Frequency)), bytesMax, long.MaxValue, cancellationToken);
+
+    /// <exception cref="BudgetException">The time is over, or the bytes are too many.</exception>
+    public void Require(long bytes = 0)
+    {
+        if (bytes > BytesMax || IsLate)
+        {
+            throw new BudgetException();
+        }
+    }
+
+    /// <summary>Looks at the clock in some rounds of a fast loop.</summary>
+    public void Poll(int round)
+    {
+        if (round % 64 == 63)
+        {
+            Require();
+        }
+    }
 }

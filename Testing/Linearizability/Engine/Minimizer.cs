@@ -11,9 +11,8 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
     /// <summary>The positions of a sub-history that is not linearizable, and the culprit, which is -1 if the time was too short.</summary>
     public (int[] Kept, int Culprit) Minimize(Operation<TInput, TOutput>[] all)
     {
-        if (checker.Monitor is { } monitor && monitor.Check(all) is not null)
+        if (checker.Monitor?.Minimize(all, budget) is { } part)
         {
-            var part = monitor.Minimize(all, budget);
             var first = FindCulprit([.. part.Select(at => all[at])]);
             return (part, first < 0 ? first : part[first]);
         }
@@ -29,8 +28,12 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         var right = Corrected(With(others, wrong));
         var quick = budget with { StepsMax = Limits.QuickSteps(others.Length) + (10 * checker.Steps) };
         var early = wrong with { Invoked = long.MinValue };
-        var isStale = checker.Search(With(others, early), quick) == Verdict.Linearizable;
-        var kept = DeltaDebugging.Minimize(others, FailsAlike, budget);
+        var isStale = checker.Check(With(others, early), quick) == Verdict.Linearizable;
+
+        // A write cannot go while a read of it stays, so the reads go first.
+        var isRead = others.ToLookup(at => checker.Model.IsReadOnly?.Invoke(all[at].Input) == true);
+        var reads = DeltaDebugging.Minimize<int>([.. isRead[true]], some => FailsAlike([.. isRead[false].Concat(some).Order()]), budget);
+        var kept = DeltaDebugging.Minimize<int>([.. isRead[false].Concat(reads).Order()], FailsAlike, budget);
 
         // The right output may be owed to an operation with an unknown outcome, which would then stay for no other reason.
         if (
@@ -47,9 +50,9 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         bool FailsAlike(int[] some) => FailsAlikeWith(some, right);
 
         bool FailsAlikeWith(int[] some, Operation<TInput, TOutput> corrected) =>
-            checker.Search(With(some, corrected), quick) == Verdict.Linearizable
-            && (!isStale || checker.Search(With(some, early), quick) == Verdict.Linearizable)
-            && checker.Search(With(some, wrong), quick) == Verdict.NotLinearizable;
+            checker.Check(With(some, corrected), quick) == Verdict.Linearizable
+            && (!isStale || checker.Check(With(some, early), quick) == Verdict.Linearizable)
+            && checker.Check(With(some, wrong), quick) == Verdict.NotLinearizable;
 
         Operation<TInput, TOutput>[] With(int[] some, Operation<TInput, TOutput> last) => [.. some.Select(at => cut[at]), last];
     }

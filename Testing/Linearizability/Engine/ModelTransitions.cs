@@ -1,32 +1,62 @@
+using Wetware.Linearizability.Values;
+
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
 /// The transitions of one model over the calls of one partition. For a nondeterministic model, a state of the search is the set of the
 /// states that the model can be in.
 /// </summary>
-internal sealed class ModelTransitions<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model) : Transitions
+internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
 {
     /// <summary>The size of an entry in the tables of states, which are half empty after they have grown.</summary>
     private const int EntryBytes = 64;
 
-    private readonly Interner<TState> _states = new(model.StateComparer);
+    private readonly Model<TState, TInput, TOutput> _model;
+    private readonly Structure _values;
+    private readonly Interner<TState> _states;
     private readonly Interner<int[]> _sets = new(new ValueComparer<int[]>());
-    private readonly Interner<(TInput Input, TOutput? Output, bool IsKnown)> _calls = new(null);
+    private readonly Interner<(TInput Input, TOutput? Output, bool IsKnown)> _calls;
+
+    /// <summary>Null if no step can change a state in place.</summary>
+    private readonly Fingerprints? _prints;
     private long _stateBytes;
-    private int _guarded;
+
+    /// <summary>The bytes that this thread had allocated before the current outcome.</summary>
+    private long _allocated;
+
+    /// <param name="model">The model.</param>
+    /// <param name="isExact">Whether states and calls share an id only if nothing tells them apart.</param>
+    public ModelTransitions(Model<TState, TInput, TOutput> model, bool isExact)
+    {
+        _model = model;
+        _values = new(isExact);
+        Comparer = isExact || model.StateComparer is ValueComparer<TState> ? new ValueComparer<TState>(_values) : model.StateComparer;
+        _states = new(Comparer);
+        _calls = new(isExact ? new ValueComparer<(TInput, TOutput?, bool)>(_values) : null);
+        _prints = model.IsBuiltIn || Fingerprints.IsImmutable(typeof(TState)) ? null : new();
+    }
+
+    public IEqualityComparer<TState> Comparer { get; }
+
+    public Budget Budget { get; set; }
+
+    /// <inheritdoc cref="Structure.WasLenient"/>
+    public bool WasLenient => _values.WasLenient;
 
     protected override long StateBytes => _stateBytes;
 
     /// <summary>Clears everything except the initial state, which gets the id <see cref="Transitions.InitialState"/>.</summary>
-    public void Reset()
+    public void Reset(Budget budget)
     {
+        Budget = budget;
+        _values.WasLenient = false;
         Forget();
         _states.Clear();
         _sets.Clear();
         _calls.Clear();
         _stateBytes = 0;
-        var initial = _states.Id(model.Initial);
-        _ = model.Step is null ? _sets.Id([initial]) : initial;
+        var initial = _states.Id(_model.Initial);
+        _ = _model.Step is null ? _sets.Id([initial]) : initial;
     }
 
     /// <summary>The id of a call. Equal calls with equal outputs share an id.</summary>
@@ -34,34 +64,25 @@ internal sealed class ModelTransitions<TState, TInput, TOutput>(Model<TState, TI
         _calls.Id((operation.Input, isKnown ? operation.Output : default, isKnown));
 
     public string Describe(int state) =>
-        model.Step is null
-            ? ValueText.Printable(string.Join(" or ", _sets[state].Select(one => model.Describe(_states[one]))))
-            : model.Describe(_states[state]);
+        _model.Step is null
+            ? ValueText.Printable(string.Join(" or ", _sets[state].Select(one => _model.Describe(_states[one]))))
+            : _model.Describe(_states[state]);
 
     public (TOutput Value, bool Exists) OutputOf(int state, int call) =>
-        model.Step is { } step ? (step(_states[state], _calls[call].Input).Output, true) : default;
+        _model.Step is { } step ? (step(_states[state], _calls[call].Input).Output, true) : default;
 
-    protected override int Compute(int state, int call)
-    {
-        var (allocated, known) = (GC.GetAllocatedBytesForCurrentThread(), _states.Count + _sets.Count);
-        var next = model.Step is null ? StepAll(state, call) : StepOne(state, call);
-        if (_states.Count + _sets.Count > known)
-        {
-            _stateBytes += EntryBytes + GC.GetAllocatedBytesForCurrentThread() - allocated;
-        }
-
-        return next;
-    }
+    protected override int Compute(int state, int call) => _model.Step is null ? StepAll(state, call) : StepOne(state, call);
 
     protected override bool IsExcluded(int state, int call) =>
-        _calls[call] is (var input, var output, true) && model.Excludes?.Invoke(_states[state], input, output!) == true;
+        _calls[call] is (var input, var output, true) && _model.Excludes?.Invoke(_states[state], input, output!) == true;
 
     private int StepOne(int state, int call)
     {
         var hash = Guard(state);
-        var outcome = model.Step!(_states[state], _calls[call].Input);
+        var outcome = _model.Step!(_states[state], _calls[call].Input);
+        var next = Follow(state, call, outcome);
         RequireUnchanged(state, hash, call);
-        return Follow(state, call, outcome);
+        return next;
     }
 
     private int StepAll(int set, int call)
@@ -70,46 +91,46 @@ internal sealed class ModelTransitions<TState, TInput, TOutput>(Model<TState, TI
         foreach (var state in _sets[set])
         {
             var hash = Guard(state);
-            next.UnionWith(model.Outcomes!(_states[state], _calls[call].Input).Select(outcome => Follow(state, call, outcome)));
+            next.UnionWith(_model.Outcomes!(_states[state], _calls[call].Input).Select(outcome => Follow(state, call, outcome)));
             RequireUnchanged(state, hash, call);
         }
 
         next.Remove(StepTable.Illegal);
+        _stateBytes += EntryBytes + (sizeof(int) * next.Count);
         return next.Count == 0 ? StepTable.Illegal : _sets.Id([.. next]);
     }
 
     private int Follow(int state, int call, (TState State, TOutput Output) outcome)
     {
         var (input, output, isKnown) = _calls[call];
-        if (isKnown && !model.Matches(input, outcome.Output, output!))
+        var (bytes, known) = (GC.GetAllocatedBytesForCurrentThread() - _allocated, _states.Count);
+        _allocated += bytes;
+        Budget.Require(Bytes);
+        if (isKnown && !_model.Matches(input, outcome.Output, output!))
         {
             return StepTable.Illegal;
         }
 
         var next = !typeof(TState).IsValueType && ReferenceEquals(outcome.State, _states[state]) ? state : _states.Id(outcome.State);
-        return next == state || model.IsReadOnly?.Invoke(input) != true
+        _stateBytes += _states.Count > known ? EntryBytes + bytes : 0;
+        _allocated = GC.GetAllocatedBytesForCurrentThread();
+        return next == state || _model.IsReadOnly?.Invoke(input) != true
             ? next
             : throw new InvalidOperationException($"the model declares '{ValueText.Of(input)}' read-only, but its step changes the state");
     }
 
-    private int? Guard(int state)
+    private ulong? Guard(int state)
     {
-        if (_guarded >= Limits.GuardedSteps || _states[state] is not { } value)
-        {
-            return null;
-        }
-
-        _guarded++;
-        return model.StateComparer.GetHashCode(value);
+        var hash = _prints?.Of(_states[state]).Hash;
+        _allocated = GC.GetAllocatedBytesForCurrentThread();
+        return hash;
     }
 
-    private void RequireUnchanged(int state, int? hash, int call)
+    private void RequireUnchanged(int state, ulong? hash, int call)
     {
-        if (hash is not null && hash != model.StateComparer.GetHashCode(_states[state]!))
+        if (hash != _prints?.Of(_states[state]).Hash)
         {
-            throw new InvalidOperationException(
-                $"the model's step for '{ValueText.Of(_calls[call].Input)}' changes the state that it receives; return a changed copy"
-            );
+            throw Fingerprints.ChangedBy(_calls[call].Input);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Engine;
 
@@ -7,6 +8,12 @@ namespace Wetware.Linearizability.Engine;
 /// <param name="Positions">The positions in the history, without failed operations.</param>
 internal sealed record Partition((object? Object, object? Part) Key, List<int> Positions)
 {
+    /// <summary>The positions of its failed operations, for reports.</summary>
+    public List<int> Failed { get; } = [];
+
+    /// <summary>The positions in a valid order, if <see cref="ClientOrder"/> needs that.</summary>
+    public List<int> Order { get; } = [];
+
     /// <summary>The partitions of a history, the smallest first.</summary>
     /// <exception cref="ArgumentException">An operation returns before it is invoked.</exception>
     public static List<Partition> Split<TInput, TOutput>(
@@ -25,30 +32,34 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
         for (var at = 0; at < history.Count; at++)
         {
             var operation = history[at];
-            if (operation.Outcome != CallOutcome.Failed)
+            var hasFailed = operation.Outcome == CallOutcome.Failed;
+            if (!hasFailed && operation.End < operation.Invoked)
             {
-                if (operation.End < operation.Invoked)
-                {
-                    throw new ArgumentException($"operation {at} returns before it is invoked", nameof(history));
-                }
-
-                var key = keyOf(at);
-                if (last is null || last.Key.Object != key.Item1 || last.Key.Part != key.Item2)
-                {
-                    last = CollectionsMarshal.GetValueRefOrAddDefault(partitions, key, out _) ??= new(key, []);
-                }
-
-                last.Positions.Add(at);
+                throw new ArgumentException($"operation {at} returns before it is invoked", nameof(history));
             }
+
+            var key = keyOf(at);
+            if (last is null || last.Key.Object != key.Item1 || last.Key.Part != key.Item2)
+            {
+                last = CollectionsMarshal.GetValueRefOrAddDefault(partitions, key, out _) ??= new(key, []);
+            }
+
+            (hasFailed ? last.Failed : last.Positions).Add(at);
         }
 
-        return [.. partitions.Values.OrderBy(static partition => partition.Positions.Count)];
+        if (values.HashedByIdentity is not null)
+        {
+            Lookalikes.RefuseKeys(partitions.Keys.Select(static key => key.Item2));
+        }
+
+        return
+        [
+            .. partitions
+                .Values.Where(static partition => partition.Positions.Count > 0)
+                .OrderBy(static partition => partition.Positions.Count),
+        ];
     }
 
-    public Operation<TInput, TOutput>[] Of<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history) =>
-        [.. Positions.Select(at => history[at])];
-
-    /// <summary>The same without a copy, if it has all operations of an array.</summary>
-    public ReadOnlySpan<Operation<TInput, TOutput>> View<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history) =>
-        history is Operation<TInput, TOutput>[] all && all.Length == Positions.Count ? all : Of(history);
+    public Operation<TInput, TOutput>[] Of<TInput, TOutput>(Operation<TInput, TOutput>[] history) =>
+        history.Length == Positions.Count ? history : [.. Positions.Select(at => history[at])];
 }

@@ -1,69 +1,164 @@
+using Wetware.Core;
+
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>Checks one partition at a time, with the model's monitor or by search. Reusable, but not safe for concurrent use.</summary>
-internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model)
+/// <param name="model">The model.</param>
+/// <param name="keepsClientOrder">Whether <see cref="ClientOrder"/> holds.</param>
+internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model, bool keepsClientOrder = false)
 {
-    private readonly ModelTransitions<TState, TInput, TOutput> _transitions = new(model);
     private readonly Schedule _schedule = new();
     private readonly Search _search = new();
-    private long[] _invoked = [];
-    private long[] _returned = [];
+    private readonly ModelTransitions<TState, TInput, TOutput> _lenient = new(model, isExact: false);
+    private ModelTransitions<TState, TInput, TOutput>? _exact;
     private int[] _calls = [];
-    private bool[] _reads = [];
-    private bool[] _resets = [];
 
     public Model<TState, TInput, TOutput> Model => model;
 
+    public bool KeepsClientOrder => keepsClientOrder;
+
     public IMonitor<TInput, TOutput>? Monitor { get; } = model.Monitor?.Invoke(model.Initial);
 
-    /// <summary>The valid order that got furthest in the last search, as positions in its operations.</summary>
-    public ReadOnlySpan<int> Order => _search.Best;
+    /// <summary>The valid order that got furthest in the last check or search, as positions in its operations.</summary>
+    public List<int> Order { get; } = [];
 
     /// <summary>The number of steps of the last search.</summary>
     public long Steps => _search.Nodes;
 
-    public Verdict Check(ReadOnlySpan<Operation<TInput, TOutput>> operations, Budget budget) =>
-        Monitor?.Check(operations) ?? Search(operations, budget);
+    /// <summary>Whether states are compared exactly, because the model has told apart states that are equal by content.</summary>
+    public bool IsExact { get; set; }
+
+    private ModelTransitions<TState, TInput, TOutput> Table => IsExact ? _exact ??= new(model, isExact: true) : _lenient;
+
+    /// <summary>Decides a partition. The order of a pass is replayed on the model.</summary>
+    /// <exception cref="InvalidOperationException">The model is no function of its state and the call.</exception>
+    public Verdict Check(Operation<TInput, TOutput>[] operations, Budget budget)
+    {
+        try
+        {
+            var previous = keepsClientOrder ? ClientOrder.Previous(operations) : null;
+            Order.Clear();
+            var verdict = Monitor?.Check(operations, Order, budget);
+            var isProved =
+                verdict == Verdict.Linearizable
+                && Witness.IsInTime(operations, Order, previous)
+                && (Monitor!.Replays(operations, Order) ?? Replays(operations, budget));
+            return isProved || verdict == Verdict.NotLinearizable ? verdict!.Value : SearchAndReplay(operations, previous, budget);
+        }
+        catch (BudgetException)
+        {
+            return Verdict.Undecided;
+        }
+    }
 
     /// <param name="operations">Those of one partition, none of them failed.</param>
     /// <param name="budget">What the search may use.</param>
     /// <param name="excused">The position of an operation that must take effect in time, but may have any output.</param>
-    public Verdict Search(ReadOnlySpan<Operation<TInput, TOutput>> operations, Budget budget, int excused = -1)
+    public Verdict Search(Operation<TInput, TOutput>[] operations, Budget budget, int excused = -1)
     {
-        if (_calls.Length < operations.Length)
+        try
         {
-            (_invoked, _returned) = (new long[operations.Length], new long[operations.Length]);
-            (_calls, _reads, _resets) = (new int[operations.Length], new bool[operations.Length], new bool[operations.Length]);
+            Order.Clear();
+            Load(operations, budget, excused);
+            var verdict = _search.Run(_schedule, Table, budget with { BytesMax = budget.BytesMax - _schedule.Bytes });
+            Order.AddRange(_search.Best);
+            return verdict;
         }
-
-        _transitions.Reset();
-        for (var i = 0; i < operations.Length; i++)
+        catch (BudgetException)
         {
-            ref readonly var operation = ref operations[i];
-            var isKnown = operation.IsKnown && i != excused;
-            (_invoked[i], _returned[i], _calls[i]) = (operation.Invoked, operation.End, _transitions.CallId(operation, isKnown));
-
-            // A read narrows the possible states of a nondeterministic model, so its place matters.
-            _reads[i] =
-                model.IsReadOnly?.Invoke(operation.Input) == true
-                    ? model.Step is not null || !operation.IsKnown
-                    : isKnown && model.HadNoEffect?.Invoke(operation.Input, operation.Output!) == true;
-            _resets[i] = !_reads[i] && model.Resets?.Invoke(operation.Input) != false;
+            return Verdict.Undecided;
         }
-
-        _schedule.Load(_invoked, _returned, _calls, _reads, _resets, operations.Length);
-        return _search.Run(_schedule, _transitions, budget);
     }
 
     /// <summary>The state after each operation of the last search's order, and the model's output if there is only one.</summary>
     public IEnumerable<(int Position, string State, (TOutput Value, bool Exists) Output)> Replay(int skipped)
     {
-        var (state, order) = (Transitions.InitialState, Order.ToArray());
-        for (var i = 0; i < order.Length; i++)
+        var state = Transitions.InitialState;
+        Table.Budget = Budget.Unlimited;
+        foreach (var (i, at) in Order.ToArray().Index())
         {
-            var (before, call) = (state, _calls[order[i]]);
-            state = _transitions.Next(state, call);
-            yield return (order[i], i < skipped ? "" : _transitions.Describe(state), _transitions.OutputOf(before, call));
+            var before = state;
+            state = Table.Next(state, _calls[at]);
+            yield return (at, i < skipped ? "" : Table.Describe(state), Table.OutputOf(before, _calls[at]));
         }
+    }
+
+    private bool Replays(Operation<TInput, TOutput>[] operations, Budget budget) =>
+        Witness.Replays(model, operations, Order, Table.Comparer, budget);
+
+    private Verdict SearchAndReplay(Operation<TInput, TOutput>[] operations, int[]? previous, Budget budget)
+    {
+        var verdict = Search(operations, budget);
+        Invariant.Check(
+            verdict != Verdict.Linearizable || Witness.IsInTime(operations, Order, previous),
+            "a search keeps the order in time"
+        );
+        if (verdict == Verdict.Linearizable && !Replays(operations, budget))
+        {
+            if (IsExact)
+            {
+                throw new InvalidOperationException(
+                    "the model gives other outputs when the same calls are replayed; a step must depend only on its state and its call, and change nothing else"
+                );
+            }
+
+            IsExact = true;
+            return SearchAndReplay(operations, previous, budget);
+        }
+
+        if (verdict == Verdict.NotLinearizable && !IsExact && !model.IsBuiltIn && _lenient.WasLenient)
+        {
+            IsExact = PassesExactly(operations, budget);
+            return IsExact ? Verdict.Linearizable : verdict;
+        }
+
+        return verdict;
+    }
+
+    /// <summary>The model may depend on the order in a dictionary, for example. Most do not, so this search gets no large budget.</summary>
+    private bool PassesExactly(Operation<TInput, TOutput>[] operations, Budget budget)
+    {
+        try
+        {
+            IsExact = true;
+            return Search(operations, budget with { StepsMax = Limits.QuickSteps(operations.Length) }) == Verdict.Linearizable
+                && Replays(operations, budget);
+        }
+        catch (Exception failure) when (failure is NotSupportedException or InvalidOperationException)
+        {
+            // The fields of a linked collection form a cycle, and a read may return a copy that is equal only by content.
+            return false;
+        }
+    }
+
+    private void Load(Operation<TInput, TOutput>[] operations, Budget budget, int excused)
+    {
+        budget.Require((long)operations.Length * Limits.OperationBytes);
+        Table.Reset(budget);
+        _calls = new int[operations.Length];
+        var (invoked, returned) = (new long[operations.Length], new long[operations.Length]);
+        var (reads, resets) = (new bool[operations.Length], new bool[operations.Length]);
+        for (var i = 0; i < operations.Length; i++)
+        {
+            budget.Poll(i);
+            ref readonly var operation = ref operations[i];
+            var isKnown = operation.IsKnown && i != excused;
+            (invoked[i], returned[i], _calls[i]) = (operation.Invoked, operation.End, Table.CallId(operation, isKnown));
+
+            // A read narrows the possible states of a nondeterministic model, so its place matters.
+            reads[i] =
+                model.IsReadOnly?.Invoke(operation.Input) == true
+                    ? model.Step is not null || !operation.IsKnown
+                    : isKnown && model.HadNoEffect?.Invoke(operation.Input, operation.Output!) == true;
+            resets[i] = !reads[i] && model.Resets?.Invoke(operation.Input) != false;
+        }
+
+        int[] calls = [.. _calls];
+        if (returned.Contains(Schedule.Never))
+        {
+            Monitor?.Prune(operations, calls, budget);
+        }
+
+        _schedule.Load(invoked, returned, calls, reads, resets, keepsClientOrder ? ClientOrder.Previous(operations) : null, budget);
     }
 }

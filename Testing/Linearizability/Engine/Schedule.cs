@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
 
 namespace Wetware.Linearizability.Engine;
@@ -13,17 +14,17 @@ internal sealed class Schedule
     /// <summary>The return time of an open operation: one whose outcome is unknown.</summary>
     public const long Never = long.MaxValue;
 
+    /// <summary>The call of an open operation that the search can do without.</summary>
+    public const int Pruned = -1;
+
     private readonly List<int> _candidates = [];
-    private readonly List<int> _slotHolders = [];
+    private Range[] _ranges = [];
 
     /// <summary>For each operation with a return: its position, its call, whether it only reads, and its slot.</summary>
     public ScheduledCall[] Returned { get; private set; } = [];
 
     /// <summary>The same for open operations. Here, the slot is the previous open operation with the same call; or -1.</summary>
     public ScheduledCall[] Open { get; private set; } = [];
-
-    /// <summary>The operations in progress at return p are the candidates from [p] to [p + 1]. The first of them is p.</summary>
-    public int[] CandidatesFrom { get; private set; } = [];
 
     /// <summary>The number of open operations that were invoked before return p or at the same time.</summary>
     public int[] OpenVisible { get; private set; } = [];
@@ -34,9 +35,16 @@ internal sealed class Schedule
     /// </summary>
     public int[] LastReset { get; private set; } = [];
 
-    public int SlotCount => _slotHolders.Count;
+    public int SlotCount { get; private set; }
 
-    public List<int> Candidates => _candidates;
+    /// <summary>Whether any operation has an <see cref="ScheduledCall.After"/>.</summary>
+    public bool HasClientOrder { get; private set; }
+
+    /// <summary>Its memory. While the list of candidates grows, that exists at its old and at its new size.</summary>
+    public long Bytes => (3L * sizeof(int) * _candidates.Count) + ((long)Returned.Length * Limits.OperationBytes);
+
+    /// <summary>The operations in progress at return p, by their returns. The first of them is p.</summary>
+    public ReadOnlySpan<int> Candidates(int p) => CollectionsMarshal.AsSpan(_candidates)[_ranges[p]];
 
     /// <summary>Loads the operations of a partition.</summary>
     /// <param name="invoked">Invocation times, by position.</param>
@@ -44,63 +52,82 @@ internal sealed class Schedule
     /// <param name="calls">Interned calls, by position.</param>
     /// <param name="reads">Whether a call only reads, by position.</param>
     /// <param name="resets">Whether a call resets the state, by position.</param>
-    /// <param name="count">The number of operations.</param>
-    public void Load(long[] invoked, long[] returned, int[] calls, bool[] reads, bool[] resets, int count)
+    /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>
+    /// <param name="budget">What it may use.</param>
+    public void Load(long[] invoked, long[] returned, int[] calls, bool[] reads, bool[] resets, int[]? previous, Budget budget)
     {
-        var byInvocation = Enumerable.Range(0, count).ToArray();
+        var byInvocation = Enumerable.Range(0, calls.Length).Where(at => calls[at] != Pruned).ToArray();
         Sort(byInvocation, invoked);
         var byReturn = byInvocation.Where(at => returned[at] != Never).ToArray();
         Sort(byReturn, returned);
-        Returned = Array.ConvertAll(byReturn, at => new ScheduledCall(at, calls[at], reads[at], 0));
-        LoadOpen([.. byInvocation.Where(at => returned[at] == Never && !reads[at])], calls);
-        CandidatesFrom = new int[byReturn.Length + 1];
+        var numbers = new int[calls.Length];
+        Array.Fill(numbers, int.MaxValue);
+        for (var p = 0; p < byReturn.Length; p++)
+        {
+            numbers[byReturn[p]] = p;
+        }
+
+        HasClientOrder = previous is not null;
+        Returned = Array.ConvertAll(byReturn, Scheduled);
+        Open = [.. byInvocation.Where(at => returned[at] == Never && !reads[at]).Select(Scheduled)];
+        ChainEqualOpenCalls();
+        _ranges = new Range[byReturn.Length];
         OpenVisible = new int[byReturn.Length];
         LastReset = new int[byReturn.Length];
-        Sweep(invoked, returned, resets, byInvocation);
+        Sweep(invoked, returned, resets, byInvocation, numbers, budget);
+
+        ScheduledCall Scheduled(int at) => new(at, calls[at], reads[at], -1, previous?[at] is >= 0 and var before ? numbers[before] : -1);
     }
 
     private static void Sort(int[] positions, long[] times) =>
         Array.Sort(positions, (left, right) => times[left] != times[right] ? times[left].CompareTo(times[right]) : left.CompareTo(right));
 
-    private void LoadOpen(int[] open, int[] calls)
+    private void ChainEqualOpenCalls()
     {
         var last = new Dictionary<int, int>();
-        Open = new ScheduledCall[open.Length];
-        for (var i = 0; i < open.Length; i++)
+        for (var i = 0; i < Open.Length; i++)
         {
-            var call = calls[open[i]];
-            Open[i] = new ScheduledCall(open[i], call, IsRead: false, last.GetValueOrDefault(call, -1));
-            last[call] = i;
+            Open[i] = Open[i] with { Slot = last.GetValueOrDefault(Open[i].Call, -1) };
+
+            // One that must wait for its client cannot always stand in for a later one.
+            if (Open[i].After < 0)
+            {
+                last[Open[i].Call] = i;
+            }
         }
     }
 
-    private void Sweep(long[] invoked, long[] returned, bool[] resets, int[] byInvocation)
+    private void Sweep(long[] invoked, long[] returned, bool[] resets, int[] byInvocation, int[] numbers, Budget budget)
     {
         _candidates.Clear();
-        _slotHolders.Clear();
-        var numbers = new Dictionary<int, int>(Returned.Length);
+        SlotCount = 0;
+        var vacant = new Stack<int>();
+        var (next, open, lastReset, from) = (0, 0, -1, 0);
         for (var p = 0; p < Returned.Length; p++)
         {
-            numbers.Add(Returned[p].Position, p);
-        }
-
-        var vacant = new SortedSet<int>();
-        var (next, open, lastReset) = (0, 0, -1);
-        for (var p = 0; p < Returned.Length; p++)
-        {
-            var time = returned[Returned[p].Position];
+            var (time, end) = (returned[Returned[p].Position], _candidates.Count);
             for (; next < byInvocation.Length && invoked[byInvocation[next]] <= time; next++)
             {
-                if (numbers.TryGetValue(byInvocation[next], out var number))
+                var number = numbers[byInvocation[next]];
+                if (number != int.MaxValue)
                 {
-                    Returned[number] = Returned[number] with { Slot = Occupy(vacant, number) };
-                }
-                else
-                {
-                    number = int.MaxValue;
+                    Returned[number] = Returned[number] with { Slot = vacant.TryPop(out var slot) ? slot : SlotCount++ };
+                    _candidates.Add(number);
                 }
 
                 lastReset = resets[byInvocation[next]] ? Math.Max(lastReset, number) : lastReset;
+            }
+
+            // Returns without an invocation between them share one list, so that many equal times take linear memory.
+            if (_candidates.Count > end)
+            {
+                budget.Require(Bytes);
+                for (; from < end; from++)
+                {
+                    _candidates.Add(_candidates[from]);
+                }
+
+                CollectionsMarshal.AsSpan(_candidates)[from..].Sort();
             }
 
             while (open < Open.Length && invoked[Open[open].Position] <= time)
@@ -108,42 +135,11 @@ internal sealed class Schedule
                 open++;
             }
 
+            Invariant.Check(_candidates[from] == p, "an operation is in progress until it returns");
             OpenVisible[p] = open;
             LastReset[p] = lastReset;
-            Leave(vacant, p);
+            _ranges[p] = new(from++, _candidates.Count);
+            vacant.Push(Returned[p].Slot);
         }
-
-        CandidatesFrom[Returned.Length] = _candidates.Count;
-    }
-
-    private int Occupy(SortedSet<int> vacant, int number)
-    {
-        if (vacant.Count == 0)
-        {
-            _slotHolders.Add(number);
-            return _slotHolders.Count - 1;
-        }
-
-        var slot = vacant.Min;
-        vacant.Remove(slot);
-        _slotHolders[slot] = number;
-        return slot;
-    }
-
-    private void Leave(SortedSet<int> vacant, int p)
-    {
-        CandidatesFrom[p] = _candidates.Count;
-        _candidates.Add(p);
-        foreach (var holder in _slotHolders)
-        {
-            if (holder > p)
-            {
-                _candidates.Add(holder);
-            }
-        }
-
-        Invariant.Check(_slotHolders[Returned[p].Slot] == p, "an operation holds its slot until it returns");
-        _slotHolders[Returned[p].Slot] = -1;
-        vacant.Add(Returned[p].Slot);
     }
 }

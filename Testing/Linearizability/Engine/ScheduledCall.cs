@@ -5,4 +5,5 @@ namespace Wetware.Linearizability.Engine;
 /// <param name="Call">Its interned call.</param>
 /// <param name="IsRead">Whether the call changes nothing.</param>
 /// <param name="Slot">Its bit while it is in progress.</param>
-internal readonly record struct ScheduledCall(int Position, int Call, bool IsRead, int Slot);
+/// <param name="After">The number of an operation with a return that it must follow although their times overlap; or -1.</param>
+internal readonly record struct ScheduledCall(int Position, int Call, bool IsRead, int Slot, int After);

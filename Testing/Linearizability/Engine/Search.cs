@@ -10,6 +10,8 @@ namespace Wetware.Linearizability.Engine;
 /// </summary>
 internal sealed class Search
 {
+    private const int Observed = -1;
+
     private readonly Configurations _met = new();
     private readonly Trail _trail = new();
     private Schedule _schedule = new();
@@ -17,6 +19,7 @@ internal sealed class Search
     private ulong[] _scratch = [];
     private Frame[] _frames = [];
     private int _depth;
+    private Budget _budget;
     private int _slotWords;
 
     /// <summary>The number of configurations that the last run expanded.</summary>
@@ -31,13 +34,14 @@ internal sealed class Search
     public Verdict Run(Schedule schedule, Transitions transitions, Budget budget)
     {
         Reset(schedule, transitions);
+        _budget = budget;
         _scratch.AsSpan().Clear();
         if (Settle())
         {
             return Verdict.Linearizable;
         }
 
-        _ = IsDeadEnd() || Push(0);
+        _ = IsDeadEnd() || Push(0, Observed);
         while (_depth > 0)
         {
             if (Nodes >= budget.StepsMax || budget.IsLate || !_met.HasRoom || _met.Bytes + transitions.Bytes > budget.BytesMax)
@@ -84,14 +88,15 @@ internal sealed class Search
         _trail.Truncate(frame.Trail);
         var here = _met[frame.Configuration];
         var p = (int)(here[0] >> 32);
-        var from = _schedule.CandidatesFrom[p];
-        var returned = _schedule.CandidatesFrom[p + 1] - from;
+        var candidates = _schedule.Candidates(p);
+        var returned = candidates.Length;
         var all = returned + _schedule.OpenVisible[p];
         while (frame.Cursor < all)
         {
             var cursor = frame.Cursor++;
+            _budget.Poll(cursor);
             here = _met[frame.Configuration];
-            var taken = cursor < returned ? TakeReturned(here, _schedule.Candidates[from + cursor]) : TakeOpen(here, cursor - returned);
+            var taken = cursor < returned ? TakeReturned(here, candidates[cursor]) : TakeOpen(here, cursor - returned);
             if (!taken)
             {
                 continue;
@@ -107,7 +112,7 @@ internal sealed class Search
             {
                 _trail.Truncate(trail);
             }
-            else if (Push(trail))
+            else if (Push(trail, cursor >= returned && _trail.Length == trail + 1 ? (int)(uint)here[0] : Observed))
             {
                 return false;
             }
@@ -147,8 +152,14 @@ internal sealed class Search
     private bool Take(ReadOnlySpan<ulong> here, in ScheduledCall call, int firstWord, int bit)
     {
         var state = (int)(uint)here[0];
-        var next = _transitions.Next(state, call.Call);
+        var next = IsDue(call, here, (int)(here[0] >> 32)) ? _transitions.Next(state, call.Call) : StepTable.Illegal;
         if (next == StepTable.Illegal)
+        {
+            return false;
+        }
+
+        // If this call hides the open one before it, as a write hides a write, the order without that one is at least as good.
+        if (_frames[_depth - 1].Unobserved is not Observed and var without && _transitions.Next(without, call.Call) == next)
         {
             return false;
         }
@@ -167,6 +178,7 @@ internal sealed class Search
         var state = (int)(uint)_scratch[0];
         while (p < _schedule.Returned.Length)
         {
+            _budget.Poll(p);
             LinearizeReads(p, state);
             var slot = _schedule.Returned[p].Slot;
             if (!Has(_scratch, 1, slot))
@@ -191,9 +203,8 @@ internal sealed class Search
     {
         var p = (int)(_scratch[0] >> 32);
         var state = (int)(uint)_scratch[0];
-        for (var i = _schedule.CandidatesFrom[p]; i < _schedule.CandidatesFrom[p + 1]; i++)
+        foreach (var number in _schedule.Candidates(p))
         {
-            var number = _schedule.Candidates[i];
             ref var call = ref _schedule.Returned[number];
             if (call.IsRead && _schedule.LastReset[number] < p && !Has(_scratch, 1, call.Slot) && _transitions.Excludes(state, call.Call))
             {
@@ -206,20 +217,33 @@ internal sealed class Search
 
     private void LinearizeReads(int p, int state)
     {
-        var end = _schedule.CandidatesFrom[p + 1];
-        for (var i = _schedule.CandidatesFrom[p]; i < end; i++)
+        int before;
+        do
         {
-            ref var call = ref _schedule.Returned[_schedule.Candidates[i]];
-            if (call.IsRead && !Has(_scratch, 1, call.Slot) && _transitions.Next(state, call.Call) != StepTable.Illegal)
+            before = _trail.Length;
+            foreach (var number in _schedule.Candidates(p))
             {
-                _scratch[1 + (call.Slot >> 6)] |= 1UL << (call.Slot & 63);
-                _trail.Push(call.Position);
+                ref var call = ref _schedule.Returned[number];
+                if (
+                    call.IsRead
+                    && !Has(_scratch, 1, call.Slot)
+                    && IsDue(call, _scratch, p)
+                    && _transitions.Next(state, call.Call) != StepTable.Illegal
+                )
+                {
+                    _scratch[1 + (call.Slot >> 6)] |= 1UL << (call.Slot & 63);
+                    _trail.Push(call.Position);
+                }
             }
-        }
+        } while (_schedule.HasClientOrder && _trail.Length > before);
     }
 
+    /// <summary>Whether the previous call of its client is linearized.</summary>
+    private bool IsDue(in ScheduledCall call, ReadOnlySpan<ulong> here, int p) =>
+        call.After < p || Has(here, 1, _schedule.Returned[call.After].Slot);
+
     // A frame stores the trail before its first candidate. The operations that Settle linearized belong to the frame.
-    private bool Push(int trailBefore)
+    private bool Push(int trailBefore, int unobserved)
     {
         var id = _met.Add(_scratch);
         if (id < 0)
@@ -233,6 +257,7 @@ internal sealed class Search
         {
             Configuration = id,
             Cursor = 0,
+            Unobserved = unobserved,
             Trail = _trail.Length,
         };
         return true;
@@ -245,5 +270,8 @@ internal sealed class Search
         public int Configuration;
         public int Cursor;
         public int Trail;
+
+        /// <summary>The state before the open call that has led here, if no read has seen its effect; otherwise <see cref="Observed"/>.</summary>
+        public int Unobserved;
     }
 }

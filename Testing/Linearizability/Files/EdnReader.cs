@@ -30,8 +30,20 @@ internal sealed class EdnReader(Scanner text)
         }
     }
 
+    /// <summary>The next values; fewer if the text ends.</summary>
+    public List<object?> Take(int count)
+    {
+        var values = new List<object?>(count);
+        while (values.Count < count && Skip(0) != Scanner.End)
+        {
+            values.Add(Value(0));
+        }
+
+        return values;
+    }
+
     /// <summary>All values up to a closing character, which is consumed.</summary>
-    public object?[] Items(int close, int depth = 0)
+    private object?[] Items(int close, int depth)
     {
         var (items, line) = (new List<object?>(), text.Line);
         while (Skip(depth) is var next && next != close)
@@ -79,7 +91,7 @@ internal sealed class EdnReader(Scanner text)
         {
             "nil" => null,
             "true" or "false" => token == "true",
-            [>= '0' and <= '9', ..] or ['-' or '+', >= '0' and <= '9', ..] => FileEvent.Number(token.TrimEnd('N', 'M')) ?? token,
+            [>= '0' and <= '9', ..] or ['-' or '+', >= '0' and <= '9', ..] => ExactNumber.Parse(token.TrimEnd('N', 'M')) ?? token,
             _ => token,
         };
 

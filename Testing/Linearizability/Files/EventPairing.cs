@@ -1,3 +1,6 @@
+using System.Collections;
+using Wetware.Linearizability.Engine;
+
 namespace Wetware.Linearizability.Files;
 
 /// <summary>Joins each invocation with the next completion of its process. The order of the events is the order in time.</summary>
@@ -7,11 +10,27 @@ internal sealed class EventPairing
     private readonly Dictionary<object, int> _inProgress = [];
     private readonly Dictionary<object, int> _clients = [];
     private readonly HashSet<string> _functions = new(StringComparer.Ordinal);
+    private readonly HashSet<int> _numbers = [];
+    private readonly List<(int Line, decimal? Time, long? Index)> _stamps = [];
+    private readonly List<int> _drains = [];
     private bool? _hasTimes;
-    private long _events;
 
     /// <summary>The operations so far. Their outputs are in their calls.</summary>
     public List<Operation<FileCall, bool>> Operations { get; } = [];
+
+    /// <summary>The estimated memory of the operations, with their translation for a model.</summary>
+    public long Bytes { get; private set; }
+
+    public bool IsTextLog { get; private set; }
+
+    /// <summary>Whether each line is a whole call with its start and its end.</summary>
+    public bool HasIntervals => _hasTimes == true;
+
+    /// <summary>The rank of each event by its own time, or else by its index; null unless all have one.</summary>
+    public int[]? Clock { get; private set; }
+
+    /// <summary>The first line whose event is earlier by the clock than the one before it.</summary>
+    public int? LineOutOfTime { get; private set; }
 
     public void Add(FileEvent next)
     {
@@ -30,6 +49,16 @@ internal sealed class EventPairing
             throw Bad(next, "either all events have 'start', or none");
         }
 
+        if (next is { StrayOutput: not null } or { Start: null, End: not null })
+        {
+            throw Bad(
+                next,
+                next.StrayOutput is { } name ? $"'{name}' is not read; an output belongs in 'value' or 'result'" : "'end' needs a 'start'"
+            );
+        }
+
+        IsTextLog = next.IsTextLog;
+        Bytes += BytesOf(next.Key) + BytesOf(next.Value) + BytesOf(next.Result);
         if (next.Start is not null)
         {
             var start = next.Start as long? ?? throw Bad(next, "'start' must be a whole number, such as nanoseconds");
@@ -45,7 +74,7 @@ internal sealed class EventPairing
         }
         else if (next.Type == "invoke")
         {
-            if (!_inProgress.TryAdd(next.Process, Invoke(next, _events++)))
+            if (!_inProgress.TryAdd(next.Process, Invoke(next, Stamp(next))))
             {
                 var line = Operations[_inProgress[next.Process]].Input.Line;
                 throw Bad(next, $"process {next.Process} invokes a call before that of line {line} has completed");
@@ -57,9 +86,52 @@ internal sealed class EventPairing
             var at = _inProgress.Remove(next.Process, out var invoked)
                 ? invoked
                 : throw Bad(next, $"process {next.Process} completes a call that it has not invoked");
-            Complete(at, next, _events++);
+            Complete(at, next, Stamp(next));
         }
     }
+
+    /// <summary>Does what needs all events.</summary>
+    public void End()
+    {
+        foreach (var (before, at) in HasIntervals ? ClientOrder.Pairs(Operations) : [])
+        {
+            if (Operations[at].Invoked < Operations[before].Returned)
+            {
+                throw new HistoryFormatException(
+                    Operations[at].Input.Line,
+                    $"the call starts before that of the same process in line {Operations[before].Input.Line} has ended; give concurrent calls different processes"
+                );
+            }
+        }
+
+        _drains.ForEach(Expand);
+        var hasTimes = _stamps.TrueForAll(static stamp => stamp.Time is not null);
+        var indexes = new HashSet<long>();
+        if (hasTimes || _stamps.TrueForAll(stamp => stamp.Index is { } index && indexes.Add(index)))
+        {
+            var times = _stamps.ConvertAll(stamp => hasTimes ? stamp.Time!.Value : stamp.Index!.Value);
+            var sorted = times.Order().ToList();
+            Clock = [.. times.Select(time => sorted.BinarySearch(time))];
+            LineOutOfTime = _stamps
+                .Where((_, at) => at > 0 && times[at] < times[at - 1])
+                .Select(static stamp => (int?)stamp.Line)
+                .FirstOrDefault();
+        }
+
+        _stamps.Clear();
+        _stamps.TrimExcess();
+    }
+
+    private static long BytesOf(object? value) =>
+        value switch
+        {
+            null => 8,
+            string text => 32 + (2L * text.Length),
+            ExactNumber number => 32 + BytesOf(number.Digits),
+            IDictionary map => 128 + (2 * BytesOf(map.Keys)) + BytesOf(map.Values),
+            IEnumerable items => 32 + items.Cast<object?>().Sum(BytesOf),
+            _ => 32,
+        };
 
     private static HistoryFormatException Bad(FileEvent next, string message) => new(next.Line, message);
 
@@ -72,6 +144,47 @@ internal sealed class EventPairing
             _ => throw Bad(next, $"'type' must be {(next.Start is null ? "invoke, " : "")}ok, fail or info, not {ValueText.Of(next.Type)}"),
         };
 
+    private int Stamp(FileEvent next)
+    {
+        _stamps.Add((next.Line, next.Time, next.Index));
+        return _stamps.Count - 1;
+    }
+
+    /// <summary>A process keeps its number, unless another has that already.</summary>
+    private int ClientOf(object process)
+    {
+        if (!_clients.TryGetValue(process, out var client))
+        {
+            client = process is long and >= 0 and <= int.MaxValue ? (int)(long)process : _clients.Count;
+            while (!_numbers.Add(client))
+            {
+                client = Math.Max(client + 1, _clients.Count);
+            }
+
+            _clients.Add(process, client);
+        }
+
+        return client;
+    }
+
+    /// <summary>A drain is a dequeue for each of its values, and one that finds the queue empty.</summary>
+    private void Expand(int at)
+    {
+        var drain = Operations[at];
+        var (key, all) = drain.Input is { Argument: object?[] and [_, null], Value: object?[] and [var first, var second] }
+            ? (first, second)
+            : (null, drain.Input.Result ?? drain.Input.Value);
+        var values =
+            all as IEnumerable<object?> ?? throw new HistoryFormatException(drain.Input.EndLine, "the value of a drain must be a list");
+        var dequeues = values
+            .Append(null)
+            .Select(value => drain with { Input = drain.Input with { Value = key is null ? value : new[] { key, value } } })
+            .ToArray();
+        Operations[at] = dequeues[0];
+        Operations.AddRange(dequeues.Skip(1));
+        Bytes += (long)dequeues.Length * Limits.FileOperationBytes;
+    }
+
     private int Invoke(FileEvent next, long time)
     {
         if (Operations.Count == Limits.FileOperationsMax)
@@ -81,9 +194,9 @@ internal sealed class EventPairing
 
         _functions.Add(next.Function!);
         _functions.TryGetValue(next.Function!, out var function);
-        _clients.TryAdd(next.Process!, next.Process is long and >= 0 and <= int.MaxValue ? (int)(long)next.Process : _clients.Count);
+        Bytes += Limits.FileOperationBytes;
         Operations.Add(
-            new(_clients[next.Process!], new(next.Line, function!, next.Key, next.Value), false, time, time, CallOutcome.Unknown)
+            new(ClientOf(next.Process!), new(next.Line, function!, next.Key, next.Value), false, time, time, CallOutcome.Unknown)
         );
         return Operations.Count - 1;
     }
@@ -96,7 +209,17 @@ internal sealed class EventPairing
             throw Bad(next, $"process {next.Process} completes another call or key than it invoked in line {call.Line}");
         }
 
-        var completed = call with { EndLine = next.Line, Value = next.Value, Result = next.Result };
+        if (next is { Type: "fail", Result: true })
+        {
+            throw Bad(next, "a call that has failed cannot have the result true");
+        }
+
+        if (next is { Type: "ok", Function: "drain" })
+        {
+            _drains.Add(at);
+        }
+
+        var completed = call with { EndLine = next.Line, Value = next.Value, Result = next.Result, HasError = next.HasError };
         Operations[at] = operation with { Input = completed, Returned = time, Outcome = OutcomeOf(next) };
     }
 }

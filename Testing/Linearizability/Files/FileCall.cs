@@ -15,4 +15,7 @@ internal readonly record struct FileCall(int Line, string Function, object? Key,
 
     /// <summary>The result of its completion.</summary>
     public object? Result { get; init; }
+
+    /// <summary>Whether its completion names an error.</summary>
+    public bool HasError { get; init; }
 }

@@ -12,6 +12,9 @@ namespace Wetware.Linearizability.Files;
 /// <param name="Value">The argument, or what was read.</param>
 internal sealed record FileEvent(int Line, object? Process, string? Type, string? Function, object? Value)
 {
+    /// <summary>Fields in which other recorders put an output. To skip one would be to check less than the file says.</summary>
+    private static readonly string[] s_otherOutputs = ["output", "return", "ret", "response", "reply", "success", "ok"];
+
     public object? Key { get; init; }
 
     /// <summary>The output of a call that has both an argument and an output.</summary>
@@ -22,33 +25,47 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
 
     public object? End { get; init; }
 
-    public static FileEvent Of(int line, Func<string, object?> field) =>
-        new(line, field("process"), field("type") as string, field("f") as string, field("value"))
+    /// <summary>When it happened, in any unit.</summary>
+    public decimal? Time { get; init; }
+
+    public long? Index { get; init; }
+
+    public bool HasError { get; init; }
+
+    public bool IsTextLog { get; init; }
+
+    /// <summary>A field that seems to have an output which the value and the result lack.</summary>
+    public string? StrayOutput { get; init; }
+
+    public static FileEvent Of(int line, Func<string, object?> field)
+    {
+        var (type, value, result) = (field("type"), field("value"), field("result"));
+        return new(line, field("process"), type is null or string ? (string?)type : ValueText.Of(type), field("f") as string, value)
         {
             Key = field("key"),
-            Result = field("result"),
+            Result = result,
             Start = field("start"),
             End = field("end"),
+            Time = TimeOf(field("time")),
+            Index = field("index") as long?,
+            HasError = (field("error") ?? field("exception")) is not null,
+            StrayOutput = type is null or "ok" && result is null ? Array.Find(s_otherOutputs, IsStray) : null,
         };
 
-    /// <summary>A number in the narrowest type that holds it, so that 1 and 1.0 are equal; null for other text.</summary>
-    public static object? Number(string text)
-    {
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole))
-        {
-            return whole;
-        }
-
-        if (System.Numerics.BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var huge))
-        {
-            return huge;
-        }
-
-        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real))
-        {
-            return null;
-        }
-
-        return double.IsInteger(real) && Math.Abs(real) < 1L << 53 ? (long)real : (object)real;
+        bool IsStray(string name) =>
+            field(name) is { } other
+            && (name, other) is not (("ok" or "success", true) or (_, "ok" or "OK"))
+            && !new Structure().AreEqual(other, value);
     }
+
+    private static decimal? TimeOf(object? time) =>
+        time switch
+        {
+            long whole => whole,
+            ExactNumber or string when decimal.TryParse(time.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var real) =>
+                real,
+            string text when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) =>
+                date.UtcTicks,
+            _ => null,
+        };
 }

@@ -1,36 +1,69 @@
+using System.Text.RegularExpressions;
+
 namespace Wetware.Linearizability.Files;
 
 /// <summary>
-/// Reads Jepsen's text log: <c>INFO jepsen.util - PROCESS :TYPE :FUNCTION VALUE</c>, with or without the part before the process. In this
-/// format, a failed swap that names no error has found another value, which is an output like any other.
+/// Reads Jepsen's text log. An event is <c>PROCESS :TYPE :FUNCTION VALUE ERROR</c>, alone on its line or after the name of a logger. Other
+/// lines are skipped in the output of a logger, and refused in a file of bare events.
 /// </summary>
-internal static class JepsenLog
+internal static partial class JepsenLog
 {
-    private const string Logger = "jepsen.util";
+    private const string Expected = "expected JSON Lines, EDN, or a Jepsen log line such as '0 :invoke :read nil'";
 
     public static IEnumerable<FileEvent> Read(Scanner text)
     {
+        var (hasLogger, stray) = (false, default(int?));
         while (text.BeginEvent())
         {
             var (number, line) = (text.Line, text.RestOfLine());
-            var logger = line.IndexOf(Logger, StringComparison.Ordinal);
-            var rest = logger < 0 ? line : line[(logger + Logger.Length)..].TrimStart(' ', '\t', '-', ':');
-            if (!rest.StartsWith(":nemesis", StringComparison.Ordinal))
+            if (Logged().Match(line) is { Success: true } logged)
             {
-                yield return Parse(number, rest);
+                hasLogger = true;
+                yield return Parse(number, line[logged.Groups["event"].Index..]);
             }
+            else if (!hasLogger && Bare().IsMatch(line))
+            {
+                yield return Parse(number, line);
+            }
+            else if (!line.StartsWith(":nemesis", StringComparison.Ordinal))
+            {
+                // After the run, the analysis may quote bare events again. But an event in another layout must not get lost.
+                if (Anywhere().Match(line) is { Success: true, Index: > 0 })
+                {
+                    throw new HistoryFormatException(number, "this looks like an event, but not of the logger jepsen.util or jepsen.print");
+                }
+
+                stray ??= number;
+            }
+        }
+
+        if (!hasLogger && stray is { } first)
+        {
+            throw new HistoryFormatException(first, Expected);
         }
     }
 
     private static FileEvent Parse(int line, string text)
     {
         using var reader = new StringReader(text);
-        var words = text is [>= '0' and <= '9', ..] ? new EdnReader(new(reader, line, bufferChars: 64)).Items(Scanner.End) : [];
-        return words switch
-        {
-            [long process, "fail", "cas", object?[] pair] => new(line, process, "ok", "cas", pair) { Result = false },
-            [long process, string type, string function, var value, ..] => new(line, process, type, function, value),
-            _ => throw new HistoryFormatException(line, "expected JSON Lines, EDN, or a Jepsen log line such as '0 :invoke :read nil'"),
-        };
+        var scanner = new Scanner(reader, line, bufferChars: 64);
+
+        // The error is any text, and need not be EDN.
+        return new EdnReader(scanner).Take(4) is [long process, string type, string function, var value]
+            ? new(line, process, type, function, value) { HasError = scanner.BeginEvent(), IsTextLog = true }
+            : throw new HistoryFormatException(line, Expected);
     }
+
+    [GeneratedRegex(
+        @"jepsen\.(util|print)[\s:-]+(?<event>[0-9]+\s+(:|(invoke|ok|fail|info)\s))",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex Logged();
+
+    [GeneratedRegex(@"^[0-9]+[\s,]+:?(invoke|ok|fail|info)\b", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Bare();
+
+    [GeneratedRegex(@"\b[0-9]+\s+:(invoke|ok|fail|info)\s+:", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Anywhere();
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Files;
 
@@ -13,6 +14,9 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
     private int _length;
     private int _eventChars;
 
+    /// <summary>Checked whenever the buffer is filled.</summary>
+    public Budget Budget { get; init; } = Budget.Unlimited;
+
     /// <summary>The line of the next character.</summary>
     public int Line { get; private set; } = firstLine;
 
@@ -23,6 +27,7 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
         {
             _buffer.AsSpan(_at.._length).CopyTo(_buffer);
             (_at, _length) = (0, _length - _at);
+            Budget.Require((long)_eventChars * Limits.EventBytesPerChar);
             var read = text.Read(_buffer.AsSpan(_length));
             if (read == 0)
             {

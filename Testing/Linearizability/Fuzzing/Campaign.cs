@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using FsCheck;
 using Wetware.Core;
-using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Fuzzing;
 
@@ -9,9 +8,10 @@ namespace Wetware.Linearizability.Fuzzing;
 /// One test: generates programs, runs each many times, and shrinks the first that fails. FsCheck generates and shrinks the calls. Its
 /// runner is not used, because it tries a simpler value only once, and a race needs many runs.
 /// </summary>
-internal sealed class Campaign<TState, TInput, TOutput>(
+internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     Model<TState, TInput, TOutput> model,
     Arbitrary<TInput> calls,
+    ThreadRunner<TSystem, TInput, TOutput> runner,
     FuzzOptions options,
     CancellationToken cancellationToken
 )
@@ -22,46 +22,61 @@ internal sealed class Campaign<TState, TInput, TOutput>(
     /// <summary>A program of this size is not worth repeating a pass for.</summary>
     private const int FewCalls = 4;
 
+    private const int RunsDefault = 2_000;
+
+    /// <summary>The runs with overlap that are wanted for each program. A test with a tenth of them has not checked enough to pass.</summary>
+    private const int OverlapsPerProgram = 20;
+
+    /// <summary>How long a test goes on beyond its programs while it lacks those runs, as on a busy computer.</summary>
+    private static readonly TimeSpan s_extraTime = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan s_programTime = TimeSpan.FromMilliseconds(100);
 
-    private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model ?? throw new ArgumentNullException(nameof(model)));
-    private readonly Arbitrary<TInput> _calls = calls ?? throw new ArgumentNullException(nameof(calls));
-    private readonly ulong _seed = options.Begin();
-    private bool _hasOutcome;
+    private readonly Judge<TState, TInput, TOutput> _judge = new(model, options.Check, cancellationToken);
+    private FuzzSummary _summary = new(options.Begin(), 0, 0, default);
 
-    public FuzzOptions Options => options;
-
-    public async Task RunAsync(IProgramRunner<TInput, TOutput> runner)
+    public FuzzSummary Run()
     {
-        var random = new Prng(_seed);
-        for (var number = 0; number < options.Programs; number++)
+        var random = new Prng(_summary.Seed);
+        var programs = new ProgramSource<TState, TInput, TOutput>(model, calls.Generator, options.ClientsMax, options.CallsMax);
+        var (extra, wanted) = (new Stopwatch(), 0L);
+        for (var number = 0; number < options.Programs || WantsMore(); number++)
         {
-            var progress = (double)number / options.Programs;
-            var program = ConcurrentProgram<TInput>.Draw(_calls.Generator, random.Fork(), options.ClientsMax, options.CallsMax, progress);
-            if (await TryAsync(runner, program, effort: 1).ConfigureAwait(false) is { } first)
+            var program = programs.Draw(random.Fork(), (double)(number % options.Programs) / options.Programs);
+            if (Try(program, effort: 1) is { } first)
             {
-                var (smallest, finding) = await ShrinkAsync(runner, program, first).ConfigureAwait(false);
+                var (smallest, finding) = Shrink(program, first);
                 var text = $"program {number + 1}, shrunk from {program.Count} to {smallest.Count} calls:\n{smallest}";
-                throw new LinearizabilityException(finding.Report(text, _seed, options.ReportFolder), finding.Exception)
+                throw new LinearizabilityException(finding.Report(text, _summary.Seed, options.ReportFolder), finding.Exception)
                 {
                     Result = finding.Result,
-                    Seed = _seed,
+                    Seed = _summary.Seed,
                     Calls = smallest.Count,
                 };
             }
         }
 
-        if (!_hasOutcome)
+        return _summary.RequireCoverage(
+            (wanted + 9) / 10,
+            "use Explore, which needs no second core, or set ClientsMax = 1 for a sequential test"
+        );
+
+        bool WantsMore()
         {
-            throw new LinearizabilityException("no call had a known outcome, so nothing was checked") { Seed = _seed };
+            if (!extra.IsRunning && options.ClientsMax > 1)
+            {
+                wanted = Math.Clamp(_summary.Runs / 10, 1, (long)OverlapsPerProgram * options.Programs);
+                extra.Start();
+            }
+
+            return _summary.OverlappingRuns < wanted
+                && _summary.Calls.Known > 0
+                && Environment.ProcessorCount > 1
+                && extra.Elapsed < s_extraTime;
         }
     }
 
-    private async Task<(ConcurrentProgram<TInput>, Finding)> ShrinkAsync(
-        IProgramRunner<TInput, TOutput> runner,
-        ConcurrentProgram<TInput> program,
-        Finding finding
-    )
+    private (ConcurrentProgram<TInput>, Finding) Shrink(ConcurrentProgram<TInput> program, Finding finding)
     {
         var started = Stopwatch.GetTimestamp();
 
@@ -72,10 +87,10 @@ internal sealed class Campaign<TState, TInput, TOutput>(
             {
                 triesAgain = false;
                 foreach (
-                    var simpler in program.Shrink(_calls.Shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout)
+                    var simpler in program.Shrink(calls.Shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout)
                 )
                 {
-                    if (await TryAsync(runner, simpler, effort).ConfigureAwait(false) is { } again)
+                    if (Try(simpler, effort) is { } again)
                     {
                         (program, finding, triesAgain) = (simpler, again, true);
                         break;
@@ -90,7 +105,7 @@ internal sealed class Campaign<TState, TInput, TOutput>(
                     && Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout
                 )
                 {
-                    triesAgain = await TryAsync(runner, program, effort: 1).ConfigureAwait(false) is null;
+                    triesAgain = Try(program, effort: 1) is null;
                 }
             }
         }
@@ -98,20 +113,21 @@ internal sealed class Campaign<TState, TInput, TOutput>(
         return (program, finding);
     }
 
-    private async Task<Finding?> TryAsync(IProgramRunner<TInput, TOutput> runner, ConcurrentProgram<TInput> program, int effort)
+    private Finding? Try(ConcurrentProgram<TInput> program, int effort)
     {
         var started = Stopwatch.GetTimestamp();
-        var left = (long)(options.Runs ?? runner.Runs) * effort;
+        var left = (long)(options.Runs ?? RunsDefault) * effort;
         do
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var executions = await runner.RunAsync(program, (int)Math.Min(left, int.MaxValue)).ConfigureAwait(false);
+            var executions = runner.Run(program, (int)Math.Min(left, int.MaxValue), _judge.MayWait);
             if (executions.Select(Judge).FirstOrDefault(static finding => finding is not null) is { } finding)
             {
                 return finding;
             }
 
-            left -= executions.Length;
+            // A program that blocks takes long, and is likely to block again.
+            left = executions[^1].Abandoned is null ? left - executions.Length : 0;
         } while (left > 0 && (options.Runs is not null || Stopwatch.GetElapsedTime(started) < s_programTime * effort));
         return null;
     }
@@ -119,10 +135,10 @@ internal sealed class Campaign<TState, TInput, TOutput>(
     private Finding? Judge(Execution<TInput, TOutput> execution)
     {
         var history = execution.History;
-        if (execution.HasHung)
+        if (execution is { HasHung: true, Bug: null })
         {
             var waiting = history
-                .Where(static one => one.Returned == 0)
+                .Where(static one => one.Returned == long.MaxValue)
                 .Select(static one => $"\n  client {one.Client}: {ValueText.Of(one.Input)}");
             return new($"the program did not end within {options.RunTimeout:g}; calls in progress:{string.Concat(waiting)}");
         }
@@ -132,8 +148,7 @@ internal sealed class Campaign<TState, TInput, TOutput>(
             return new($"'{ValueText.Of(input)}' threw {failure.GetType().Name}: {failure.Message}", Exception: failure);
         }
 
-        _hasOutcome |= Array.Exists(history, static one => one.IsKnown);
-        var result = Checker.Check(_checker, history, default, options.Check, cancellationToken);
-        return result.Verdict == Verdict.Linearizable ? null : new(null, result);
+        _summary = _summary.Plus(CallCounts.Of(history));
+        return _judge.FindWrong(history) is { } result ? new(null, result) : null;
     }
 }

@@ -8,9 +8,15 @@ namespace Wetware.Linearizability.Fuzzing;
 internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Clients, TInput[] After)
 {
     /// <summary>The size for FsCheck's generators in the last program, as in its own runner.</summary>
-    private const int SizeMax = 100;
+    public const int SizeMax = 100;
 
     public int Count => Before.Length + Clients.Sum(static calls => calls.Length) + After.Length;
+
+    public TInput[][] Parts => [Before, .. Clients, After];
+
+    /// <summary>The program with these <see cref="Parts"/>, without idle clients.</summary>
+    public static ConcurrentProgram<TInput> Of(TInput[][] parts) =>
+        new(parts[0], Array.FindAll(parts[1..^1], static calls => calls.Length > 0), parts[^1]);
 
     /// <param name="calls">Generates the calls.</param>
     /// <param name="random">Decides everything.</param>
@@ -25,10 +31,14 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
         TInput[] Some(int least) => calls.Sample(random.Between(least, callsMax), new Rnd(random.Next()), 2 + (int)(progress * SizeMax));
     }
 
+    /// <summary>Converts each call, given the number of its part.</summary>
+    public ConcurrentProgram<T> Select<T>(Func<TInput, int, T> convert) =>
+        ConcurrentProgram<T>.Of([.. Parts.Select((calls, part) => Array.ConvertAll(calls, call => convert(call, part)))]);
+
     /// <summary>Simpler programs, the most promising first: without a client, without calls, with less concurrency or simpler values.</summary>
     public IEnumerable<ConcurrentProgram<TInput>> Shrink(Func<TInput, IEnumerable<TInput>> simpler)
     {
-        TInput[][] parts = [Before, .. Clients, After];
+        var parts = Parts;
         for (var run = parts.Max(static calls => calls.Length); run > 0; run /= 2)
         {
             for (var part = 0; part < parts.Length; part++)
@@ -78,6 +88,6 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
     {
         TInput[][] changed = [.. parts];
         Array.ForEach(changes, change => changed[change.Part] = change.Calls);
-        return new(changed[0], Array.FindAll(changed[1..^1], static calls => calls.Length > 0), changed[^1]);
+        return Of(changed);
     }
 }

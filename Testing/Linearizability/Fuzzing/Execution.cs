@@ -12,7 +12,7 @@ internal sealed class Execution<TInput, TOutput>
 
     public Execution(ConcurrentProgram<TInput> program, FuzzOptions options)
     {
-        TInput[][] parts = [program.Before, .. program.Clients, program.After];
+        var parts = program.Parts;
         (_operations, _starts, _outcomeOf) = (new Operation<TInput, TOutput>[program.Count], new int[parts.Length + 1], options.OutcomeOf);
         for (var (part, at) = (0, 0); part < parts.Length; _starts[++part] = at)
         {
@@ -23,7 +23,7 @@ internal sealed class Execution<TInput, TOutput>
                     call,
                     default,
                     NotInvoked,
-                    0,
+                    long.MaxValue,
                     CallOutcome.Unknown
                 );
             }
@@ -38,31 +38,22 @@ internal sealed class Execution<TInput, TOutput>
 
     public bool HasHung { get; set; }
 
+    /// <summary>The history at the moment at which the run was given up. Later, its calls are interrupted.</summary>
+    public Operation<TInput, TOutput>[]? Abandoned { get; set; }
+
+    /// <summary>Grows with each invocation and return.</summary>
+    public long Clock => Volatile.Read(ref _clock);
+
     public Operation<TInput, TOutput>[] History =>
-        [.. _operations.Where(static one => one.Invoked != NotInvoked).OrderBy(static one => one.Invoked)];
+        Abandoned ?? [.. _operations.Where(static one => one.Invoked != NotInvoked).OrderBy(static one => one.Invoked)];
 
     public void Run<TSystem>(int part, TSystem system, Func<TSystem, TInput, TOutput> execute)
     {
-        for (var at = _starts[part]; at < _starts[part + 1] && Bug is null; at++)
+        for (var at = _starts[part]; at < _starts[part + 1] && Bug is null && Abandoned is null; at++)
         {
             try
             {
                 Return(at, execute(system, Invoke(at)));
-            }
-            catch (Exception failure)
-            {
-                Throw(at, failure);
-            }
-        }
-    }
-
-    public async Task RunAsync<TSystem>(int part, TSystem system, Func<TSystem, TInput, Task<TOutput>> execute)
-    {
-        for (var at = _starts[part]; at < _starts[part + 1] && Bug is null; at++)
-        {
-            try
-            {
-                Return(at, await execute(system, Invoke(at)).ConfigureAwait(false));
             }
             catch (Exception failure)
             {
@@ -87,7 +78,7 @@ internal sealed class Execution<TInput, TOutput>
         {
             Return(at, default, outcome);
         }
-        else
+        else if (Abandoned is null)
         {
             Bug ??= new(_operations[at].Input, failure);
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Linearizability.Reports;
 
 namespace Wetware.Linearizability.Fuzzing;
 
@@ -11,18 +12,28 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     /// <summary>Whether simpler programs are worth trying. A run that hangs or is undecided takes too long for that.</summary>
     public bool CanShrink => Exception is not null || Result?.Verdict == Verdict.NotLinearizable;
 
+    public Interleaving? Interleaving { get; private init; }
+
+    public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
+
     /// <summary>The message of a failed test. Writes the timeline into the folder, if there is one.</summary>
     public string Report(string program, ulong seed, string? folder)
     {
         var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');
-        if (Result is not null && folder is not null)
+        report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
+        if ((Result is not null || Interleaving is not null) && folder is not null)
         {
             try
             {
                 // Tests that run in parallel may share a seed.
                 var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{seed}-{Guid.NewGuid().ToString("N")[..8]}.html");
                 using var page = new StreamWriter(path, append: false, Encoding.UTF8);
-                Result.WriteHtml(page);
+                if (Result is null)
+                {
+                    Timeline.Write(page, new(Text!.Split('\n')[0], $"{Text}\n{program}", [], []) { Interleaving = Interleaving });
+                }
+
+                Result?.WriteHtml(page);
                 report.Append("timeline: ").Append(path).Append('\n');
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -10,8 +10,10 @@ namespace Wetware.Linearizability.Fuzzing;
 internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     Func<TSystem> create,
     Func<TSystem, TInput, TOutput> execute,
-    FuzzOptions options
-) : IProgramRunner<TInput, TOutput>, IDisposable
+    Action<TSystem> dispose,
+    FuzzOptions options,
+    CancellationToken cancellationToken
+) : IDisposable
 {
     /// <summary>The most runs for one wake-up. A batch also ends after <see cref="s_batchTime"/>, so that the caller can check it.</summary>
     private const int BatchRunsMax = 200;
@@ -21,33 +23,65 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 
     private static readonly TimeSpan s_batchTime = TimeSpan.FromMilliseconds(20);
 
-    private readonly List<BlockingCollection<Action>> _threads = [];
+    /// <summary>How long a thread spins for another to run at the same moment. On a busy computer, they otherwise take turns on one core.</summary>
+    private static readonly TimeSpan s_partnerTime = TimeSpan.FromMicroseconds(200);
 
-    public int Runs => 2_000;
+    /// <summary>How often a run that has not ended is examined.</summary>
+    private static readonly TimeSpan s_pollTime = TimeSpan.FromMilliseconds(10);
 
-    public Task<Execution<TInput, TOutput>[]> RunAsync(ConcurrentProgram<TInput> program, int count)
+    private readonly List<(Thread Thread, BlockingCollection<Action> Jobs)> _threads = [];
+
+    /// <summary>Runs a program at least once, each time on a new object.</summary>
+    /// <param name="program">The program.</param>
+    /// <param name="count">The most runs.</param>
+    /// <param name="mayWait">Whether the calls in progress may block for ever. Then their run is the last.</param>
+    public Execution<TInput, TOutput>[] Run(ConcurrentProgram<TInput> program, int count, Func<Operation<TInput, TOutput>[], bool> mayWait)
     {
         var batch = new Batch(Math.Max(1, program.Clients.Length), Math.Min(count, BatchRunsMax));
-        var threads = Enumerable.Range(0, batch.Threads).Select(client => Post(client, () => Work(batch, program, client))).ToArray();
-        if (!Task.WhenAll(threads).ContinueWith(static _ => { }, TaskContinuationOptions.ExecuteSynchronously).Wait(options.RunTimeout))
+        Task[] all = [Task.WhenAll(Enumerable.Range(0, batch.Threads).Select(client => Post(client, () => Work(batch, program, client))))];
+        var (started, seen) = (Stopwatch.GetTimestamp(), default((Execution<TInput, TOutput>, long)));
+        while (Task.WaitAny(all, s_pollTime) < 0)
         {
-            batch.IsAbandoned = true;
-            var hung = batch.Current ?? new(program, options);
-            hung.HasHung = true;
-            return Task.FromResult<Execution<TInput, TOutput>[]>([hung]);
+            var current = batch.Current ?? new(program, options);
+            var (history, isLate) = (current.History, Stopwatch.GetElapsedTime(started) > options.RunTimeout);
+            var isExcused = (isLate || seen == (current, current.Clock)) && mayWait(history);
+            if (isExcused || isLate || cancellationToken.IsCancellationRequested)
+            {
+                current.Abandoned = history;
+                current.HasHung = !isExcused;
+                batch.IsAbandoned = true;
+                _threads.ForEach(static worker => worker.Thread.Interrupt());
+                Dispose();
+                cancellationToken.ThrowIfCancellationRequested();
+                return [.. batch.Done, current];
+            }
+
+            seen = (current, current.Clock);
         }
 
-        Task.WhenAll(threads).GetAwaiter().GetResult();
-        return Task.FromResult(batch.Done.ToArray());
+        all[0].GetAwaiter().GetResult();
+        return [.. batch.Done];
     }
 
-    public void Dispose() => _threads.ForEach(static thread => thread.CompleteAdding());
+    public void Dispose()
+    {
+        _threads.ForEach(static worker => worker.Jobs.CompleteAdding());
+        _threads.Clear();
+    }
 
     private static void Serve(BlockingCollection<Action> jobs)
     {
-        foreach (var job in jobs.GetConsumingEnumerable())
+        try
         {
-            job();
+            foreach (var job in jobs.GetConsumingEnumerable())
+            {
+                job();
+            }
+        }
+        catch (Exception failure) when (failure.GetBaseException() is ThreadInterruptedException)
+        {
+            // Its run is abandoned, and other threads take over.
+            return;
         }
     }
 
@@ -56,14 +90,14 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
         if (client == _threads.Count)
         {
             var jobs = new BlockingCollection<Action>();
-            _threads.Add(jobs);
 
             // A thread that hangs in the code under test must not keep the process alive.
-            new Thread(() => Serve(jobs)) { IsBackground = true, Name = $"fuzzer client {client}" }.Start();
+            _threads.Add((new(() => Serve(jobs)) { IsBackground = true, Name = $"fuzzer client {client}" }, jobs));
+            _threads[client].Thread.Start();
         }
 
         var task = new Task(work);
-        _threads[client].Add(() => task.RunSynchronously(TaskScheduler.Default));
+        _threads[client].Jobs.Add(() => task.RunSynchronously(TaskScheduler.Default));
         return task;
     }
 
@@ -77,7 +111,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
                 if (client == 0)
                 {
                     var isOver =
-                        batch.Done.Count == batch.RunsMax || (batch.Done.Count > 0 && Stopwatch.GetElapsedTime(started) > s_batchTime);
+                        batch.Done.Count == batch.RunsMax || (!batch.Done.IsEmpty && Stopwatch.GetElapsedTime(started) > s_batchTime);
                     batch.Current = isOver ? null : new(program, options);
                     batch.System = isOver ? default! : create();
                     batch.Current?.Run(0, batch.System, execute);
@@ -89,6 +123,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
                 }
 
                 var system = batch.System;
+                batch.AwaitPartner(meetings);
                 Thread.SpinWait(Random.Shared.Next(4));
                 if (client < program.Clients.Length)
                 {
@@ -98,10 +133,14 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
                 if (batch.Meet(++meetings) && client == 0)
                 {
                     execution.Run(execution.LastPart, system, execute);
-                    (system as IDisposable)?.Dispose();
-                    batch.Done.Add(execution);
+                    dispose(system);
+                    batch.Done.Enqueue(execution);
                 }
             }
+        }
+        catch (ThreadInterruptedException) when (batch.IsAbandoned)
+        {
+            return;
         }
         catch
         {
@@ -114,17 +153,32 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     {
         public volatile bool IsAbandoned;
         private int _arrivals;
+        private int _starts;
 
         public int Threads => threads;
 
         public int RunsMax => runsMax;
 
-        public List<Execution<TInput, TOutput>> Done { get; } = [];
+        public ConcurrentQueue<Execution<TInput, TOutput>> Done { get; } = [];
 
         /// <summary>The run and its object. Thread 0 sets them before a meeting, and the others read them after it.</summary>
         public Execution<TInput, TOutput>? Current { get; set; }
 
         public TSystem System { get; set; } = default!;
+
+        /// <summary>A thread may sleep when a meeting ends, so the first to leave it spins until a second one does.</summary>
+        public void AwaitPartner(int meeting)
+        {
+            var (second, started) = ((meeting / 2 * threads) + Math.Min(2, threads), Stopwatch.GetTimestamp());
+            Interlocked.Increment(ref _starts);
+            for (var spins = 1; Volatile.Read(ref _starts) < second && Environment.ProcessorCount > 1; spins++)
+            {
+                if (spins % 1024 == 0 && Stopwatch.GetElapsedTime(started) > s_partnerTime)
+                {
+                    return;
+                }
+            }
+        }
 
         /// <summary>Waits until all threads have arrived for the given time. Returns false if the batch is abandoned.</summary>
         public bool Meet(int meeting)

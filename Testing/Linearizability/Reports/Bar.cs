@@ -8,6 +8,9 @@ namespace Wetware.Linearizability.Reports;
 /// <param name="Returned">When it returned; null if its outcome is unknown.</param>
 internal sealed record Bar(string Name, int Client, string Text, long Invoked, long? Returned)
 {
+    /// <summary>Whether it certainly took no effect.</summary>
+    public bool HasFailed { get; init; }
+
     /// <summary>Its place in the valid order, from 1; zero for none.</summary>
     public int Place { get; init; }
 

@@ -1,13 +1,15 @@
+using System.Collections;
 using System.Globalization;
 using System.Text;
 using Wetware.Linearizability.Engine;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Reports;
 
 /// <summary>Explains a verdict. It searches again, so that a check whose report nobody reads keeps no orders and no states.</summary>
 internal sealed class Diagnosis<TState, TInput, TOutput>(
-    Model<TState, TInput, TOutput> model,
-    IReadOnlyList<Operation<TInput, TOutput>> history,
+    PartitionChecker<TState, TInput, TOutput> original,
+    Operation<TInput, TOutput>[] history,
     Origins origins,
     CheckOptions options,
     CancellationToken cancellationToken
@@ -15,7 +17,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
 {
     public Report OfSuccess(List<Partition> partitions)
     {
-        var headline = $"linearizable: {Count(history.Count)}";
+        var headline = $"linearizable: {Count(history.Length)}";
         return new(headline, headline, [], Sections());
 
         IEnumerable<Section> Sections()
@@ -23,7 +25,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
             var (room, budget) = (Limits.TimelineOperationsMax, Start());
             foreach (var partition in partitions.OrderBy(static partition => partition.Positions[0]).TakeWhile(_ => room > 0))
             {
-                var section = Draw($"History{Of(partition)}", partition.Positions, -1, room, budget);
+                var section = Draw($"History{Of(partition)}", partition.Positions, partition.Failed, -1, room, budget);
                 room -= section.Bars.Length;
                 yield return section;
             }
@@ -40,18 +42,27 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
     public Report OfFailure(Partition partition)
     {
         var budget = Start();
-        var (kept, at) = new Minimizer<TState, TInput, TOutput>(new(model), budget).Minimize(partition.Of(history));
+        var (kept, at) = new Minimizer<TState, TInput, TOutput>(NewChecker(), budget).Minimize(partition.Of(history));
         var (positions, culprit) = (kept.Select(one => partition.Positions[one]).Order().ToArray(), at < 0 ? at : partition.Positions[at]);
-        var headline = $"not linearizable: no valid order exists for {positions.Length} of {Count(history.Count)}{Of(partition)}";
-        var text = new StringBuilder(headline).Append(budget.IsLate ? " (the time to minimize them ran out)\n" : "\n");
-        var section = Draw("Counterexample", positions, culprit, Limits.TimelineOperationsMax, Start());
-        List(text, [.. section.Bars], positions.Length, static bar =>
+        var headline = $"not linearizable: no valid order exists for {positions.Length} of {Count(history.Length)}{Of(partition)}";
+        var text = new StringBuilder(headline).Append(budget.IsLate ? "\nthe time to minimize them ran out\n" : "\n");
+        var suspects = culprit < 0 ? [] : Explaining(partition, positions, culprit).Take(1).ToList();
+        var section = Draw("Counterexample", positions, suspects, culprit, Limits.TimelineOperationsMax, Start());
+        List(text, [.. section.Bars], positions.Length + suspects.Count, static bar =>
             string.Create(CultureInfo.InvariantCulture, $"{bar.Name}, client {bar.Client}, time {bar.Invoked}..{bar.Returned}: {bar.Text}")
         );
         if (section.Order.ToArray() is [.., var last] order)
         {
             text.Append(CultureInfo.InvariantCulture, $"the closest order, from state {section.Initial}:\n");
             List(text, order, last.Place, static bar => $"{bar.Place}. {bar.Text}: {bar.Fault ?? $"state {bar.State}"}");
+        }
+
+        foreach (var bar in suspects.Select(BarOf))
+        {
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"{bar.Name}, {bar.Text}, would explain the output: if it may have taken effect, record its outcome as unknown\n"
+            );
         }
 
         return new(headline, text.ToString().TrimEnd(), positions, Context(partition, culprit).Prepend(section));
@@ -70,17 +81,72 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
         Array.ForEach(shown, bar => text.Append("  ").Append(line(bar)).Append('\n'));
     }
 
+    /// <summary>What two outputs differ in, where their texts do not show it.</summary>
+    private static string Difference(object? expected, object? recorded)
+    {
+        if (!ReferenceEquals(expected, recorded) && Lookalikes.Among([expected, recorded]) is { } problem)
+        {
+            return $" ({problem})";
+        }
+
+        if (expected is not ICollection { Count: > Limits.ExplainedOperationsMax } some || recorded is not IEnumerable others)
+        {
+            return "";
+        }
+
+        var (right, wrong, values) = (some.Cast<object?>(), others.Cast<object?>(), new Structure());
+        return $" (missing: {ValueText.Of(right.Except(wrong, values))}, unexpected: {ValueText.Of(wrong.Except(right, values))})";
+    }
+
+    private PartitionChecker<TState, TInput, TOutput> NewChecker() =>
+        new(original.Model, original.KeepsClientOrder) { IsExact = original.IsExact };
+
+    /// <summary>The failed calls with whose effect the history is linearizable up to the culprit, the latest first.</summary>
+    private IEnumerable<int> Explaining(Partition partition, int[] counterexample, int culprit)
+    {
+        var (checker, budget, end) = (NewChecker(), Start(), history[culprit].End);
+        var cut = Minimizer<TState, TInput, TOutput>.Cut(history, culprit);
+        return partition
+            .Failed.Where(at => history[at].Invoked <= end)
+            .OrderByDescending(at => history[at].Invoked)
+            .TakeWhile(_ => !budget.IsLate)
+            .OrderByDescending(at => PassesWith(counterexample, at))
+            .TakeWhile(_ => !budget.IsLate)
+            .Where(at => PassesWith(partition.Positions, at));
+
+        bool PassesWith(IEnumerable<int> some, int failed)
+        {
+            try
+            {
+                Operation<TInput, TOutput>[] calls =
+                [
+                    .. some.Select(at => cut[at]).Where(one => one.Invoked <= end),
+                    history[failed] with
+                    {
+                        Outcome = CallOutcome.Unknown,
+                    },
+                ];
+                return checker.Check(calls, budget with { StepsMax = Limits.QuickSteps(calls.Length) }) == Verdict.Linearizable;
+            }
+            catch (Exception failure) when (failure is not OutOfMemoryException)
+            {
+                // A model need not know a call that the system refuses.
+                return false;
+            }
+        }
+    }
+
     private Budget Start() => Budget.Start(options.MinimizeTimeout, options.MemoryBytesMax, cancellationToken);
 
     private IEnumerable<Section> Context(Partition partition, int culprit)
     {
-        yield return Draw($"History{Of(partition)}", partition.Positions, culprit, Limits.TimelineOperationsMax, Start());
+        yield return Draw($"History{Of(partition)}", partition.Positions, partition.Failed, culprit, Limits.TimelineOperationsMax, Start());
     }
 
     /// <summary>
     /// The operations around the culprit, or else the first ones. Their order is valid up to the culprit's return, except for its output.
     /// </summary>
-    private Section Draw(string title, IEnumerable<int> some, int culprit, int room, Budget budget)
+    private Section Draw(string title, IEnumerable<int> some, List<int> failed, int culprit, int room, Budget budget)
     {
         var positions = some.OrderBy(at => history[at].Invoked).ToArray();
         var (all, excused) = (Array.ConvertAll(positions, at => history[at]), Array.IndexOf(positions, culprit));
@@ -94,27 +160,50 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
 
         // The end of a long history has no bearing on the order of its start.
         var last = excused >= 0 || end == all.Length ? excused : Array.FindLastIndex(all, end - 1, static one => one.IsKnown);
-        var checker = new PartitionChecker<TState, TInput, TOutput>(model);
+        var checker = NewChecker();
         var known = last < 0 ? all : Minimizer<TState, TInput, TOutput>.Cut(all, last);
         _ = checker.Search([.. known.TakeWhile(one => last < 0 || one.Invoked <= all[last].End)], budget, excused);
         var place = 0;
-        foreach (var (at, state, output) in checker.Replay(skipped: checker.Order.Length - (2 * room)))
+        foreach (var (at, state, output) in checker.Replay(skipped: checker.Order.Count - (2 * room)))
         {
             place++;
             if (at >= first && at < end)
             {
-                var fault = output.Exists ? $"the model returns {ValueText.Of(output.Value)} here" : "the model has no such output here";
-                bars[at - first] = bars[at - first] with { Place = place, State = state, Fault = at == excused ? fault : null };
+                bars[at - first] = bars[at - first] with { Place = place, State = state, Fault = at == excused ? Fault(output) : null };
             }
         }
 
         var shown = bars.Length < all.Length ? $" ({bars.Length} of {Count(all.Length)})" : "";
-        return new(title + shown, model.Describe(model.Initial), bars);
+        var beside = failed
+            .Where(at =>
+                (first == 0 || history[at].Returned >= all[first].Invoked) && (end == all.Length || history[at].Invoked <= all[end].Invoked)
+            )
+            .TakeLast(room)
+            .Select(BarOf);
+        return new(
+            title + shown,
+            original.Model.Describe(original.Model.Initial),
+            [.. bars.Concat(beside).OrderBy(static bar => bar.Invoked)]
+        );
+
+        string Fault((TOutput Value, bool Exists) output) =>
+            output.Exists
+                ? $"the model returns {ValueText.Of(output.Value)} here{Difference(output.Value, all[excused].Output)}"
+                : "the model has no such output here";
     }
 
     private Bar BarOf(int at)
     {
         var (operation, name) = (history[at], origins.Lines is { } lines ? $"line {lines[at]}" : $"#{at}");
-        return new(name, operation.Client, operation.ToString(), operation.Invoked, operation.IsKnown ? operation.Returned : null);
+        return new(
+            name,
+            operation.Client,
+            operation.ToString(),
+            operation.Invoked,
+            operation.Outcome == CallOutcome.Unknown ? null : Math.Max(operation.Invoked, operation.Returned)
+        )
+        {
+            HasFailed = operation.Outcome == CallOutcome.Failed,
+        };
     }
 }

@@ -5,4 +5,7 @@ namespace Wetware.Linearizability.Reports;
 /// <param name="Text">The headline and the explanation.</param>
 /// <param name="Counterexample">The positions of the minimal sub-history.</param>
 /// <param name="Sections">The parts of the history to draw.</param>
-internal sealed record Report(string Headline, string Text, int[] Counterexample, IEnumerable<Section> Sections);
+internal sealed record Report(string Headline, string Text, int[] Counterexample, IEnumerable<Section> Sections)
+{
+    public Interleaving? Interleaving { get; init; }
+}

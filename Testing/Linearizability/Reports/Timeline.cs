@@ -24,16 +24,18 @@ internal static class Timeline
         pre, td, svg { font: 13px ui-monospace, monospace } pre { white-space: pre-wrap } .scroll { overflow-x: auto; margin: 1em 0 }
         rect { fill: #cfe3ff; stroke: #5b8bd0 } .unordered rect { fill: #eee; stroke: #888 } .unknown rect { stroke-dasharray: 4 3 }
         .culprit rect { fill: #ffb3a8; stroke: #b00 } a:hover rect, a:target rect { stroke: #000; stroke-width: 2 }
+        .failed rect { fill: #fff; stroke: #888 } .failed text { text-decoration: line-through }
         polyline { fill: none; stroke: #176b2c; opacity: .5; pointer-events: none } circle { fill: #176b2c }
         .state { fill: #176b2c; font-size: 11px } table { border-collapse: collapse }
         th, td { text-align: left; padding: 2px 1em 2px 0; border-bottom: 1px solid #ddd; overflow-wrap: anywhere }
-        tr.culprit { color: #b00 } tr:target { background: #ffe98a }
+        tr.switch td { border-top: 2px solid #555 } tr.culprit { color: #b00 } tr:target { background: #ffe98a }
         </style>
         """;
 
     private const string Legend = """
         <p>Time runs to the right. The green line is a valid order: a dot is where an operation takes effect, with the state after it.
-        Red is the first output that no order explains. Grey is outside that order, and dashed is an unknown outcome.
+        Red is the first output that no order explains. Grey is outside that order, dashed is an unknown outcome,
+        and a failed call is struck out.
         Point at a bar for its details, or click it for its row in the table.</p>
         """;
 
@@ -52,6 +54,28 @@ internal static class Timeline
             Draw(page, number, section.Bars);
             Tabulate(page, number, section);
         }
+
+        if (report.Interleaving is { } interleaving)
+        {
+            Tabulate(page, interleaving);
+        }
+    }
+
+    private static void Tabulate(TextWriter page, Interleaving interleaving)
+    {
+        page.WriteLine("<h2>Interleaving</h2><table><tr><th>thread<th>where<th>step<th>source");
+        foreach (var (i, row) in interleaving.Rows.Take(Limits.TimelineOperationsMax).Index())
+        {
+            var isSwitch = i == 0 || interleaving.Rows[i - 1].Thread != row.Thread;
+            page.Write(isSwitch ? $"<tr class=\"switch\"><td>{Encode(row.Thread)}" : "<tr><td>");
+            page.WriteLine($"<td>{Encode(row.Place)}<td>{Encode(row.Action)}<td>{Encode(row.Source)}");
+        }
+
+        page.WriteLine(
+            interleaving is { IsComplete: true, Rows.Count: <= Limits.TimelineOperationsMax }
+                ? "</table>"
+                : "</table><p>Later steps are left out.</p>"
+        );
     }
 
     private static void Draw(TextWriter page, int section, Bar[] bars)
@@ -73,6 +97,7 @@ internal static class Timeline
             var (top, kind) = (
                 rows[bar.Client],
                 bar.Fault is not null ? "culprit"
+                : bar.HasFailed ? "failed"
                 : bar.Place == 0 ? "unordered"
                 : "ordered"
             );

@@ -9,6 +9,14 @@ namespace Wetware.Testing.Machines;
 /// <param name="invariant">Checks the instance after each entry.</param>
 internal sealed class Journal(MachineRegistration registration, byte[][] queries, Action<IReplicatedMachine>? invariant)
 {
+    /// <summary>The ticks that are added after a run, so that the timers which it has left are checked like commands.</summary>
+    private const int TicksMax = 12;
+
+    /// <summary>A timer beyond this many milliseconds, a hundred years, stands for never.</summary>
+    private const ulong HorizonMilliseconds = 100 * 365 * (ulong)TimeSpan.MillisecondsPerDay;
+
+    private int _ticks;
+
     public MachineRegistration Registration => registration;
 
     public byte[][] Queries => queries;
@@ -25,6 +33,36 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
     public long VersionSwitches { get; private set; }
 
     public long Published { get; private set; }
+
+    /// <summary>A new instance after the entry at a position.</summary>
+    public MachineCore Rebuild(int after, MachineRegistration? build = null)
+    {
+        var core = new MachineCore(build ?? registration);
+        Steps[..(after + 1)].ForEach(step => step.Entry.ApplyTo(core));
+        return core;
+    }
+
+    public bool IsNear(ulong due) => due > 0 && due < Steps[0].Entry.Time + HorizonMilliseconds;
+
+    /// <summary>Adds an entry at the time of the next timer, or of a model's if that is earlier. Returns false if it has added none.</summary>
+    public bool TryTick(ulong modelDue = 0)
+    {
+        var due = new[] { Reference.NextDue, modelDue }.Where(IsNear).DefaultIfEmpty().Min();
+        if (due == 0 || Failure is not null || ++_ticks > TicksMax)
+        {
+            return false;
+        }
+
+        try
+        {
+            Add(LogEntry.Tick(Reference, due));
+            return true;
+        }
+        catch (Exception) when (Failure is not null)
+        {
+            return false;
+        }
+    }
 
     /// <summary>A replica is about to apply an entry. Only the first one to reach it adds it.</summary>
     public void Add(LogEntry entry)

@@ -10,6 +10,10 @@ namespace Wetware.Testing.Machines;
 /// <param name="Request">A <see cref="MachineRequest"/> with its body.</param>
 internal sealed record LogEntry(LogIndex Index, ulong Time, byte[] Request)
 {
+    /// <summary>The next entry of a replica, which moves its clock to a time.</summary>
+    public static LogEntry Tick(MachineCore core, ulong time) =>
+        new(new(core.Applied.Value + 1), core.Clock, new MachineRequest(MachineRequestKind.Tick, Number: time).Encode());
+
     /// <summary>The number of a tick is a time that the clock jumps to, so that a run need not last until a distant timer.</summary>
     public ReadOnlySpan<byte> ApplyTo(MachineCore core) =>
         core.Apply(

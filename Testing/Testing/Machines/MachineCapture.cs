@@ -38,6 +38,15 @@ internal sealed class MachineCapture : IStateCapture
         return snapshot.Length == 0 ? new(registration) : MachineCore.Load(registration, input);
     }
 
+    /// <summary>The part of a snapshot that the machine writes.</summary>
+    public static byte[] StateOf(MachineCore core) =>
+        Guard(() =>
+        {
+            using var output = new MemoryStream();
+            (core.Machine.Capture(core.Version) ?? (stream => core.Machine.Save(stream, core.Version)))(output);
+            return output.ToArray();
+        });
+
     public void WriteTo(IBufferWriter<byte> output) => output.Write(Bytes);
 
     public void Dispose()

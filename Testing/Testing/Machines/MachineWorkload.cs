@@ -4,7 +4,9 @@ using System.Text;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Linearizability;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 using Wetware.Testing.Simulations;
 
 namespace Wetware.Testing.Machines;
@@ -13,7 +15,7 @@ namespace Wetware.Testing.Machines;
 /// The clients of a scenario. Each opens a session, and repeats a command until it has a reply, like a real client. The last client starts
 /// the machine and does the maintenance.
 /// </summary>
-internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
+internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 {
     private readonly Scenario<TInput> _scenario;
     private readonly SimulatedMachine<TInput, TOutput> _machine;
@@ -46,6 +48,8 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
     /// <summary>The cluster in which faults happen.</summary>
     public Simulation? World { get; set; }
 
+    public required Acceptance Acceptance { get; init; }
+
     public bool HasSessions => true;
 
     public long Answered { get; private set; }
@@ -53,6 +57,8 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
     public bool IsDone => _ended == _scenario.Program.Count && _maintenance.Count == 0;
 
     public IReadOnlyList<Operation<TInput, TOutput>> History => _recorder.ToHistory();
+
+    private bool IsUpgraded => _begun >= _scenario.CallsBeforeUpgrade;
 
     public IStateMachine NewMachine() => new MachineReplica(Journal);
 
@@ -80,11 +86,12 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
         }
 
         _ended++;
-        var status = StatusOf(reply, request.IsQuery, out var body);
-        if (status == MachineStatus.Ok || (status == MachineStatus.Rejected && _machine.Rejected is not null))
+        var (status, bytes) = (Replies.StatusOf(reply, request.IsQuery, out _), reply.ToArray());
+        Acceptance.Add(request.IsQuery, status, () => $"'{ValueText.Of(request.Input)}' got {Describe(request.Input!, bytes)}");
+        if (TryDecode(request.Input!, bytes, out var output))
         {
             Answered++;
-            request.Call.Complete(Output(request.Input!, status, body));
+            request.Call.Complete(output);
         }
         else if (status == MachineStatus.SessionUnknown)
         {
@@ -119,22 +126,21 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
 
     /// <summary>The reply to a call, for a report.</summary>
     public string Describe(TInput input, byte[] reply) =>
-        StatusOf(reply, _isQuery(input), out var body) switch
-        {
-            MachineStatus.Ok => ValueText.Of(_machine.Decode(input, body)),
-            MachineStatus.Rejected => $"the rejection {ValueText.Of(Encoding.UTF8.GetString(body))}",
-            var other => other.ToString(),
-        };
+        Replies.Show(reply, _isQuery(input), body => ValueText.Of(_machine.Decode(input, body)));
 
-    private static MachineStatus StatusOf(ReadOnlySpan<byte> reply, bool isQuery, out byte[] body)
+    public string DescribeQuery(int query) => $"'{ValueText.Of(Queries[query])}'";
+
+    public string DescribeAnswer(int query, byte[] answer) => Describe(Queries[query], answer);
+
+    public TInput? InputOf(LogEntry entry) => RequestOf(entry) is { } request ? request.Input : default;
+
+    /// <summary>Returns false if the reply has no output.</summary>
+    public bool TryDecode(TInput input, byte[] reply, out TOutput output)
     {
-        var (status, rest) = ((MachineStatus)reply[0], reply[1..].ToArray());
-        ReadOnlySpan<byte> items = rest;
-        body =
-            !isQuery && status == MachineStatus.Ok && MachineRequest.TryReadItem(ref items, out var item, out status)
-                ? item.ToArray()
-                : rest;
-        return status;
+        var status = Replies.StatusOf(reply, _isQuery(input), out var body);
+        var hasOutput = status == MachineStatus.Ok || (status == MachineStatus.Rejected && _machine.Rejected is not null);
+        output = hasOutput ? Output(input, status, body) : default!;
+        return hasOutput;
     }
 
     private Request? RequestOf(LogEntry entry) => _requests.Find(request => request.Payload.AsSpan().SequenceEqual(entry.Request));
@@ -154,7 +160,10 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
             : new MachineRequest(MachineRequestKind.Published, Number: core.Unpublished.LastOrDefault().Number + 1).Encode();
         return payload is null ? null : new(payload);
 
-        byte[] Switch(int version) => new MachineRequest(MachineRequestKind.Switch, Number: (ulong)version).Encode(name);
+        byte[] Switch(int version) =>
+            new MachineRequest(MachineRequestKind.Switch, Number: (ulong)version, Account: IsUpgraded ? ClusterLevel.Fourth : 0u).Encode(
+                name
+            );
     }
 
     private Request? Call(int number)
@@ -183,6 +192,12 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload
             var body = new ArrayBufferWriter<byte>();
             MachineRequest.WriteItem(body, payload);
             payload = new MachineRequest(MachineRequestKind.Execute, client.Session, (ulong)client.Next).Encode(body.WrittenSpan);
+            if (IsUpgraded)
+            {
+                body.ResetWrittenCount();
+                CommandValidation.Admit(Journal.Reference.Machine as ICommandValidator, _machine.Registration, payload, body);
+                payload = body.WrittenSpan.ToArray();
+            }
         }
 
         _begun++;

@@ -2,7 +2,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>All that others can see of a replica after an entry.</summary>
+/// <summary>All that others can see of a replica after an entry. Recordings store it under these names.</summary>
 /// <param name="Reply">The reply to the entry; empty after a snapshot was loaded.</param>
 /// <param name="Answers">The answers to all queries of the scenario; none if it was not asked.</param>
 /// <param name="Messages">The published messages that wait.</param>
@@ -18,4 +18,19 @@ internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMess
             core.NextDue,
             core.Machine.Digest()
         );
+
+    /// <summary>The first difference between two lists of messages; null for none.</summary>
+    public static string? CompareMessages(PublishedMessage[] got, PublishedMessage[] expected)
+    {
+        var same = got.Zip(expected)
+            .TakeWhile(static pair =>
+                pair.First.Queue == pair.Second.Queue && pair.First.Payload.Span.SequenceEqual(pair.Second.Payload.Span)
+            )
+            .Count();
+        return same == got.Length && same == expected.Length
+            ? null
+            : $"had other published messages ({Show(got)} instead of {Show(expected)})";
+
+        string Show(PublishedMessage[] all) => same < all.Length ? $"{Replies.Show(all[same].Payload.Span)} to {all[same].Queue}" : "none";
+    }
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Wetware.Linearizability;
+using Wetware.Linearizability.Values;
 using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
@@ -17,6 +18,7 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
     private const int SnapshotsMax = 8;
 
     private readonly Journal _journal = workload.Journal;
+    private readonly Transcript _expected = new(workload.Journal.Queries, workload.Journal.Steps, workload);
 
     /// <param name="hasFailed">Whether the run has failed for some reason, so that no effort is spared.</param>
     public Defect? FindDefect(bool hasFailed)
@@ -24,7 +26,7 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
         var other = FindChangingQuery() ?? FindIncompleteSnapshot(hasFailed);
         for (var left = hasFailed || other is not null ? Confirmations : 1; left > 0; left--)
         {
-            if (Compare(new(_journal.Registration), 0, _journal.Queries) is { } difference)
+            if (_expected.Compare(new(_journal.Registration)) is { } difference)
             {
                 return Defect.Of(
                     SimulationProblem.NondeterministicApply,
@@ -38,7 +40,7 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
     }
 
     private Defect? FindChangingQuery() =>
-        _journal.Queries.Length > 0 && Compare(new(_journal.Registration), 0, [], asksAtEnd: true) is { } difference
+        _journal.Queries.Length > 0 && _expected.Compare(new(_journal.Registration), asksOnlyAtEnd: true) is { } difference
             ? Defect.Of(SimulationProblem.QueryChangesState, $"a query changes the state: an instance that had answered none {difference}")
             : null;
 
@@ -60,19 +62,12 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
 
             foreach (var (after, capture) in captures)
             {
-                var loaded = MachineCapture.Load(_journal.Registration, capture.Bytes);
-                if (
-                    (
-                        Differ(after, Observation.Of(loaded, steps[after].Seen.Reply, _journal.Queries))
-                        ?? Compare(loaded, after + 1, _journal.Queries)
-                    ) is
-                    { } difference
-                )
+                if (CompareLoaded(after, capture) is { } difference)
                 {
                     return Defect.Of(
                         SimulationProblem.IncompleteSnapshot,
                         $"incomplete snapshot: an instance loaded the snapshot after {workload.Describe(steps[after].Entry)}, and {difference}"
-                            + LostFields(after, capture)
+                            + LostFields(after)
                             + (capture.IsCopy ? "\nCheck also that Capture copies everything that later commands change." : "")
                     );
                 }
@@ -86,12 +81,26 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
         }
     }
 
-    /// <summary>The fields that differ between an instance and one that has loaded its snapshot. A cache may be among them.</summary>
-    private string LostFields(int after, MachineCapture capture)
+    private string? CompareLoaded(int after, MachineCapture capture)
     {
-        var (saver, values) = (new MachineCore(_journal.Registration), new Structure());
-        _journal.Steps[..(after + 1)].ForEach(step => step.Entry.ApplyTo(saver));
-        var (saved, loaded) = (saver.Machine, MachineCapture.Load(_journal.Registration, capture.Bytes).Machine);
+        try
+        {
+            return _expected.CompareLoaded(MachineCapture.Load(_journal.Registration, capture.Bytes), after);
+        }
+        catch (MachineStoppedException failure) when (failure.InnerException is null)
+        {
+            // The machine has not thrown, so the replica has refused the state that it loaded.
+            return "had another digest";
+        }
+    }
+
+    /// <summary>The fields that differ between an instance and one that has loaded its snapshot. A cache may be among them.</summary>
+    private string LostFields(int after)
+    {
+        var (saver, values) = (_journal.Rebuild(after), new Fingerprints());
+        var (saved, loaded) = (saver.Machine, _journal.Registration.Create());
+        using var state = new MemoryStream(MachineCapture.StateOf(saver));
+        loaded.Load(state, saver.Version);
         var lines = new List<string>();
         for (var type = saved.GetType(); type is not null && type.IsInstanceOfType(loaded); type = type.BaseType)
         {
@@ -101,71 +110,11 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
                 )
                 let before = field.GetValue(saved)
                 let now = field.GetValue(loaded)
-                where before is not Delegate && ValueText.Of(before) != ValueText.Of(now) && !values.AreEqual(before, now)
+                where before is not Delegate && ValueText.Of(before) != ValueText.Of(now) && values.Of(before) != values.Of(now)
                 select $"\n  field {field.Name.TrimStart('<').Split('>')[0]} was {ValueText.Of(before)}, and is {ValueText.Of(now)} after Load"
             );
         }
 
         return string.Concat(lines);
     }
-
-    /// <summary>Applies the rest of the log to an instance. Returns its first difference from the journal, or null.</summary>
-    private string? Compare(MachineCore core, int first, byte[][] queries, bool asksAtEnd = false)
-    {
-        for (var at = first; at < _journal.Steps.Count; at++)
-        {
-            var entry = _journal.Steps[at].Entry;
-            try
-            {
-                var asked = asksAtEnd && at == _journal.Steps.Count - 1 ? _journal.Queries : queries;
-                if (Differ(at, Observation.Of(core, entry.ApplyTo(core), asked)) is { } difference)
-                {
-                    return difference;
-                }
-            }
-            catch (MachineStoppedException failure)
-            {
-                return $"threw at {workload.Describe(entry)}: {failure.InnerException?.Message ?? failure.Message}";
-            }
-        }
-
-        return null;
-    }
-
-    private string? Differ(int at, Observation got)
-    {
-        var (entry, expected) = _journal.Steps[at];
-        if (!got.Reply.AsSpan().SequenceEqual(expected.Reply))
-        {
-            return $"replied to {workload.Describe(entry)} with {Both(got.Reply, expected.Reply, reply => workload.Describe(entry, reply))}";
-        }
-
-        for (var i = 0; i < got.Answers.Length; i++)
-        {
-            if (!got.Answers[i].AsSpan().SequenceEqual(expected.Answers[i]))
-            {
-                var query = workload.Queries[i];
-                return $"answered '{ValueText.Of(query)}' after {workload.Describe(entry)} with "
-                    + Both(got.Answers[i], expected.Answers[i], answer => workload.Describe(query, answer));
-            }
-        }
-
-        var what =
-            got.Messages.Length != expected.Messages.Length
-            || got.Messages.Zip(expected.Messages).Any(static pair => !AreEqual(pair.First, pair.Second))
-                ? "other published messages"
-            : got.NextDue != expected.NextDue ? "another timer"
-            : got.Digest != expected.Digest ? "another digest"
-            : null;
-        return what is null ? null : $"had {what} after {workload.Describe(entry)}";
-    }
-
-    private static bool AreEqual(PublishedMessage one, PublishedMessage other) =>
-        one.Queue == other.Queue && one.Payload.Span.SequenceEqual(other.Payload.Span);
-
-    /// <summary>Two replies. They may differ in bytes that the output does not show.</summary>
-    private static string Both(byte[] got, byte[] expected, Func<byte[], string> show) =>
-        show(got) == show(expected)
-            ? $"the bytes {ValueText.Printable(Convert.ToHexString(got))} instead of {ValueText.Printable(Convert.ToHexString(expected))}"
-            : $"{show(got)} instead of {show(expected)}";
 }

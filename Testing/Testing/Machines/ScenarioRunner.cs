@@ -5,22 +5,44 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Testing.Machines;
 
 /// <summary>Runs scenarios, says what is wrong with one, and shrinks it.</summary>
-internal sealed class ScenarioRunner<TState, TInput, TOutput>(
-    Model<TState, TInput, TOutput> model,
+internal sealed class ScenarioRunner<TInput, TOutput>(
+    ISpecification<TInput, TOutput> specification,
     SimulatedMachine<TInput, TOutput> machine,
-    CheckOptions budgets,
+    ProcessComparison processes,
     CancellationToken cancellationToken
 )
 {
     /// <summary>Events for each call and fault, while faults last and again afterwards. A call takes about a hundred.</summary>
     private const long EventsPerCallMax = 2_000;
 
+    public Acceptance Acceptance { get; } = new();
+
+    /// <summary>Receives the scenarios that pass, if they are to be recorded.</summary>
+    public List<RecordedRun>? Recorded { get; init; }
+
     /// <summary>Runs a scenario, and adds it to the summary. Returns null if it passes.</summary>
     public Defect? Run(Scenario<TInput> scenario, ref SimulationSummary summary)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var workload = new MachineWorkload<TInput, TOutput>(scenario, machine, model.IsReadOnly);
+        using var instances = new Instances();
+        var workload = new MachineWorkload<TInput, TOutput>(
+            scenario,
+            machine with
+            {
+                Registration = instances.Track(machine.Registration),
+            },
+            specification.IsQuery
+        )
+        {
+            Acceptance = Acceptance,
+        };
         var stopped = Simulate(scenario, workload);
+        var wrong = stopped is null ? specification.FindDefect(workload) : null;
+        for (var hasTicked = stopped is null; hasTicked; )
+        {
+            hasTicked = workload.Journal.TryTick();
+        }
+
         if (workload.Journal.Failure is var (entry, thrown))
         {
             var (who, cause) =
@@ -29,8 +51,16 @@ internal sealed class ScenarioRunner<TState, TInput, TOutput>(
             return Defect.Of(SimulationProblem.MachineFailed, text, cause);
         }
 
-        var result = stopped is null ? model.Check(workload.History, budgets, cancellationToken) : null;
-        if (new Replay<TInput, TOutput>(workload).FindDefect(hasFailed: result?.Verdict != Verdict.Linearizable) is { } defect)
+        // Other processes name the cause of nondeterminism, which would otherwise look like a wrong output.
+        var defect = new Replay<TInput, TOutput>(workload).FindDefect(hasFailed: stopped is not null || wrong is not null);
+        if (stopped is null && defect is null or { Problem: SimulationProblem.NondeterministicApply })
+        {
+            defect = processes.FindDefect(workload.Journal, workload)
+                ?? defect
+                ?? TimerCheck.FindDefect(workload.Journal, machine.TimersMustEnd);
+        }
+
+        if (defect is not null)
         {
             return defect;
         }
@@ -43,8 +73,9 @@ internal sealed class ScenarioRunner<TState, TInput, TOutput>(
             return Defect.Of(problem, $"the simulation stopped: {stopped.GetType().Name}: {stopped.Message}", stopped);
         }
 
-        summary = Add(summary, workload.World!, workload.Journal);
-        return result!.Verdict == Verdict.Linearizable ? null : new(SimulationProblem.NotLinearizable, new(null, result));
+        summary = Add(summary, workload.World!, workload.Journal) with { Counts = summary.Counts.Plus(CallCounts.Of(workload.History)) };
+        Recorded?.Add(RecordedRun.Of(workload.Journal, workload));
+        return wrong;
     }
 
     /// <summary>The simplest scenario that has the same kind of defect.</summary>

@@ -6,20 +6,12 @@ namespace Wetware.Testing.Tests.Tutorial;
 public sealed class TutorialTests(ITestOutputHelper output)
 {
     [Fact]
-    [Long]
     public void A_lost_update_is_found()
     {
-        Assert.SkipWhen(Environment.ProcessorCount < 2, "a race between a few instructions needs two cores");
-        // On a busy machine, the threads rarely run at the same time.
-        var options = new FuzzOptions
-        {
-            Seed = 1,
-            Programs = 2_000,
-            ShrinkTimeout = TimeSpan.FromMinutes(2),
-        };
+        var options = new ExploreOptions { Seed = 1 };
         var failure = Assert.Throws<LinearizabilityException>(() =>
         {
-            Ledger.Spec.Fuzz(Ledger.Calls, () => new Bank(), (bank, call) => bank.Execute(call), options);
+            Ledger.Spec.Explore(Ledger.Calls, () => new Bank(), (bank, call) => bank.Execute(call), options);
         });
         Expect(failure, "not linearizable");
     }
@@ -27,15 +19,10 @@ public sealed class TutorialTests(ITestOutputHelper output)
     [Fact]
     public async Task A_stale_read_is_found()
     {
-        var options = new FuzzOptions
-        {
-            Seed = 1,
-            Runs = 3,
-            ShrinkTimeout = TimeSpan.FromMinutes(2),
-        };
+        var options = new ExploreOptions { Seed = 1 };
         var failure = await Assert.ThrowsAsync<LinearizabilityException>(async () =>
         {
-            await Ledger.Spec.FuzzAsync(
+            await Ledger.Spec.ExploreAsync(
                 Ledger.Calls,
                 () => Task.FromResult(new CachedBank()),
                 (bank, call) => bank.ExecuteAsync(call),

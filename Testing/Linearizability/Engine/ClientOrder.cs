@@ -1,0 +1,86 @@
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>A client's calls follow each other, even if a coarse clock gives the end of one and the start of the next the same time.</summary>
+internal static class ClientOrder
+{
+    /// <summary>For each operation, the position of its client's previous one if only this rule orders them, or -1. Null if none has one.</summary>
+    public static int[]? Previous<TInput, TOutput>(Operation<TInput, TOutput>[] history)
+    {
+        int[]? previous = null;
+        foreach (var (before, at) in Pairs(history).Where(pair => history[pair.Before].End == history[pair.At].Invoked))
+        {
+            previous ??= [.. Enumerable.Repeat(-1, history.Length)];
+            previous[at] = before;
+        }
+
+        return previous;
+    }
+
+    /// <summary>Each operation with the last known one of its client. Those with equal times follow each other as in the history.</summary>
+    public static IEnumerable<(int Before, int At)> Pairs<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history)
+    {
+        var last = new Dictionary<int, int>();
+        foreach (var at in Enumerable.Range(0, history.Count).OrderBy(at => history[at].Invoked).ThenBy(at => history[at].Returned))
+        {
+            if (last.TryGetValue(history[at].Client, out var before))
+            {
+                yield return (before, at);
+            }
+
+            if (history[at].IsKnown)
+            {
+                last[history[at].Client] = at;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Merges the valid orders of partitions. Times alone always allow that, but the order of clients may not: within one tick, A writes x
+    /// and then misses y, while B writes y and then misses x.
+    /// </summary>
+    /// <returns>The partitions whose orders form a cycle; none if they can be merged.</returns>
+    public static List<Partition> FindCycle<TInput, TOutput>(
+        Operation<TInput, TOutput>[] history,
+        int[] previous,
+        List<Partition> partitions
+    )
+    {
+        var (owners, isPlaced) = (new int[history.Length], new bool[history.Length]);
+        var rests = partitions.ConvertAll(static partition => new Queue<int>(partition.Order));
+        foreach (var (number, partition) in partitions.Index())
+        {
+            partition.Positions.ForEach(at => owners[at] = number);
+        }
+
+        // All that the earliest return waits for was invoked before it, so times never stand in the way.
+        var (wanted, isWanted) = (new Stack<int>(), new bool[partitions.Count]);
+        foreach (var earliest in Enumerable.Range(0, history.Length).Where(at => history[at].IsKnown).OrderBy(at => history[at].End))
+        {
+            for (wanted.Push(earliest); wanted.TryPeek(out var at); )
+            {
+                isWanted[owners[at]] = !isPlaced[at];
+                if (isPlaced[at])
+                {
+                    wanted.Pop();
+                }
+                else if (previous[rests[owners[at]].Peek()] is not (>= 0 and var before) || isPlaced[before])
+                {
+                    isPlaced[rests[owners[at]].Dequeue()] = true;
+                }
+                else if (isWanted[owners[before]])
+                {
+                    return
+                    [
+                        .. wanted.TakeWhile(one => owners[one] != owners[before]).Append(before).Select(one => partitions[owners[one]]),
+                    ];
+                }
+                else
+                {
+                    wanted.Push(before);
+                }
+            }
+        }
+
+        return [];
+    }
+}

@@ -1,0 +1,72 @@
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>Verifies the order behind a pass. It shares no table and no shortcut with what has found that order.</summary>
+internal static class Witness
+{
+    /// <summary>Whether the order has each known operation once, and none before one that precedes it.</summary>
+    /// <param name="history">The operations.</param>
+    /// <param name="order">Their positions.</param>
+    /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>
+    public static bool IsInTime<TInput, TOutput>(Operation<TInput, TOutput>[] history, List<int> order, int[]? previous = null)
+    {
+        var (isPlaced, latest, known) = (new bool[history.Length], long.MinValue, 0);
+        foreach (var at in order)
+        {
+            latest = Math.Max(latest, history[at].Invoked);
+            if (isPlaced[at] || history[at].End < latest || (previous?[at] is >= 0 and var before && !isPlaced[before]))
+            {
+                return false;
+            }
+
+            isPlaced[at] = true;
+            known += history[at].IsKnown ? 1 : 0;
+        }
+
+        return known == history.Count(static one => one.IsKnown);
+    }
+
+    /// <summary>Whether the model, from its initial state, gives the recorded outputs in this order.</summary>
+    public static bool Replays<TState, TInput, TOutput>(
+        Model<TState, TInput, TOutput> model,
+        Operation<TInput, TOutput>[] history,
+        List<int> order,
+        IEqualityComparer<TState> comparer,
+        Budget budget
+    )
+    {
+        TState[] states = [model.Initial];
+        foreach (var at in order)
+        {
+            budget.Require();
+            var operation = history[at];
+            if (model.Step is { } step)
+            {
+                (states[0], var output) = step(states[0], operation.Input);
+                states = Fits(operation, output) ? states : [];
+            }
+            else
+            {
+                states = After(operation);
+            }
+
+            if (states.Length == 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
+
+        bool Fits(Operation<TInput, TOutput> operation, TOutput output) =>
+            !operation.IsKnown || model.Matches(operation.Input, output, operation.Output!);
+
+        TState[] After(Operation<TInput, TOutput> operation) =>
+            [
+                .. states
+                    .SelectMany(state => model.Outcomes!(state, operation.Input))
+                    .Where(next => Fits(operation, next.Output))
+                    .Select(static next => next.State)
+                    .Distinct(comparer),
+            ];
+    }
+}

@@ -1,0 +1,138 @@
+using System.Runtime.ExceptionServices;
+using Wetware.Linearizability.Fuzzing;
+using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>The threads of one run of a program, which record its history. Client 0 also does what comes before and after the clients.</summary>
+internal sealed class ControlledRun<TInput, TOutput>(
+    Scheduler scheduler,
+    Sandbox sandbox,
+    Twins twins,
+    Subject subject,
+    ExploreOptions options
+)
+{
+    /// <summary>The activities of client 0 that are no calls.</summary>
+    private const int Starting = 1 << 20;
+    private const int Disposing = Starting + 1;
+
+    private readonly ObjectCopier _inward = new(sandbox.Inward, twins);
+    private readonly ObjectCopier _outward = new(sandbox.Outward, twins);
+    private object? _system;
+    private long _clock;
+
+    /// <summary>The calls in the order of their invocation. One in progress has not returned before <see cref="long.MaxValue"/>.</summary>
+    public List<Operation<TInput, TOutput>> History { get; } = [];
+
+    public bool IsCreated { get; private set; }
+
+    /// <summary>The position of the call that has thrown the scheduler's failure.</summary>
+    public int? Thrower { get; private set; }
+
+    /// <summary>A mistake of the test rather than of its object.</summary>
+    public ExceptionDispatchInfo? Mistake { get; private set; }
+
+    public void Start(ConcurrentProgram<PlannedCall<TInput>> program) => Start(program, 0, () => Lead(program));
+
+    public Exception Outside(Exception failure) => (Exception)_outward.Copy(failure)!;
+
+    private ControlledThread Start(ConcurrentProgram<PlannedCall<TInput>> program, int client, Action body) =>
+        scheduler.Start(body, program.Clients.ElementAtOrDefault(client)?[0].Thread ?? 0, $"client {client}");
+
+    private void Lead(ConcurrentProgram<PlannedCall<TInput>> program)
+    {
+        var thread = ControlledThread.Current!;
+        _system = subject.Create();
+        IsCreated = true;
+        Perform(0, program.Before);
+        var others = program
+            .Clients.Index()
+            .Skip(1)
+            .Select(client => Start(program, client.Index, () => Perform(client.Index, client.Item)))
+            .ToList();
+
+        // Any client may be the first.
+        scheduler.Begin(thread, Starting);
+        scheduler.Reschedule(thread);
+        Perform(0, program.Clients.FirstOrDefault([]));
+        scheduler.Block(thread, null, () => others.TrueForAll(static other => other.HasEnded));
+        Perform(0, program.After);
+        scheduler.Begin(thread, Disposing);
+        if (_system is IAsyncDisposable disposable)
+        {
+            TaskHooks.Ended(disposable.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+        }
+        else
+        {
+            (_system as IDisposable)?.Dispose();
+        }
+
+        scheduler.IsFinished = true;
+    }
+
+    private void Perform(int client, PlannedCall<TInput>[] calls)
+    {
+        var thread = ControlledThread.Current!;
+        foreach (var call in calls)
+        {
+            scheduler.Begin(thread, call.Id);
+            if (call.Id != calls[0].Id)
+            {
+                scheduler.Point(thread, default);
+            }
+
+            var (input, at) = (Atomically(() => _inward.Copy(call.Input)), History.Count);
+            History.Add(new(client, call.Input, default, ++_clock, long.MaxValue, CallOutcome.Unknown));
+            scheduler.Note(thread, StepKind.Invoke, at);
+            var (output, outcome) = Execute(input, at);
+            var copy = Atomically(() => outcome == CallOutcome.Known ? (TOutput?)_outward.Copy(output) : default);
+            History[at] = History[at] with { Output = copy, Returned = ++_clock, Outcome = outcome };
+            scheduler.Note(thread, StepKind.Return, at);
+        }
+    }
+
+    private (object? Output, CallOutcome Outcome) Execute(object? input, int at)
+    {
+        try
+        {
+            return (subject.Execute(_system, input), CallOutcome.Known);
+        }
+        catch (Exception failure) when (!scheduler.IsAborting)
+        {
+            if (Atomically(() => options.OutcomeOf?.Invoke(Outside(failure))) is { } outcome and not CallOutcome.Known)
+            {
+                return (null, outcome);
+            }
+
+            Thrower = at;
+            throw;
+        }
+    }
+
+    /// <summary>Does work of the test itself, unless the run is over.</summary>
+    private T Atomically<T>(Func<T> work)
+    {
+        if (scheduler.IsAborting || scheduler.Failure is not null)
+        {
+            throw new RunAbortedException();
+        }
+
+        Probes.BeginAtomic();
+        try
+        {
+            return work();
+        }
+        catch (Exception failure)
+        {
+            Mistake = ExceptionDispatchInfo.Capture(failure);
+            throw;
+        }
+        finally
+        {
+            Probes.EndAtomic();
+        }
+    }
+}

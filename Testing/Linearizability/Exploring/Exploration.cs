@@ -1,0 +1,202 @@
+using Wetware.Core;
+using Wetware.Linearizability.Fuzzing;
+using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>One test under controlled schedules. Invariant: nothing in it depends on real time, except for giving up.</summary>
+internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
+{
+    /// <summary>The steps after which the model is asked whether the calls may spin. A schedule is also budgeted at this many.</summary>
+    private const int UsualSteps = 5_000;
+
+    /// <summary>The calls that cost as much to record and check as a short schedule does to run.</summary>
+    private const int UsualCalls = 16;
+
+    /// <summary>How many times longer than a call the creation of the object may take.</summary>
+    private const int CreationFactor = 100;
+
+    /// <summary>The schedules that a program gets, however long they are.</summary>
+    private const int SchedulesMin = 4;
+
+    private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    /// <summary>How long the first hang waits for real I/O to show itself.</summary>
+    private static readonly TimeSpan s_escapeTime = TimeSpan.FromMilliseconds(250);
+
+    private static readonly string[] s_libraries =
+    [
+        "System.Collections.Concurrent",
+        "System.Threading",
+        "System.Threading.Channels",
+        "System.Threading.Tasks.Dataflow",
+        "System.Threading.Tasks.Parallel",
+        "System.Threading.RateLimiting",
+        "System.IO.Pipelines",
+        "System.Linq.Parallel",
+    ];
+
+    private readonly ExploreOptions _options;
+    private readonly CancellationToken _cancellation;
+    private readonly Judge<TState, TInput, TOutput> _judge;
+    private readonly Sandbox _sandbox;
+    private readonly Scheduler _scheduler;
+    private readonly Twins _twins = new();
+    private readonly Subject _subject;
+    private Prng _random;
+    private FuzzSummary _summary;
+    private bool _hasHung;
+
+    public Exploration(Model<TState, TInput, TOutput> model, Subject subject, ExploreOptions options, CancellationToken cancellationToken)
+    {
+        _options = options;
+        _cancellation = cancellationToken;
+        _summary = new(options.Begin(), 0, 0, default);
+        _random = new(_summary.Seed);
+        _judge = new(model, options.Check, cancellationToken);
+        _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
+        _scheduler = new(options.UncontrolledTimeout);
+        var copies = (Delegate[])new ObjectCopier(_sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
+        _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
+    }
+
+    /// <summary>The work so far, in schedules of the usual length.</summary>
+    public long Effort => _summary.Runs + (_scheduler.Steps / UsualSteps) + (_summary.Calls.Known / UsualCalls);
+
+    /// <param name="draw">Draws the program with a number.</param>
+    /// <param name="shrinker">Shrinks a call; null if the program is to stay.</param>
+    public FuzzSummary Run(Func<Prng, int, ConcurrentProgram<TInput>> draw, Func<TInput, IEnumerable<TInput>>? shrinker)
+    {
+        for (var number = 0; number < _options.Programs; number++)
+        {
+            var id = 0;
+            var program = draw(_random.Fork(), number).Select((call, client) => new PlannedCall<TInput>(call, id++, client));
+            if (Search(program, _options.Schedules, limitsSteps: shrinker is not null) is { } first)
+            {
+                var runs = _summary.Runs;
+                var least = new Shrinker<TState, TInput, TOutput>(
+                    this,
+                    first,
+                    _random.Next(),
+                    _options.ShrinkSchedules,
+                    _options.ClientsMax
+                ).Shrink(shrinker);
+                var finding = least.Describe();
+
+                // To show a stack may load assemblies, which the sandbox can do only now.
+                _ = finding.Exception?.ToString();
+                var text =
+                    $"schedule {runs}, shrunk from {program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
+                throw new LinearizabilityException(finding.Report(text, _summary.Seed, _options.ReportFolder), finding.Exception)
+                {
+                    Result = finding.Result,
+                    Seed = _summary.Seed,
+                    Calls = least.Program.Count,
+                    Interleaving = finding.Interleaving?.ToString(),
+                };
+            }
+        }
+
+        return _summary;
+    }
+
+    /// <summary>Tries random schedules of a program. By default, it tries fewer if they are long.</summary>
+    public Failure<TInput>? Search(ConcurrentProgram<PlannedCall<TInput>> program, int schedules, bool limitsSteps = true)
+    {
+        var (strategy, stepsEnd) = (new RandomStrategy(_random.Next()), _scheduler.Steps + ((long)schedules * UsualSteps));
+        for (var tried = 0; tried < schedules && (!limitsSteps || tried < SchedulesMin || _scheduler.Steps < stepsEnd); tried++)
+        {
+            if (Try(program, strategy.Next(), _random.Next()) is { } failure)
+            {
+                return failure;
+            }
+
+            if (!_scheduler.WasConcurrent)
+            {
+                break;
+            }
+        }
+
+        return null;
+    }
+
+    public Failure<TInput>? Try(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
+    {
+        _cancellation.ThrowIfCancellationRequested();
+        _scheduler.Reset(strategy, new(s_start, seed));
+        var run = new ControlledRun<TInput, TOutput>(_scheduler, _sandbox, new(_twins), _subject, _options);
+        run.Start(program);
+        var hang = Drive(run);
+        var history = run.History.ToArray();
+        _summary = _summary.Plus(CallCounts.Of(history));
+        var (thrown, wrong) = (_scheduler.Failure, _scheduler.Failure is null ? _judge.FindWrong(history) : null);
+        if (thrown is null && wrong is null && hang is null)
+        {
+            return null;
+        }
+
+        var trace = new TraceWriter<TInput, TOutput>(_sandbox, [.. _scheduler.Trace], history);
+        return new(program, [.. _scheduler.Switches], seed, () => Describe().With(trace.Write()));
+
+        Finding Describe() =>
+            thrown switch
+            {
+                CollectionRaceException race => new(trace.Describe(race)),
+                not null => new(
+                    $"{(run.Thrower is { } at ? $"'{ValueText.Of(history[at].Input)}'" : "code outside the calls")} threw {thrown.GetType().Name}: {thrown.Message}",
+                    Exception: run.Outside(thrown)
+                ),
+                _ => wrong is null ? new(trace.Describe(hang!)) : new(null, wrong),
+            };
+    }
+
+    public void Dispose()
+    {
+        _scheduler.Dispose();
+        _sandbox.Dispose();
+    }
+
+    /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>
+    private Hang? Drive(ControlledRun<TInput, TOutput> run)
+    {
+        var (hang, isControlled) = (default(Hang), true);
+        try
+        {
+            for (long patience = UsualSteps; hang is null; )
+            {
+                var halt = _scheduler.Run(patience);
+                if (halt == Halt.Stuck || _scheduler.IsFinished || _scheduler.Failure is not null || _judge.MayWait([.. run.History]))
+                {
+                    break;
+                }
+
+                var limit = (long)_options.StepsMax * (run.IsCreated ? 1 : CreationFactor);
+                hang = halt == Halt.Idle || patience >= limit ? new(_scheduler.Threads, halt == Halt.Idle ? null : limit) : null;
+                patience = Math.Min(limit, 8 * patience);
+            }
+
+            if (hang is not null && !_hasHung)
+            {
+                _hasHung = true;
+                isControlled = !SpinWait.SpinUntil(() => _scheduler.HasEscape || hang.HasResolved, s_escapeTime);
+            }
+        }
+        finally
+        {
+            isControlled &= _scheduler.Abort(keepsStacks: hang is not null);
+        }
+
+        run.Mistake?.Throw();
+        if (isControlled && !_scheduler.HasEscape)
+        {
+            return hang;
+        }
+
+        var place = _sandbox.Find(_scheduler.Running.Site) is { } site ? $" (last seen: {site.Action} at {site.Place})" : "";
+        throw new NotSupportedException(
+            $"the object waits for something that no schedule controls, such as I/O or a thread that it has not started itself{place}; replace that with a fake, or use Fuzz"
+        );
+    }
+}

@@ -1,0 +1,7 @@
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>The code under test, without its types, which differ inside the sandbox.</summary>
+/// <param name="Entry">A function that the user has written.</param>
+/// <param name="Create">Creates the object.</param>
+/// <param name="Execute">Makes a call on it, and waits for the output.</param>
+internal sealed record Subject(Delegate Entry, Func<object?> Create, Func<object?, object?, object?> Execute);

@@ -1,0 +1,173 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Reports;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>Turns the steps of a run into text, with a row for each source line. A call that ran undisturbed has only one.</summary>
+internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps, Operation<TInput, TOutput>[] history)
+{
+    /// <summary>The accesses that a row names.</summary>
+    private const int ActionsMax = 6;
+
+    private readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<string, string[]> _sources = [];
+
+    public Interleaving Write()
+    {
+        var rows = new List<Interleaving.Row>();
+        var shown = steps
+            .SkipWhile(static step => step.Kind != StepKind.Invoke)
+            .Where(static step => step.Site != default || step.Kind is not (StepKind.Access or StepKind.Preemption))
+            .ToArray();
+        for (int at = 0, end; at < shown.Length; at = end)
+        {
+            var (step, site) = (shown[at], sandbox.Find(shown[at].Site));
+            end = at + 1;
+            if (
+                step.Kind == StepKind.Invoke
+                && history[(int)step.Number!] is var call
+                && IsAlone(call)
+                && Array.FindIndex(shown, end, next => next.Kind != StepKind.Access || next.Thread != step.Thread) is >= 0 and var last
+                && shown[last].Kind == StepKind.Return
+            )
+            {
+                rows.Add(new(NameOf(step), "", call.ToString(), ""));
+                end = last + 1;
+            }
+            else if (step.Kind == StepKind.Access)
+            {
+                while (
+                    end < shown.Length
+                    && shown[end] is { Kind: StepKind.Access } next
+                    && next.Thread == step.Thread
+                    && (next.Site.IsInLibrary || sandbox.Find(next.Site)?.Place == site!.Place)
+                )
+                {
+                    end++;
+                }
+
+                var own = shown[at..end].Where(static one => !one.Site.IsInLibrary).ToArray();
+                var actions =
+                    own.Length == 0
+                        ? "continues"
+                        : string.Join(", ", own.Take(ActionsMax).Select(ActionOf)) + (own.Length > ActionsMax ? ", ..." : "");
+                rows.Add(new(NameOf(step), site!.Place, actions, SourceOf(site)));
+            }
+            else
+            {
+                rows.Add(RowOf(step, site));
+            }
+        }
+
+        return new(rows, IsComplete: steps.Length < Limits.TraceStepsMax);
+    }
+
+    public string Describe(CollectionRaceException race) =>
+        race.Message
+        + string.Concat(
+            race.Users.Select(user => $"\n  {user.Thread.Name}: {sandbox.Find(user.Site)!.Action} at {sandbox.Find(user.Site)!.Place}")
+        );
+
+    public string Describe(Hang hang)
+    {
+        var text = new StringBuilder(hang.Headline);
+        foreach (var (thread, state) in hang.Threads)
+        {
+            var frames = (thread.Stack?.GetFrames() ?? [])
+                .Where(frame =>
+                    frame.GetMethod() is { } method
+                    && sandbox.Contains(method.Module.Assembly)
+                    && !method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)
+                )
+                .Select(SiteOf);
+
+            // A suspended method is on no stack, but its await is among the last steps that were made for the thread.
+            var awaits = steps
+                .Reverse()
+                .Where(step => step.Origin == thread)
+                .TakeWhile(static step => step.Kind != StepKind.Invoke)
+                .Where(step => step.Kind == StepKind.Access && thread.Resource is Task)
+                .Select(step => sandbox.Find(step.Site))
+                .OfType<Site>()
+                .Where(static site => site.IsAwait)
+                .DistinctBy(static site => site.Method)
+                .Reverse();
+            var call = Array.FindLast(steps, step => step.Thread == thread && step.Kind is StepKind.Invoke or StepKind.Return)
+                is { Kind: StepKind.Invoke, Number: { } at }
+                ? $" in '{ValueText.Of(history[at].Input)}'"
+                : "";
+            var stack = string.Concat(
+                awaits
+                    .Concat(frames)
+                    .Select(static site =>
+                        $"\n    {(site.IsAwait ? "await in" : "at")} {site.Method}{(site.File is null ? "" : $", {site.Place}")}"
+                    )
+            );
+            if (call.Length + stack.Length > 0)
+            {
+                text.Append(CultureInfo.InvariantCulture, $"\n  {thread.Name}{call} {state}{stack}");
+            }
+        }
+
+        return text.ToString();
+    }
+
+    private static Site SiteOf(StackFrame frame) =>
+        new(
+            "",
+            Site.MethodName(frame.GetMethod()!.DeclaringType?.ToString() ?? "", frame.GetMethod()!.Name),
+            frame.GetFileName(),
+            frame.GetFileLineNumber()
+        );
+
+    private static string NameOf(Step step) =>
+        step.Thread.IsPooled && step.Origin is { } origin ? $"{step.Thread.Name} of {origin.Name}" : step.Thread.Name;
+
+    private bool IsAlone(Operation<TInput, TOutput> call) =>
+        history.Count(other => other.Invoked <= call.Returned && call.Invoked <= other.Returned) == 1;
+
+    private Interleaving.Row RowOf(Step step, Site? site) =>
+        step.Kind switch
+        {
+            StepKind.Invoke => new(NameOf(step), "", $"calls {ValueText.Of(history[step.Number!.Value].Input)}", ""),
+            StepKind.Return => new(NameOf(step), "", $"returns: {history[step.Number!.Value]}", ""),
+            StepKind.Time => new(NameOf(step), "", $"{ValueText.Of(TimeSpan.FromTicks(step.Number!.Value).TotalMilliseconds)} ms pass", ""),
+            StepKind.Wait => new(NameOf(step), site?.Place ?? "", "waits", ""),
+            _ => new(NameOf(step), site!.Place, $"is preempted before: {site.Action}", SourceOf(site)),
+        };
+
+    private string ActionOf(Step step)
+    {
+        var site = sandbox.Find(step.Site)!;
+        return step switch
+        {
+            { Number: { } number } => $"{site.Action} = {ValueText.Of(site.IsFlag ? number != 0 : number)}",
+            { HasReference: false } => site.Action,
+            { Reference: null or string or int or long or bool } => $"{site.Action} = {ValueText.Of(step.Reference)}",
+            { Reference: var one } =>
+                $"{site.Action} = {Site.Plain(one.GetType().Name)}#{(_objects.TryAdd(one, _objects.Count + 1) ? _objects.Count : _objects[one])}",
+        };
+    }
+
+    private string SourceOf(Site site)
+    {
+        try
+        {
+            var lines = site.File is null
+                ? []
+                : _sources.GetValueOrDefault(site.File)
+                    ?? (_sources[site.File] = File.Exists(site.File) ? File.ReadAllLines(site.File) : []);
+            return ValueText.Printable(lines.ElementAtOrDefault(site.Line - 1)?.Trim() ?? "");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,29 @@
+namespace Wetware.Linearizability;
+
+/// <summary>What a passing test has covered.</summary>
+/// <param name="Seed">Its seed.</param>
+/// <param name="Runs">The runs of all its programs.</param>
+/// <param name="OverlappingRuns">Those in which calls overlapped.</param>
+/// <param name="Calls">The calls of all runs. One that was left waiting, as the model allows, has an unknown outcome.</param>
+public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, CallCounts Calls)
+{
+    /// <inheritdoc/>
+    public override string ToString() => $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}";
+
+    internal FuzzSummary Plus(CallCounts run) => new(Seed, Runs + 1, OverlappingRuns + Math.Sign(run.Overlapping), Calls.Plus(run));
+
+    /// <exception cref="LinearizabilityException">The test has checked nothing.</exception>
+    internal FuzzSummary RequireCoverage(long overlappingRunsMin, string remedy)
+    {
+        if (Calls.Known > 0 && OverlappingRuns >= overlappingRunsMin)
+        {
+            return this;
+        }
+
+        var problem =
+            Calls.Known == 0
+                ? "no call had a known outcome, so nothing was checked"
+                : $"calls {(OverlappingRuns == 0 ? "never" : "hardly ever")} overlapped, so no race was checked; {remedy}";
+        throw new LinearizabilityException($"{problem}\n{this}") { Seed = Seed };
+    }
+}

@@ -1,0 +1,50 @@
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability.Fuzzing;
+
+/// <summary>Judges the histories of a test's runs. In them, a call in progress returns at <see cref="long.MaxValue"/>.</summary>
+internal sealed class Judge<TState, TInput, TOutput>(
+    Model<TState, TInput, TOutput> model,
+    CheckOptions options,
+    CancellationToken cancellationToken
+)
+{
+    private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model);
+
+    /// <summary>In this model, a waiting call fits exactly the states in which it may block, and has no effect.</summary>
+    private readonly PartitionChecker<TState, (TInput Input, bool IsWaiting), TOutput> _waits = new(
+        new(model.Initial)
+        {
+            Outcomes = (state, call) =>
+                !call.IsWaiting ? model.OutcomesOf(state, call.Input)
+                : model.Blocks(state, call.Input) ? [(state, default!)]
+                : [],
+            OutputMatches = (call, expected, recorded) => call.IsWaiting || model.Matches(call.Input, expected, recorded),
+            PartitionKey = call => model.PartitionKey?.Invoke(call.Input),
+            StateComparer = model.StateComparer,
+            IsBuiltIn = model.IsBuiltIn,
+        }
+    );
+
+    /// <summary>The result unless the history passes. One run may lack a known outcome, as long as the test has one.</summary>
+    public CheckResult? FindWrong(Operation<TInput, TOutput>[] history) =>
+        Array.Exists(history, static one => one.IsKnown)
+        && Checker.Check(_checker, history, default, options, options.Start(cancellationToken))
+            is { Verdict: not Verdict.Linearizable } result
+            ? result
+            : null;
+
+    /// <summary>Whether calls are in progress, and some valid order of the others ends in a state in which all of them may block.</summary>
+    public bool MayWait(Operation<TInput, TOutput>[] history)
+    {
+        const long Last = long.MaxValue / 2;
+        var calls = Array.ConvertAll(history, static one =>
+            one.Returned == long.MaxValue
+                ? new(one.Client, (one.Input, true), default, Last, Last)
+                : one.With((one.Input, false), one.Output)
+        );
+        return model is not { MayBlock: null, Outcomes: null }
+            && Array.Exists(calls, static one => one.Invoked == Last)
+            && Checker.Check(_waits, calls, default, options, options.Start(cancellationToken)).Verdict == Verdict.Linearizable;
+    }
+}

@@ -1,0 +1,113 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Wetware.Core;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Fuzzing;
+
+/// <summary>Draws programs. The model says which of their first calls would block, and which make the object larger.</summary>
+internal sealed class ProgramSource<TState, TInput, TOutput>(
+    Model<TState, TInput, TOutput> model,
+    Gen<TInput> calls,
+    int clientsMax,
+    int callsMax
+)
+{
+    /// <summary>The calls among which one is chosen to fill the object.</summary>
+    private const int FillChoices = 6;
+
+    /// <summary>The first programs are small, so that a simple bug needs little shrinking.</summary>
+    private const int SmallPrograms = 40;
+
+    private readonly Dictionary<ValueTuple<object?>, TState> _states = new(new ValueComparer<ValueTuple<object?>>());
+    private readonly Fingerprints _prints = new();
+
+    /// <param name="random">Decides everything.</param>
+    /// <param name="progress">From 0 to 1. Values grow with it.</param>
+    public ConcurrentProgram<TInput> Draw(Prng random, double progress) =>
+        Unblocked(ConcurrentProgram<TInput>.Draw(calls, random, clientsMax, callsMax, progress));
+
+    /// <summary>Programs of many shapes: small and large, on a fresh and on a full object, and with few distinct calls, which collide more.</summary>
+    public ConcurrentProgram<TInput> DrawVaried(Prng random, int number, int fillCallsMax)
+    {
+        var isSmall = number < SmallPrograms;
+        var (isFilled, size) = (!isSmall && number % 4 == 0, Math.Pow(random.NextDouble(), 3));
+        var some = number % 4 == 1 ? Gen.Elements(calls.Sample(random.Between(2, 5), new Rnd(random.Next()), 10)) : calls;
+        var program = ConcurrentProgram<TInput>.Draw(
+            some,
+            random.Fork(),
+            clientsMax,
+            isSmall ? Math.Min(2, callsMax) : callsMax,
+            isFilled ? 1 : size
+        );
+        if (!isFilled)
+        {
+            return Unblocked(random.Chance(0.15) ? program with { Before = [] } : program);
+        }
+
+        // Capacities tend to be powers of two.
+        var exponent = random.NextDouble() * Math.Log2(fillCallsMax + 1);
+        var count = random.Chance(0.5) ? (int)Math.Pow(2, exponent) : (1 << (int)Math.Ceiling(exponent - 0.1)) - random.Between(0, 2);
+        var (first, choices) = (new List<TInput>(), random.Chance(0.8) ? FillChoices : 1);
+        _states.Clear();
+        for (var left = Math.Min(count, fillCallsMax); left > 0; left--)
+        {
+            var call = calls.Sample(choices, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax).MaxBy(Growth)!;
+            first.AddRange(Apply(call) ? [call] : []);
+        }
+
+        // What a resize has lost shows only when it is asked for, or when the object is emptied.
+        var (clients, last) = (program.Clients.SelectMany(static client => client).ToArray(), new List<TInput>(program.After));
+        Array.ForEach(clients, call => Apply(call));
+        for (var left = random.Chance(0.5) ? first.Count + clients.Length : 0; left > 0; left--)
+        {
+            var call = calls.Sample(FillChoices, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax).MinBy(Growth)!;
+            last.AddRange(Apply(call) ? [call] : []);
+        }
+
+        return new([.. first], program.Clients, [.. last, .. model.PartitionKey is null ? [] : clients.SelectMany(ReadOf)]);
+
+        IEnumerable<TInput> ReadOf(TInput call) =>
+            calls
+                .Sample(200, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax)
+                .Where(other => model.IsReadOnly?.Invoke(other) != false && _states.Comparer.Equals(KeyOf(other), KeyOf(call)))
+                .Take(1);
+    }
+
+    private ConcurrentProgram<TInput> Unblocked(ConcurrentProgram<TInput> program)
+    {
+        _states.Clear();
+        return model is { MayBlock: null, Outcomes: null } ? program : program with { Before = Array.FindAll(program.Before, Apply) };
+    }
+
+    private ValueTuple<object?> KeyOf(TInput call) => new(model.PartitionKey?.Invoke(call));
+
+    /// <summary>How much a call adds to the model's state. To leave the initial state counts as growth, for the keys of a map.</summary>
+    private int Growth(TInput call)
+    {
+        return Next(call) is [var next] ? Weight(next) - Weight(_states.GetValueOrDefault(KeyOf(call), model.Initial)) : 0;
+
+        int Weight(TState state) => _prints.Of(state).Size + (model.StateComparer.Equals(state, model.Initial) ? 0 : 1);
+    }
+
+    /// <returns>False if the call would block.</returns>
+    private bool Apply(TInput call)
+    {
+        if (Next(call) is not [var next])
+        {
+            return false;
+        }
+
+        _states[KeyOf(call)] = next;
+        return true;
+    }
+
+    /// <summary>A state after the call; none if it blocks.</summary>
+    private TState[] Next(TInput call)
+    {
+        var state = _states.GetValueOrDefault(KeyOf(call), model.Initial);
+        var before = _prints.Of(state);
+        TState[] next = model.Blocks(state, call) ? [] : [model.OutcomesOf(state, call).First().State];
+        return before == _prints.Of(state) ? next : throw Fingerprints.ChangedBy(call);
+    }
+}

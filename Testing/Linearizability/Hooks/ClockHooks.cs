@@ -1,0 +1,127 @@
+using System.Diagnostics;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Hooks;
+
+/// <summary>The clocks of the <see cref="VirtualHost"/>.</summary>
+internal static class ClockHooks
+{
+    private static readonly VirtualTime s_time = new();
+
+    [Replaces(typeof(TimeProvider))]
+    public static TimeProvider System() => s_time;
+
+    [Replaces(typeof(DateTime))]
+    public static DateTime UtcNow() => VirtualHost.Current?.ReadClock() ?? DateTime.UtcNow;
+
+    [Replaces(typeof(DateTime))]
+    public static DateTime Now() => UtcNow().ToLocalTime();
+
+    [Replaces(typeof(DateTime))]
+    public static DateTime Today() => Now().Date;
+
+    [Replaces(typeof(Environment))]
+    public static long TickCount64() => (long?)Uptime()?.TotalMilliseconds ?? Environment.TickCount64;
+
+    [Replaces(typeof(Environment))]
+    public static int TickCount() => (int)TickCount64();
+
+    [Replaces(typeof(Stopwatch))]
+    public static long GetTimestamp() =>
+        Uptime() is { } time ? (long)((Int128)time.Ticks * Stopwatch.Frequency / TimeSpan.TicksPerSecond) : Stopwatch.GetTimestamp();
+
+    [Replaces(typeof(Stopwatch))]
+    public static TimeSpan GetElapsedTime(long started) => Stopwatch.GetElapsedTime(started, GetTimestamp());
+
+    [Replaces(typeof(Stopwatch))]
+    public static Stopwatch NewStopwatch() => new VirtualStopwatch();
+
+    [Replaces(typeof(Stopwatch))]
+    public static Stopwatch StartNew()
+    {
+        var watch = NewStopwatch();
+        Start(watch);
+        return watch;
+    }
+
+    [Replaces]
+    public static void Start(Stopwatch watch)
+    {
+        (watch as VirtualStopwatch)?.Ticks -= watch.IsRunning ? 0 : GetTimestamp();
+        watch.Start();
+    }
+
+    [Replaces]
+    public static void Stop(Stopwatch watch)
+    {
+        (watch as VirtualStopwatch)?.Ticks = ElapsedTicks(watch);
+        watch.Stop();
+    }
+
+    [Replaces]
+    public static void Reset(Stopwatch watch)
+    {
+        (watch as VirtualStopwatch)?.Ticks = 0;
+        watch.Reset();
+    }
+
+    [Replaces]
+    public static void Restart(Stopwatch watch)
+    {
+        Reset(watch);
+        Start(watch);
+    }
+
+    [Replaces]
+    public static long ElapsedTicks(Stopwatch watch) =>
+        watch is VirtualStopwatch own ? own.Ticks + (watch.IsRunning ? GetTimestamp() : 0) : watch.ElapsedTicks;
+
+    [Replaces]
+    public static TimeSpan Elapsed(Stopwatch watch) => Stopwatch.GetElapsedTime(0, ElapsedTicks(watch));
+
+    [Replaces]
+    public static long ElapsedMilliseconds(Stopwatch watch) => (long)Elapsed(watch).TotalMilliseconds;
+
+    /// <summary>As if the computer had started a day before the run, so that a timestamp of zero is long ago.</summary>
+    private static TimeSpan? Uptime()
+    {
+        VirtualHost.Current?.ReadClock();
+        return VirtualHost.Current?.Elapsed + TimeSpan.FromDays(1);
+    }
+
+    /// <summary>The members of <see cref="DateTimeOffset"/>, whose names are taken above.</summary>
+    internal static class Offsets
+    {
+        [Replaces(typeof(DateTimeOffset))]
+        public static DateTimeOffset UtcNow() => new(ClockHooks.UtcNow());
+
+        [Replaces(typeof(DateTimeOffset))]
+        public static DateTimeOffset Now() => UtcNow().ToLocalTime();
+    }
+
+    private sealed class VirtualStopwatch : Stopwatch
+    {
+        /// <summary>The elapsed ticks. While it runs, less the current timestamp.</summary>
+        public long Ticks { get; set; }
+    }
+
+    private sealed class VirtualTime : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => Offsets.UtcNow();
+
+        public override long GetTimestamp() => ClockHooks.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (ControlledThread.Current?.Scheduler is not { } scheduler)
+            {
+                return base.CreateTimer(callback, state, dueTime, period);
+            }
+
+            var work = ThreadHooks.InContext(() => callback(state));
+            var timer = new VirtualTimer(scheduler, () => scheduler.Queue(work));
+            timer.Change(dueTime, period);
+            return timer;
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Hooks;
+
+/// <summary>Semaphores, events, and the locks whose state only an attempt reveals.</summary>
+internal static class SignalHooks
+{
+    [Replaces]
+    public static bool Wait(SemaphoreSlim semaphore, WaitLimit limit) =>
+        semaphore.Wait(0, limit.Token) || semaphore.Wait(limit.Await(semaphore, () => semaphore.CurrentCount > 0), limit.Token);
+
+    [Replaces]
+    public static Task<bool> WaitAsync(SemaphoreSlim semaphore, WaitLimit limit) =>
+        limit.Time > TimeSpan.Zero ? WaitTimedAsync(semaphore, limit) : semaphore.WaitAsync(limit.Time, limit.Token);
+
+    [Replaces]
+    public static bool Wait(ManualResetEventSlim signal, WaitLimit limit) =>
+        signal.Wait(0, limit.Token) || signal.Wait(limit.Await(signal, () => signal.IsSet), limit.Token);
+
+    [Replaces]
+    public static bool WaitOne(WaitHandle handle, int timeout, bool _) => WaitOne(handle, WaitLimit.Of(timeout));
+
+    [Replaces]
+    public static bool WaitOne(WaitHandle handle, TimeSpan timeout, bool _) => WaitOne(handle, WaitLimit.Of(timeout));
+
+    [Replaces]
+    public static bool WaitOne(WaitHandle handle, WaitLimit limit) =>
+        handle is Mutex ? Retry(handle, limit, handle.WaitOne) : WaitAny([handle], limit) == 0;
+
+    [Replaces(typeof(WaitHandle))]
+    public static int WaitAny(WaitHandle[] handles, WaitLimit limit) => Take(handles, limit, time => WaitHandle.WaitAny(handles, time));
+
+    [Replaces(typeof(WaitHandle))]
+    public static bool WaitAll(WaitHandle[] handles, WaitLimit limit) =>
+        Take(handles, limit, time => WaitHandle.WaitAll(handles, time) ? 0 : WaitHandle.WaitTimeout) == 0;
+
+    /// <summary>An event releases its waiters at once, even if it is reset before they run.</summary>
+    [Replaces]
+    public static bool Set(EventWaitHandle signal)
+    {
+        var isSet = signal.Set();
+        ControlledThread.Current?.Scheduler.Threads.ForEach(static thread => thread.Until?.Invoke());
+        return isSet;
+    }
+
+    [Replaces]
+    public static void ReleaseMutex(Mutex gate) => Release(gate, gate.ReleaseMutex);
+
+    [Replaces]
+    public static void EnterReadLock(ReaderWriterLockSlim gate) => TryEnterReadLock(gate, WaitLimit.Of());
+
+    [Replaces]
+    public static void EnterWriteLock(ReaderWriterLockSlim gate) => TryEnterWriteLock(gate, WaitLimit.Of());
+
+    [Replaces]
+    public static void EnterUpgradeableReadLock(ReaderWriterLockSlim gate) => TryEnterUpgradeableReadLock(gate, WaitLimit.Of());
+
+    [Replaces]
+    public static bool TryEnterReadLock(ReaderWriterLockSlim gate, WaitLimit limit) => Retry(gate, limit, gate.TryEnterReadLock);
+
+    [Replaces]
+    public static bool TryEnterWriteLock(ReaderWriterLockSlim gate, WaitLimit limit) => Retry(gate, limit, gate.TryEnterWriteLock);
+
+    [Replaces]
+    public static bool TryEnterUpgradeableReadLock(ReaderWriterLockSlim gate, WaitLimit limit) =>
+        Retry(gate, limit, gate.TryEnterUpgradeableReadLock);
+
+    [Replaces]
+    public static void ExitReadLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitReadLock);
+
+    [Replaces]
+    public static void ExitWriteLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitWriteLock);
+
+    [Replaces]
+    public static void ExitUpgradeableReadLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitUpgradeableReadLock);
+
+    [Replaces]
+    public static void Enter(ref SpinLock gate, ref bool isTaken)
+    {
+        for (gate.TryEnter(ref isTaken); !isTaken; gate.TryEnter(ref isTaken))
+        {
+            ThreadHooks.Yield();
+        }
+    }
+
+    [Replaces]
+    public static void TryEnter(ref SpinLock gate, int timeout, ref bool isTaken) =>
+        TryEnter(ref gate, TimeSpan.FromMilliseconds(timeout), ref isTaken);
+
+    [Replaces]
+    public static void TryEnter(ref SpinLock gate, TimeSpan timeout, ref bool isTaken)
+    {
+        var started = ClockHooks.GetTimestamp();
+        do
+        {
+            gate.TryEnter(ref isTaken);
+        } while (!isTaken && ThreadHooks.SpinWithin(started, timeout));
+    }
+
+    private static async Task<bool> WaitTimedAsync(SemaphoreSlim semaphore, WaitLimit limit)
+    {
+        using var expiry = new CancellationTokenSource(limit.Time, ClockHooks.System());
+        var link = limit.Token.Register(expiry.Cancel);
+        var wait = semaphore.WaitAsync(expiry.Token);
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        link.Unregister();
+        if (wait.IsCanceled)
+        {
+            limit.Token.ThrowIfCancellationRequested();
+        }
+
+        return !wait.IsCanceled;
+    }
+
+    /// <summary>Any thread can take a signal for the waiter, once.</summary>
+    private static int Take(WaitHandle[] handles, WaitLimit limit, Func<int, int> wait)
+    {
+        var taken = wait(0);
+        var time = limit.Await(handles[0], () =>
+            taken != WaitHandle.WaitTimeout
+            || (!Array.Exists(handles, static handle => handle.SafeWaitHandle.IsClosed) && (taken = wait(0)) != WaitHandle.WaitTimeout)
+        );
+        return taken == WaitHandle.WaitTimeout ? wait(time) : taken;
+    }
+
+    /// <summary>Only the waiter itself can take a lock, so it tries again after each release.</summary>
+    private static bool Retry(object gate, WaitLimit limit, Func<TimeSpan, bool> tryEnter)
+    {
+        if (ControlledThread.Current is not { } thread)
+        {
+            return tryEnter(limit.Time);
+        }
+
+        while (!tryEnter(TimeSpan.Zero))
+        {
+            var last = thread.Scheduler.Attached.GetValueOrDefault(gate);
+            if (!thread.Scheduler.Block(thread, gate, () => thread.Scheduler.Attached.GetValueOrDefault(gate) != last, limit.Time))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static void Release(object gate, Action exit)
+    {
+        exit();
+        ControlledThread.Current?.Scheduler.Attached[gate] = new();
+    }
+}

@@ -1,0 +1,127 @@
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Hooks;
+
+/// <summary>The ways to wait for a task. Awaits need no hook, because <see cref="PoolCapture"/> catches their continuations.</summary>
+internal static class TaskHooks
+{
+    [Replaces(typeof(Task))]
+    public static YieldAwaitable Yield() => default;
+
+    [Replaces(typeof(Task))]
+    public static Task Delay(WaitLimit limit) => Task.Delay(limit.Time, ClockHooks.System(), limit.Token);
+
+    [Replaces]
+    public static Task WaitAsync(Task task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.System(), limit.Token);
+
+    [Replaces]
+    public static Task<T> WaitAsync<T>(Task<T> task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.System(), limit.Token);
+
+    [Replaces]
+    public static bool Wait(Task task, WaitLimit limit) => Ends(task, limit, () => task.IsCompleted) && task.Wait(limit.Time, limit.Token);
+
+    [Replaces(typeof(Task))]
+    public static bool WaitAll(Task[] tasks, WaitLimit limit) =>
+        Ends(tasks, limit, () => Array.TrueForAll(tasks, static task => task.IsCompleted))
+        && Task.WaitAll(tasks, (int)limit.Time.TotalMilliseconds, limit.Token);
+
+    [Replaces(typeof(Task))]
+    public static void WaitAll(ReadOnlySpan<Task> tasks) => WaitAll(tasks.ToArray(), WaitLimit.Of());
+
+    [Replaces(typeof(Task))]
+    public static bool WaitAll(IEnumerable<Task> tasks, WaitLimit limit) => WaitAll([.. tasks], limit);
+
+    [Replaces(typeof(Task))]
+    public static int WaitAny(Task[] tasks, WaitLimit limit) =>
+        Ends(tasks, limit, () => tasks.Length == 0 || Array.Exists(tasks, static task => task.IsCompleted))
+            ? Task.WaitAny(tasks, (int)limit.Time.TotalMilliseconds, limit.Token)
+            : -1;
+
+    [Replaces]
+    public static T Result<T>(Task<T> task) => Ended(task).Result;
+
+    [Replaces]
+    public static T Result<T>(ref ValueTask<T> task) => task.IsCompleted ? task.Result : Ended(task.AsTask()).GetAwaiter().GetResult();
+
+    [Replaces]
+    public static void GetResult(ref TaskAwaiter awaiter) => Polled(awaiter, static one => one.IsCompleted).GetResult();
+
+    [Replaces]
+    public static T GetResult<T>(ref TaskAwaiter<T> awaiter) => Polled(awaiter, static one => one.IsCompleted).GetResult();
+
+    // With ForceYielding, these two never say that they are completed. Their first field is their task, as the runtime itself assumes.
+    [Replaces]
+    public static void GetResult(ref ConfiguredTaskAwaitable.ConfiguredTaskAwaiter awaiter) =>
+        Polled(awaiter, HasCompletedTask).GetResult();
+
+    [Replaces]
+    public static T GetResult<T>(ref ConfiguredTaskAwaitable<T>.ConfiguredTaskAwaiter awaiter) =>
+        Polled(awaiter, HasCompletedTask).GetResult();
+
+    [Replaces]
+    public static void GetResult(ref ValueTaskAwaiter awaiter) => (awaiter.IsCompleted ? awaiter : Notified(awaiter)).GetResult();
+
+    [Replaces]
+    public static T GetResult<T>(ref ValueTaskAwaiter<T> awaiter) => (awaiter.IsCompleted ? awaiter : Notified(awaiter)).GetResult();
+
+    [Replaces]
+    public static void GetResult(ref ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter awaiter) =>
+        (awaiter.IsCompleted ? awaiter : Notified(awaiter)).GetResult();
+
+    [Replaces]
+    public static T GetResult<T>(ref ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter awaiter) =>
+        (awaiter.IsCompleted ? awaiter : Notified(awaiter)).GetResult();
+
+    /// <summary>The exception of an <c>async void</c> method would end the process.</summary>
+    [Replaces]
+    public static void SetException(ref AsyncVoidMethodBuilder builder, Exception failure)
+    {
+        if (ControlledThread.Current is { } thread)
+        {
+            thread.Scheduler.Fail(failure);
+        }
+        else
+        {
+            builder.SetException(failure);
+        }
+    }
+
+    /// <summary>Lets others run until the task has ended.</summary>
+    public static TTask Ended<TTask>(TTask task)
+        where TTask : Task => Polled(task, static one => one.IsCompleted);
+
+    /// <summary>A real wait, even of no time, would hand the thread's local queue to the pool.</summary>
+    private static bool Ends(object resource, WaitLimit limit, Func<bool> hasEnded)
+    {
+        if (limit.Await(resource, hasEnded) != 0 || hasEnded())
+        {
+            return true;
+        }
+
+        limit.Token.ThrowIfCancellationRequested();
+        return false;
+    }
+
+    private static bool HasCompletedTask<T>(T awaiter) => Unsafe.As<T, TaskAwaiter>(ref awaiter).IsCompleted;
+
+    private static T Polled<T>(T awaiter, Func<T, bool> isCompleted)
+    {
+        WaitLimit.Of().Await(Task.CompletedTask, () => isCompleted(awaiter));
+        return awaiter;
+    }
+
+    /// <summary>The source of a value task may be rewritten code, which the scheduler cannot poll.</summary>
+    private static T Notified<T>(T awaiter)
+        where T : ICriticalNotifyCompletion
+    {
+        if (ControlledThread.Current is not null)
+        {
+            var done = new TaskCompletionSource();
+            awaiter.UnsafeOnCompleted(done.SetResult);
+            _ = Ended(done.Task);
+        }
+
+        return awaiter;
+    }
+}

@@ -1,0 +1,190 @@
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Hooks;
+
+/// <summary>Threads, their ids, spinning and the thread pool.</summary>
+internal static class ThreadHooks
+{
+    /// <summary>The same on each computer, because the number of stripes in a table often follows from it.</summary>
+    private const int Processors = 4;
+
+    /// <summary>The spins after which <see cref="System.Threading.SpinWait"/> yields on a computer with several cores.</summary>
+    private const int SpinsBeforeYield = 10;
+
+    [Replaces(typeof(Environment))]
+    public static int ProcessorCount() => Processors;
+
+    [Replaces(typeof(Environment))]
+    public static int CurrentManagedThreadId() => (ControlledThread.Current?.Carrier!.Number + 1) ?? Environment.CurrentManagedThreadId;
+
+    [Replaces(typeof(Thread))]
+    public static int GetCurrentProcessorId() => CurrentManagedThreadId() % Processors;
+
+    [Replaces]
+    public static int ManagedThreadId(Thread thread) =>
+        thread == Thread.CurrentThread ? CurrentManagedThreadId() : (Started(thread)?.Carrier!.Number + 1) ?? thread.ManagedThreadId;
+
+    [Replaces(typeof(Thread))]
+    public static Thread CurrentThread() => (ControlledThread.Current is { } own ? Attached(own) as Thread : null) ?? Thread.CurrentThread;
+
+    [Replaces(typeof(Thread))]
+    public static Thread NewThread(ThreadStart body) => NewThread(body, 0);
+
+    [Replaces(typeof(Thread))]
+    public static Thread NewThread(ThreadStart body, int stackBytes) => NewThread(_ => body(), stackBytes);
+
+    [Replaces(typeof(Thread))]
+    public static Thread NewThread(ParameterizedThreadStart body) => NewThread(body, 0);
+
+    /// <summary>The object is never started. It stands for a controlled thread.</summary>
+    [Replaces(typeof(Thread))]
+    public static Thread NewThread(ParameterizedThreadStart body, int stackBytes)
+    {
+        var thread = new Thread(body, stackBytes);
+        ControlledThread.Current?.Scheduler.Attached[thread] = body;
+        return thread;
+    }
+
+    [Replaces]
+    public static void Start(Thread thread) => Start(thread, null);
+
+    [Replaces]
+    public static void UnsafeStart(Thread thread) => Start(thread, null);
+
+    [Replaces]
+    public static void UnsafeStart(Thread thread, object? state) => Start(thread, state);
+
+    [Replaces]
+    public static void Start(Thread thread, object? state)
+    {
+        switch (Attached(thread))
+        {
+            case ParameterizedThreadStart body:
+                var scheduler = ControlledThread.Current!.Scheduler;
+                var started = scheduler.Start(InContext(() => body(state)));
+                scheduler.Attached[thread] = started;
+                scheduler.Attached[started] = thread;
+                break;
+            case ControlledThread:
+                throw new ThreadStateException("the thread has been started already");
+            default:
+                thread.Start(state);
+                break;
+        }
+    }
+
+    [Replaces]
+    public static bool IsAlive(Thread thread) => !Started(thread)?.HasEnded ?? thread.IsAlive;
+
+    [Replaces]
+    public static bool Join(Thread thread, WaitLimit limit)
+    {
+        if (Started(thread) is not { } started)
+        {
+            return thread.Join(limit.Time);
+        }
+
+        limit.Await(thread, () => started.HasEnded);
+        return started.HasEnded;
+    }
+
+    [Replaces(typeof(Thread))]
+    public static void Sleep(WaitLimit limit)
+    {
+        if (limit.Time == TimeSpan.Zero)
+        {
+            Yield();
+        }
+        else if (limit.Await(null, static () => false) is not 0 and var time)
+        {
+            Thread.Sleep(time);
+        }
+    }
+
+    [Replaces(typeof(Thread))]
+    public static bool Yield()
+    {
+        if (ControlledThread.Current is not { } thread)
+        {
+            return Thread.Yield();
+        }
+
+        thread.Scheduler.Spin(thread, isCertain: true);
+        return true;
+    }
+
+    /// <summary>Only a delay. The loop around it lets others run.</summary>
+    [Replaces(typeof(Thread))]
+    public static void SpinWait(int iterations) => Thread.SpinWait(ControlledThread.Current is null ? iterations : 0);
+
+    [Replaces]
+    public static void SpinOnce(ref SpinWait spinner)
+    {
+        // Its only field is its count.
+        Unsafe.As<SpinWait, int>(ref spinner)++;
+        if (NextSpinWillYield(ref spinner))
+        {
+            Yield();
+        }
+    }
+
+    [Replaces]
+    public static void SpinOnce(ref SpinWait spinner, int _) => SpinOnce(ref spinner);
+
+    [Replaces]
+    public static bool NextSpinWillYield(ref SpinWait spinner) => spinner.Count >= SpinsBeforeYield;
+
+    [Replaces(typeof(SpinWait))]
+    public static bool SpinUntil(Func<bool> condition, WaitLimit limit)
+    {
+        for (var started = ClockHooks.GetTimestamp(); !condition(); )
+        {
+            if (!SpinWithin(started, limit.Time))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool QueueUserWorkItem(WaitCallback work) => QueueUserWorkItem(work, null);
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool QueueUserWorkItem(WaitCallback work, object? state) => QueueUserWorkItem(work.Invoke, state, preferLocal: false);
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool QueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal) =>
+        ThreadPool.QueueUserWorkItem(work, state, IsLocal(preferLocal));
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool UnsafeQueueUserWorkItem(WaitCallback work, object? state) =>
+        UnsafeQueueUserWorkItem(work.Invoke, state, preferLocal: false);
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool UnsafeQueueUserWorkItem<T>(Action<T> work, T state, bool preferLocal) =>
+        ThreadPool.UnsafeQueueUserWorkItem(work, state, IsLocal(preferLocal));
+
+    [Replaces(typeof(ThreadPool))]
+    public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool preferLocal) =>
+        ThreadPool.UnsafeQueueUserWorkItem(work, IsLocal(preferLocal));
+
+    /// <summary>Lets others run. Returns false if the time is over.</summary>
+    public static bool SpinWithin(long started, TimeSpan timeout)
+    {
+        Yield();
+        return timeout < TimeSpan.Zero || ClockHooks.GetElapsedTime(started) < timeout;
+    }
+
+    public static Action InContext(Action work) =>
+        ExecutionContext.Capture() is { } context ? () => ExecutionContext.Run(context, _ => work(), null) : work;
+
+    public static object? Attached(object key) => ControlledThread.Current?.Scheduler.Attached.GetValueOrDefault(key);
+
+    private static ControlledThread? Started(Thread thread) => Attached(thread) as ControlledThread;
+
+    /// <summary>See <see cref="PoolCapture"/>.</summary>
+    private static bool IsLocal(bool preferLocal) => preferLocal || ControlledThread.Current is not null;
+}

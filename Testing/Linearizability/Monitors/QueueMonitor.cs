@@ -1,0 +1,293 @@
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability.Monitors;
+
+/// <summary>
+/// Decides in O(n log n) whether a history of a FIFO queue with distinct values is linearizable. For complete histories, it uses the
+/// criterion of Henzinger, Sezgin and Vafeiadis (Aspect-Oriented Linearizability Proofs, CONCUR 2013): each dequeued value was enqueued, no
+/// value is dequeued twice, no two values are dequeued against the certain order of their enqueues, and no dequeue returns empty while the
+/// queue certainly contained a value at every moment. Open enqueues of values that were never dequeued are ignored. Open dequeues, the
+/// earliest first, take the values that were never dequeued, the earliest return first. No other matching is better, because swapping two
+/// pairs never helps.
+/// </summary>
+/// <param name="isOrdered">False for a queue that delivers in any order, to which the other conditions apply.</param>
+internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, object?>
+    where T : notnull
+{
+    private readonly Dictionary<object, int> _ids = new(new Structure());
+
+    // Whole numbers have a table of their own, which boxes nothing.
+    private readonly Dictionary<long, int> _numberIds = [];
+    private readonly List<Span> _spans = [];
+    private readonly List<(long Invoked, long Returned, int At)> _empties = [];
+    private readonly List<(long Invoked, int At)> _openDequeues = [];
+
+    /// <summary>Returns null if a value is enqueued twice.</summary>
+    public Verdict? Check(Operation<QueueCall<T>, object?>[] history, List<int> order, Budget budget)
+    {
+        budget.Require((long)history.Length * Limits.OperationBytes);
+        _ids.Clear();
+        _ids.TrimExcess(Math.Max(64, 2 * history.Length));
+        _numberIds.Clear();
+        _numberIds.TrimExcess(Math.Max(64, 2 * history.Length));
+        _spans.Clear();
+        _empties.Clear();
+        _openDequeues.Clear();
+        foreach (var (at, operation) in history.Index())
+        {
+            budget.Poll(at);
+            if (operation.Input.Verb != Verb.Dequeue)
+            {
+                if (operation.Input is not { Verb: Verb.Enqueue, Value: { } value } || !TryAdd(value))
+                {
+                    return null;
+                }
+
+                _spans.Add(new Span(operation.Invoked, operation.End, Schedule.Never, Schedule.Never, at, -1));
+            }
+        }
+
+        foreach (var (at, operation) in history.Index())
+        {
+            budget.Poll(at);
+            if (operation.Input.Verb == Verb.Dequeue && !Dequeue(operation, at))
+            {
+                return Verdict.NotLinearizable;
+            }
+        }
+
+        var spans = Tighten();
+        if ((isOrdered && !InOrder(spans)) || !EmptiesFit(spans))
+        {
+            return Verdict.NotLinearizable;
+        }
+
+        Arrange(spans, order);
+        return Verdict.Linearizable;
+    }
+
+    public bool? Replays(Operation<QueueCall<T>, object?>[] history, List<int> order)
+    {
+        // Without an order, the values that a known dequeue takes wait apart from those that are left for the unknown ones.
+        var (values, queue) = (new Structure(), new Queue<object?>());
+        var named = isOrdered
+            ? []
+            : history
+                .Where(static one => one is { IsKnown: true, Input.Verb: Verb.Dequeue })
+                .Select(static one => one.Output)
+                .ToHashSet(values);
+        var apart = new HashSet<object?>(values);
+        return order.TrueForAll(at =>
+            history[at] switch
+            {
+                { Input.Verb: Verb.Enqueue } one => Put(one.Input.Value),
+                { IsKnown: false } => queue.TryDequeue(out _),
+                { Output: null } => queue.Count + apart.Count == 0,
+                var one => apart.Remove(one.Output) || (queue.TryDequeue(out var first) && values.AreEqual(first, one.Output)),
+            }
+        );
+
+        bool Put(object? value)
+        {
+            if (named.Contains(value))
+            {
+                return apart.Add(value);
+            }
+
+            queue.Enqueue(value);
+            return true;
+        }
+    }
+
+    /// <summary>
+    /// Removes whole values and empty dequeues. That never turns a linearizable history into another, so the rest proves the failure.
+    /// </summary>
+    public int[]? Minimize(Operation<QueueCall<T>, object?>[] history, Budget budget)
+    {
+        if (!Fails(history))
+        {
+            return null;
+        }
+
+        var isOpen = Enumerable.Range(0, history.Length).ToLookup(at => history[at] is { IsKnown: false, Input.Verb: Verb.Dequeue });
+        var open = isOpen[true].OrderBy(at => history[at].Invoked).ToArray();
+        var units = isOpen[false]
+            .GroupBy(
+                at => history[at].Input.Verb == Verb.Enqueue ? history[at].Input.Value : history[at].Output ?? new object(),
+                _ids.Comparer!
+            )
+            .Select(static unit => unit.ToArray())
+            .ToArray();
+        return All(DeltaDebugging.Minimize(units, some => Fails([.. All(some).Select(at => history[at])]), budget));
+
+        bool Fails(Operation<QueueCall<T>, object?>[] part) => Check(part, [], Budget.Unlimited) == Verdict.NotLinearizable;
+
+        // Each value that stays in the queue can use one open dequeue, and the earliest are the best.
+        int[] All(int[][] some) =>
+            [
+                .. some.SelectMany(static unit => unit),
+                .. open.Take(some.Count(unit => unit is [var only] && history[only].Input.Verb == Verb.Enqueue)),
+            ];
+    }
+
+    private bool TryAdd(T value) =>
+        Structure.AsWhole(value) is { } number ? _numberIds.TryAdd(number, _spans.Count) : _ids.TryAdd(value, _spans.Count);
+
+    private bool Dequeue(in Operation<QueueCall<T>, object?> operation, int at)
+    {
+        if (!operation.IsKnown)
+        {
+            _openDequeues.Add((operation.Invoked, at));
+            return true;
+        }
+
+        if (operation.Output is null)
+        {
+            _empties.Add((operation.Invoked, operation.End, at));
+            return true;
+        }
+
+        var isEnqueued = Structure.AsWhole(operation.Output) is { } number
+            ? _numberIds.TryGetValue(number, out var id)
+            : _ids.TryGetValue(operation.Output, out id);
+        if (!isEnqueued || _spans[id].Out != Schedule.Never || operation.End < _spans[id].In)
+        {
+            return false;
+        }
+
+        _spans[id] = _spans[id] with { Out = operation.Invoked, OutEnd = operation.End, Dequeue = at };
+        return true;
+    }
+
+    // A value is enqueued before it is dequeued, whatever the returns say. Then the open dequeues take the remaining values.
+    private Span[] Tighten()
+    {
+        var kept = new List<Span>(_spans.Count);
+        var unseen = new List<Span>();
+        foreach (var span in _spans)
+        {
+            if (span.Out != Schedule.Never)
+            {
+                kept.Add(span with { InEnd = Math.Min(span.InEnd, span.OutEnd), Out = Math.Max(span.Out, span.In) });
+            }
+            else if (span.InEnd != Schedule.Never)
+            {
+                unseen.Add(span);
+            }
+        }
+
+        unseen.Sort((left, right) => left.InEnd.CompareTo(right.InEnd));
+        _openDequeues.Sort();
+        for (var i = 0; i < unseen.Count; i++)
+        {
+            var span = unseen[i];
+            kept.Add(
+                i < _openDequeues.Count
+                    ? span with
+                    {
+                        Out = Math.Max(span.In, _openDequeues[i].Invoked),
+                        Dequeue = _openDequeues[i].At,
+                    }
+                    : span
+            );
+        }
+
+        var spans = kept.ToArray();
+        Array.Sort(Array.ConvertAll(spans, span => span.InEnd), spans);
+        return spans;
+    }
+
+    // Of the values that were certainly enqueued before y, none may be dequeued certainly after y.
+    private static bool InOrder(Span[] byInEnd)
+    {
+        var (ins, outEnds) = (Array.ConvertAll(byInEnd, static span => span.In), Array.ConvertAll(byInEnd, static span => span.OutEnd));
+        Array.Sort(ins, outEnds);
+        var (next, latestOut) = (0, long.MinValue);
+        for (var i = 0; i < ins.Length; i++)
+        {
+            for (; next < byInEnd.Length && byInEnd[next].InEnd < ins[i]; next++)
+            {
+                latestOut = Math.Max(latestOut, byInEnd[next].Out);
+            }
+
+            if (outEnds[i] < latestOut)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // The merged intervals in which the queue certainly contains a value. An empty dequeue must not lie completely in one of them.
+    private bool EmptiesFit(Span[] byInEnd)
+    {
+        _empties.Sort();
+        var (next, end) = (0, long.MinValue);
+        for (var i = 0; i < _empties.Count; i++)
+        {
+            var (invoked, returned, at) = _empties[i];
+            for (; next < byInEnd.Length && byInEnd[next].InEnd < Math.Max(invoked, end); next++)
+            {
+                end = Math.Max(end, byInEnd[next].Out);
+            }
+
+            if (end > invoked && end > returned)
+            {
+                return false;
+            }
+
+            // From here on, it starts at the first moment at which the queue can be empty.
+            _empties[i] = (Math.Max(invoked, end), returned, at);
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Gives each call its earliest moment. Of the values that may be enqueued next, the one that can leave first goes first, and a value
+    /// that cannot leave before an empty dequeue enters after it.
+    /// </summary>
+    private void Arrange(Span[] byInEnd, List<int> order)
+    {
+        var moments = new List<(long Time, int At)>((2 * byInEnd.Length) + _empties.Count);
+        var byIn = Enumerable.Range(0, byInEnd.Length).ToArray();
+        Array.Sort(Array.ConvertAll(byInEnd, static span => span.In), byIn);
+        var (ready, isPlaced) = (new PriorityQueue<int, long>(), new bool[byInEnd.Length]);
+        var (arrived, empties, entered, left) = (0, 0, long.MinValue, long.MinValue);
+        for (var due = 0; due < byInEnd.Length; due++)
+        {
+            for (; arrived < byIn.Length && (!isOrdered || byInEnd[byIn[arrived]].In <= byInEnd[due].InEnd); arrived++)
+            {
+                ready.Enqueue(byIn[arrived], byInEnd[byIn[arrived]].Out);
+            }
+
+            while (!isPlaced[due])
+            {
+                var next = ready.Dequeue();
+                var span = byInEnd[next];
+                isPlaced[next] = true;
+                PlaceEmptiesBefore(span.Out);
+                moments.Add((Math.Max(entered, span.In), span.Enqueue));
+                entered = isOrdered ? moments[^1].Time : entered;
+                left = Math.Max(left, Math.Max(entered, span.Out));
+                moments.Add((left, span.Dequeue));
+            }
+        }
+
+        PlaceEmptiesBefore(Schedule.Never);
+        order.AddRange(moments.OrderBy(static moment => moment.Time).Select(static moment => moment.At).Where(static at => at >= 0));
+
+        void PlaceEmptiesBefore(long time)
+        {
+            for (; empties < _empties.Count && _empties[empties].Invoked < time; empties++)
+            {
+                moments.Add((_empties[empties].Invoked, _empties[empties].At));
+                entered = Math.Max(entered, _empties[empties].Invoked);
+            }
+        }
+    }
+
+    /// <summary>The invocation, the return and the position of a value's enqueue and dequeue.</summary>
+    private readonly record struct Span(long In, long InEnd, long Out, long OutEnd, int Enqueue, int Dequeue);
+}

@@ -1,0 +1,122 @@
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability.Monitors;
+
+/// <summary>
+/// Decides in O(n log n) the reads and writes of a register in which no value is written twice. A write and its reads are adjacent in each
+/// valid order. They cover at least the zone from their first return to their last invocation, so sorting the zones gives a valid order if
+/// there is one (Gibbons and Korach, Testing Shared Memories, 1997).
+/// </summary>
+/// <param name="initial">The first value.</param>
+/// <param name="view">The parts of a call.</param>
+internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, RegisterCall<object>> view) : IMonitor<TInput, object?>
+{
+    private readonly Interner<object?> _values = new(new Structure());
+
+    public Verdict? Check(Operation<TInput, object?>[] history, List<int> order, Budget budget)
+    {
+        budget.Require((long)history.Length * Limits.OperationBytes);
+        _values.Clear();
+        _values.Id(initial);
+        List<Zone> zones = [new(long.MinValue, long.MinValue)];
+        var (places, reads) = (new List<(int Zone, long Rank, int At)>(history.Length), new List<int>());
+        for (var at = 0; at < history.Length; at++)
+        {
+            budget.Poll(at);
+            var call = view(history[at].Input);
+            if (call.Verb == Verb.Read)
+            {
+                reads.Add(at);
+                continue;
+            }
+
+            if (call.Verb != Verb.Write || !IsHashable(call.Value) || _values.Id(call.Value) != zones.Count)
+            {
+                return null;
+            }
+
+            places.Add((zones.Count, long.MinValue, at));
+            zones.Add(new(history[at].End, history[at].Invoked));
+        }
+
+        foreach (var at in reads.Where(at => history[at].IsKnown))
+        {
+            budget.Poll(places.Count);
+            var id = _values.Id(history[at].Output);
+            if (id >= zones.Count)
+            {
+                return IsHashable(history[at].Output) && IsHashable(initial) ? Verdict.NotLinearizable : null;
+            }
+
+            places.Add((id, Math.Max(history[at].Invoked, long.MinValue + 1), at));
+            zones[id] = new(Math.Min(zones[id].FirstReturn, history[at].End), Math.Max(zones[id].LastInvocation, history[at].Invoked));
+        }
+
+        places.RemoveAll(place => zones[place.Zone].FirstReturn == Schedule.Never);
+        places.Sort((left, right) => left.Zone == right.Zone ? left.CompareTo(right) : Key(left.Zone).CompareTo(Key(right.Zone)));
+        order.AddRange(places.Select(static place => place.At));
+        return Witness.IsInTime(history, order) ? Verdict.Linearizable : Verdict.NotLinearizable;
+
+        (long, long, int) Key(int id) =>
+            (Math.Min(zones[id].FirstReturn, zones[id].LastInvocation), id == 0 ? long.MinValue : zones[id].LastInvocation, id);
+    }
+
+    public void Prune(Operation<TInput, object?>[] history, int[] calls, Budget budget)
+    {
+        var views = Array.ConvertAll(history, one => view(one.Input));
+        var all = Enumerable.Range(0, history.Length);
+        object?[] seen =
+        [
+            .. all.Where(at => views[at].Verb == Verb.Read && history[at].IsKnown).Select(at => history[at].Output),
+            .. views.Where(static call => call.Verb == Verb.CompareAndSwap).Select(static call => call.Expected),
+        ];
+        var hasAppends = Array.Exists(views, static call => call.Verb == Verb.Append);
+        var hasRemoves = all.Any(at => views[at].Verb == Verb.Remove && history[at] is { IsKnown: true, Output: not null });
+        if (hasRemoves || !Array.TrueForAll(seen, IsHashable))
+        {
+            return;
+        }
+
+        // A refused swap observes that the value is another one, but not which.
+        var hasRefusals = all.Any(at => views[at].Verb == Verb.CompareAndSwap && history[at] is { IsKnown: true, Output: not true });
+        var observed = new HashSet<object?>(new Structure());
+        foreach (var (number, value) in seen.Index())
+        {
+            budget.Poll(number);
+            observed.Add(value);
+        }
+
+        int? anyWrite = null;
+        foreach (
+            var at in all.Where(at =>
+                !history[at].IsKnown
+                && views[at].Verb is Verb.Write or Verb.Append or Verb.CompareAndSwap
+                && !MayBeObserved(views[at].Value)
+            )
+        )
+        {
+            if (!hasRefusals)
+            {
+                calls[at] = Schedule.Pruned;
+            }
+            else if (views[at].Verb == Verb.Write)
+            {
+                calls[at] = anyWrite ??= calls[at];
+            }
+        }
+
+        bool MayBeObserved(object? value)
+        {
+            budget.Require();
+            return hasAppends
+                ? value is not string part || observed.Any(whole => whole is string text && text.Contains(part, StringComparison.Ordinal))
+                : !IsHashable(value) || observed.Contains(value);
+        }
+    }
+
+    /// <summary>A set equals a list of its items, but has another hash, so a table would miss it.</summary>
+    private static bool IsHashable(object? value) =>
+        value is (not System.Collections.IEnumerable) or string or Array or System.Collections.IList or System.Collections.IDictionary;
+
+    private readonly record struct Zone(long FirstReturn, long LastInvocation);
+}

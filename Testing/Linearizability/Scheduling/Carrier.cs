@@ -1,0 +1,56 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>A real thread that runs controlled threads, one after another.</summary>
+internal sealed class Carrier
+{
+    private readonly object _gate = new();
+    private bool _mayRun;
+
+    public Carrier(int number) => Number = number;
+
+    public int Number { get; }
+
+    public ControlledThread? Assigned { get; set; }
+
+    public PoolCapture? Pool { get; private set; }
+
+    /// <summary>Starts the thread. It ends when it is woken without an assignment.</summary>
+    public Carrier Start(Action<ControlledThread> run)
+    {
+        new Thread(Serve) { IsBackground = true, Name = $"controlled thread {Number}" }.UnsafeStart();
+        return this;
+
+        void Serve()
+        {
+            Pool = PoolCapture.TryInstall();
+            var empty = ExecutionContext.Capture()!;
+            while (Park(Timeout.InfiniteTimeSpan) && Assigned is { } thread)
+            {
+                ExecutionContext.Run(empty, _ => run(thread), null);
+            }
+        }
+    }
+
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            _mayRun = true;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    /// <summary>Waits for <see cref="Wake"/> without spinning: the thread that runs next may need this core.</summary>
+    public bool Park(TimeSpan timeout)
+    {
+        lock (_gate)
+        {
+            if (!_mayRun)
+            {
+                Monitor.Wait(_gate, timeout);
+            }
+
+            return Interlocked.Exchange(ref _mayRun, false);
+        }
+    }
+}

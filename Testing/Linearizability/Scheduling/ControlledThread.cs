@@ -1,0 +1,59 @@
+using System.Diagnostics;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>A thread or a work item of one run. It runs only when its <see cref="Scheduling.Scheduler"/> says so.</summary>
+internal sealed class ControlledThread(Scheduler scheduler, int id, string name, Action body)
+{
+    /// <summary>Null on all other threads, where rewritten code does what it did before.</summary>
+    [field: ThreadStatic]
+    public static ControlledThread? Current { get; set; }
+
+    public Scheduler Scheduler => scheduler;
+
+    public int Id => id;
+
+    public string Name => name;
+
+    public Action Body => body;
+
+    /// <summary>Whether it is a work item, which takes any free carrier.</summary>
+    public bool IsPooled { get; init; }
+
+    public Carrier? Carrier { get; set; }
+
+    public bool HasStarted { get; set; }
+
+    public bool HasEnded { get; set; }
+
+    /// <summary>The thread whose execution context it runs in.</summary>
+    public ControlledThread? Origin { get; set; }
+
+    /// <summary>See <see cref="Switch"/>.</summary>
+    public int Activity { get; set; } = -id - 2;
+
+    public int Steps { get; set; }
+
+    /// <summary>Its last site, or the one before which it is stopped.</summary>
+    public SiteId Site { get; set; }
+
+    /// <summary>What it waits for; null if it can run. Any thread may ask, so it must not call rewritten code.</summary>
+    public Func<bool>? Until { get; set; }
+
+    /// <summary>The lock, task or other object that it waits for.</summary>
+    public object? Resource { get; set; }
+
+    /// <summary>How often others ran although it could have.</summary>
+    public int PassedOver { get; set; }
+
+    /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>
+    public int AtomicDepth { get; set; }
+
+    public List<object> Locks { get; } = [];
+
+    /// <summary>The collection that it is about to use, if that is not thread-safe.</summary>
+    public object? Collection { get; set; }
+
+    /// <summary>Where it was when its run was aborted.</summary>
+    public StackTrace? Stack { get; set; }
+}

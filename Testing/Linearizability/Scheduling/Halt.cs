@@ -1,0 +1,14 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>Why a <see cref="Scheduler"/> has returned to its caller.</summary>
+internal enum Halt
+{
+    /// <summary>No thread can run, and no timer can change that.</summary>
+    Idle,
+
+    /// <summary>Threads have used all their steps without starting another activity.</summary>
+    Stalled,
+
+    /// <summary>A thread waits in code that the scheduler does not control. The scheduler is of no further use.</summary>
+    Stuck,
+}

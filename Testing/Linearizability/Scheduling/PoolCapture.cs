@@ -1,0 +1,45 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>
+/// Catches the tasks and continuations that one thread gives to the thread pool. The runtime puts them into the thread's local queue if it
+/// has one, so the thread gets a queue that the pool does not know, and cannot steal from. No other thread is affected.
+/// </summary>
+internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread> runTask)
+{
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+
+    /// <summary>Null if this runtime lacks one of the private names. Then such work escapes, which the scheduler reports.</summary>
+    [SuppressMessage("Usage", "CA1816", Justification = "The finalizer would unregister a queue that was never registered.")]
+    public static PoolCapture? TryInstall()
+    {
+        var type = typeof(ThreadPool).Assembly.GetType("System.Threading.ThreadPoolWorkQueueThreadLocals");
+        if (
+            type?.GetField("threadLocals", Any) is not { } current
+            || type.GetField("workStealingQueue", Any) is not { } local
+            || local.FieldType.GetMethod("LocalPop", Any) is not { } pop
+            || typeof(Task).GetMethod("ExecuteFromThreadPool", Any, [typeof(Thread)]) is not { } run
+            || typeof(ThreadPool).GetField("s_workQueue", Any)?.GetValue(null) is not { } pool
+        )
+        {
+            return null;
+        }
+
+        var (locals, queue) = (RuntimeHelpers.GetUninitializedObject(type), Activator.CreateInstance(local.FieldType, nonPublic: true));
+        GC.SuppressFinalize(locals);
+        local.SetValue(locals, queue);
+        type.GetField("workQueue", Any)?.SetValue(locals, pool);
+        type.GetField("assignedGlobalWorkItemQueue", Any)?.SetValue(locals, pool.GetType().GetField("workItems", Any)?.GetValue(pool));
+        current.SetValue(null, locals);
+        return new(pop.CreateDelegate<Func<object?>>(queue), run.CreateDelegate<Action<Task, Thread>>());
+    }
+
+    /// <summary>The latest item; null for none. Only the owning thread may call this.</summary>
+    public Action? Take() => pop() is { } item ? Runner(item) : null;
+
+    private Action Runner(object item) =>
+        item is Task task ? () => runTask(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute;
+}

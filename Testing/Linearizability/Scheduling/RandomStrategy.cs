@@ -1,0 +1,114 @@
+using System.Runtime.InteropServices;
+using Wetware.Core;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>
+/// Draws the schedules of one program. Most stop a thread at one to three random steps, and hold it back while others can run, because most
+/// races need no more (Burckhardt and others, PCT, ASPLOS 2010). The rest are random walks. So that loops and libraries do not get most of
+/// the switches, a schedule may consider only the first visits of a site, only the user's own code, or only synchronization.
+/// </summary>
+internal sealed class RandomStrategy(ulong seed) : IStrategy
+{
+    private const int OnlyOwn = 1;
+    private const int OnlyFresh = 2;
+    private const int OnlySynchronization = 4;
+    private const int LongRunSteps = 2_000;
+    private const int FreshVisitsMax = 2;
+
+    private readonly Dictionary<long, int> _visits = [];
+    private readonly List<ControlledThread> _held = [];
+    private readonly List<int> _stops = [];
+
+    /// <summary>The steps of this run that each combination of the filters lets through.</summary>
+    private readonly int[] _steps = new int[8];
+    private Prng _random = new(seed);
+
+    /// <summary>The visits of each site of synchronization, in this run and in the previous one.</summary>
+    private Dictionary<int, int> _sites = [];
+    private Dictionary<int, int> _previousSites = [];
+
+    /// <summary>Whether each such site is as likely to get a stop as any other, however rarely a long run visits it.</summary>
+    private bool _weighsSites;
+    private int _filter;
+    private ulong _walkOdds;
+
+    /// <summary>Draws the next schedule. The previous one gives the number of steps to expect.</summary>
+    public RandomStrategy Next()
+    {
+        _filter = (_random.Chance(0.5) ? OnlyOwn : 0) | (_random.Chance(0.75) ? OnlyFresh : 0);
+
+        // The longer a run is, the less likely a stop at any access is to matter.
+        _filter |=
+            _steps[_filter | OnlySynchronization] > 0 && _random.Chance(_steps[0] > LongRunSteps ? 0.75 : 0.25) ? OnlySynchronization : 0;
+        var steps = Math.Min(_steps[_filter], 8 * _steps[_filter | OnlyFresh]);
+        _walkOdds = steps == 0 || _random.Chance(0.25) ? (2UL << _random.Between(0, 3)) * (ulong)(1 + (steps / 200)) : 0;
+        _stops.Clear();
+        for (var left = _walkOdds > 0 ? 0 : _random.Between(1, 3); left > 0; left--)
+        {
+            _stops.Add(_random.Between(1, steps));
+        }
+
+        _weighsSites = _steps[0] > LongRunSteps && (_filter & OnlySynchronization) != 0 && _random.Chance(0.7);
+        (_sites, _previousSites) = (_previousSites, _sites);
+        _sites.Clear();
+        _visits.Clear();
+        _held.Clear();
+        Array.Clear(_steps);
+        return this;
+    }
+
+    public bool Preempts(ControlledThread thread)
+    {
+        var visits = ++CollectionsMarshal.GetValueRefOrAddDefault(_visits, ((long)thread.Activity << 40) + thread.Site.Value, out _);
+        var passes = (thread.Site.IsInLibrary ? 0 : OnlyOwn) | (visits <= FreshVisitsMax ? OnlyFresh : 0);
+        passes |= (thread.Site.Traits & SiteTraits.Plain) == 0 ? OnlySynchronization : 0;
+        for (var filter = 0; filter < _steps.Length; filter++)
+        {
+            _steps[filter] += (filter & ~passes) == 0 ? 1 : 0;
+        }
+
+        if ((passes & OnlySynchronization) != 0)
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(_sites, thread.Site.Value, out _)++;
+        }
+
+        if ((_filter & ~passes) != 0)
+        {
+            return false;
+        }
+
+        if (_walkOdds > 0)
+        {
+            return _random.Below(_walkOdds + (ulong)visits - 1) == 0;
+        }
+
+        var stops = _weighsSites
+            ? _random.Chance(2.0 * _stops.Count / _previousSites.Count / _previousSites.GetValueOrDefault(thread.Site.Value, 1))
+            : _stops.Contains(_steps[_filter]);
+        if (!stops)
+        {
+            return false;
+        }
+
+        // Half of the stops release the earlier ones, so that two threads can alternate before a third has run.
+        _held.RemoveAll(_ => _random.Chance(0.5));
+        _held.Add(thread);
+        return true;
+    }
+
+    public int Choose(ControlledThread previous, List<ControlledThread> candidates)
+    {
+        var first = (int)_random.Below((ulong)candidates.Count);
+        for (var i = 0; i < candidates.Count; i++)
+        {
+            if (!_held.Contains(candidates[(first + i) % candidates.Count]))
+            {
+                return (first + i) % candidates.Count;
+            }
+        }
+
+        _held.Remove(candidates[first]);
+        return first;
+    }
+}

@@ -1,0 +1,15 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>Makes the given switches where it can, and no others.</summary>
+internal sealed class ReplayStrategy(Switch[] switches) : IStrategy
+{
+    private readonly ILookup<(int, int), int> _targets = switches.ToLookup(
+        static one => (one.Activity, one.Step),
+        static one => one.Target
+    );
+
+    public bool Preempts(ControlledThread thread) => _targets.Contains((thread.Activity, thread.Steps));
+
+    public int Choose(ControlledThread previous, List<ControlledThread> candidates) =>
+        Math.Max(0, candidates.FindIndex(one => _targets[(previous.Activity, previous.Steps)].Contains(one.Id)));
+}

@@ -1,0 +1,509 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>
+/// Runs threads one at a time, in the order that a strategy chooses, and in virtual time. It knows no model and no rewriting: code calls
+/// <see cref="Point"/> where it may be preempted, and <see cref="Block"/> instead of waiting. Invariant: either one controlled thread runs,
+/// or the caller of <see cref="Run"/>, so nothing here needs a lock.
+/// </summary>
+internal sealed class Scheduler : IDisposable
+{
+    /// <summary>The ids below it are for the caller's threads.</summary>
+    private const int FirstOwnId = 1_000;
+
+    /// <summary>What a choice of the next thread costs, in steps. About its real cost, so that a limit of steps is one of time.</summary>
+    private const int ChoiceSteps = 50;
+
+    /// <summary>Rounds of a loop without a write after which it is taken for a spin, and lets others run.</summary>
+    private const int SpinRounds = 64;
+
+    /// <summary>Steps after which any loop lets others run.</summary>
+    private const int QuantumSteps = 2_000;
+
+    /// <summary>Steps of spinning after which it is taken for a wait for a distant timer.</summary>
+    private const int DistantTimerSteps = 500_000;
+
+    /// <summary>How often a thread may be passed over, whatever the strategy wants. Without fairness, each spin lock would be a livelock.</summary>
+    private const int PassedOverMax = 64;
+
+    /// <summary>Aborts that a thread may swallow. Then it is left parked.</summary>
+    private const int AbortsMax = 100;
+
+    /// <summary>The time that may pass in a run while threads could run. Short timeouts race with them, and long ones never expire early.</summary>
+    private static readonly TimeSpan s_slackMax = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<Carrier> _carriers = [];
+    private readonly Carrier _caller = new(-1);
+    private readonly List<ControlledThread> _candidates = [];
+    private readonly AsyncLocal<ControlledThread?> _origin;
+    private readonly ControlledThread _clock;
+    private readonly TimeSpan _watchdog;
+    private IStrategy _strategy = new ReplayStrategy([]);
+    private TimeSpan _slack;
+    private long _activityBegan;
+    private long _sliceBegan;
+    private long _patience;
+    private int _idleRounds;
+    private int _ownThreads;
+    private int _aborts;
+    private bool _keepsStacks;
+    private Halt _halt;
+    private volatile bool _hasEscape;
+
+    /// <param name="watchdog">The real time without a step after which a run is <see cref="Halt.Stuck"/>.</param>
+    public Scheduler(TimeSpan watchdog)
+    {
+        _watchdog = watchdog;
+        _origin = new(OnContextChanged);
+        Running = _clock = new(this, -1, "clock", static () => { });
+    }
+
+    public VirtualHost Host { get; private set; } = new(default, 0);
+
+    /// <summary>The threads that have not ended or still hold a lock. The one that ran last is last.</summary>
+    public List<ControlledThread> Threads { get; } = [];
+
+    public ControlledThread Running { get; private set; }
+
+    /// <summary>The armed timers, the earliest first.</summary>
+    public List<VirtualTimer> Timers { get; } = [];
+
+    public List<Switch> Switches { get; } = [];
+
+    /// <summary>The first <see cref="Limits.TraceStepsMax"/> steps of the run.</summary>
+    public List<Step> Trace { get; } = [];
+
+    /// <summary>What the code that calls the scheduler knows about objects of this run.</summary>
+    public Dictionary<object, object> Attached { get; } = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The steps of all runs.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>The first exception that no thread of the run has handled.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>Whether work of a controlled thread has continued on another, as after real I/O.</summary>
+    public bool HasEscape => _hasEscape;
+
+    /// <summary>Whether the run has done its job. Work that is under way may end, but the clock stands still.</summary>
+    public bool IsFinished { get; set; }
+
+    /// <summary>Whether the run had several threads. Otherwise, it has only one schedule.</summary>
+    public bool WasConcurrent => _ownThreads > 0 || _carriers is [_, { Assigned: not null }, ..];
+
+    public bool IsAborting { get; private set; }
+
+    /// <summary>The steps since any thread has begun an activity.</summary>
+    private long Stall => Steps - _activityBegan;
+
+    /// <summary>Prepares a run. The previous one must have been aborted.</summary>
+    public void Reset(IStrategy strategy, VirtualHost host)
+    {
+        _strategy = strategy;
+        _slack = s_slackMax;
+        _activityBegan = Steps;
+        _ownThreads = 0;
+        _clock.Steps = 0;
+        _carriers.ForEach(static carrier => carrier.Assigned = null);
+        Host = host;
+        Failure = null;
+        IsFinished = IsAborting = false;
+        Threads.Clear();
+        Timers.Clear();
+        Switches.Clear();
+        Trace.Clear();
+        Attached.Clear();
+    }
+
+    /// <summary>Adds a thread with a real thread of its own.</summary>
+    public ControlledThread Start(Action body, int? id = null, string? name = null)
+    {
+        var thread = new ControlledThread(this, id ?? (FirstOwnId + ++_ownThreads), name ?? $"thread {_ownThreads}", body);
+        Assign(thread);
+        Threads.Add(thread);
+        return thread;
+    }
+
+    /// <summary>Adds an item of the thread pool.</summary>
+    public void Queue(Action body) => Threads.Add(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
+
+    /// <summary>Lets the threads run. After a stall, it may be called again with more patience.</summary>
+    /// <param name="patience">The steps without a new activity that are a stall.</param>
+    public Halt Run(long patience)
+    {
+        _patience = patience;
+        Resume(Pick(_clock, Reason.Blocked));
+        return AwaitHalt();
+    }
+
+    /// <summary>Ends the run. Each thread continues alone until it waits or spins, where it is unwound.</summary>
+    /// <returns>False if one is stuck.</returns>
+    public bool Abort(bool keepsStacks)
+    {
+        IsAborting = true;
+        _keepsStacks = keepsStacks;
+        foreach (var thread in Threads.FindAll(static thread => thread is { HasStarted: true, HasEnded: false }))
+        {
+            if (_halt != Halt.Stuck)
+            {
+                _aborts = 0;
+                Resume(thread);
+                AwaitHalt();
+            }
+        }
+
+        return _halt != Halt.Stuck;
+    }
+
+    public void Dispose()
+    {
+        IsAborting = true;
+        foreach (var carrier in _carriers.Where(static carrier => carrier.Assigned is not { HasStarted: true, HasEnded: false }))
+        {
+            carrier.Assigned = null;
+            carrier.Wake();
+        }
+    }
+
+    public void Fail(Exception failure)
+    {
+        if (!IsAborting)
+        {
+            Failure ??= failure;
+        }
+    }
+
+    /// <summary>Starts an activity, which shows that the run makes progress.</summary>
+    public void Begin(ControlledThread thread, int activity)
+    {
+        thread.Activity = activity;
+        thread.Steps = 0;
+        _activityBegan = _sliceBegan = Steps;
+        _idleRounds = 0;
+    }
+
+    /// <summary>The thread is about to do something that others can observe.</summary>
+    public void Point(ControlledThread thread, SiteId site)
+    {
+        if (thread.AtomicDepth > 0 || IsAborting)
+        {
+            return;
+        }
+
+        Steps++;
+        thread.Steps++;
+        thread.Site = site;
+        _idleRounds = site.IsWrite ? 0 : _idleRounds;
+        Collect(thread);
+        if (Threads.Count + Timers.Count > 1 && _strategy.Preempts(thread))
+        {
+            HandOver(thread, Reason.Preempted);
+        }
+
+        Note(thread, StepKind.Access);
+    }
+
+    /// <summary>The thread starts another round of a loop, or says that it spins. Slices grow, so that a livelock needs few switches.</summary>
+    public void Spin(ControlledThread thread, bool isCertain)
+    {
+        if (thread.AtomicDepth > 0)
+        {
+            return;
+        }
+
+        var slice = ++Steps - _sliceBegan;
+        if (slice >= (Stall - QuantumSteps) / 8 && (isCertain || ++_idleRounds >= SpinRounds || slice >= QuantumSteps))
+        {
+            ThrowIfAborting(thread);
+            HandOver(thread, Reason.Yielded);
+        }
+    }
+
+    /// <summary>Chooses among all threads that can run, this one included.</summary>
+    public void Reschedule(ControlledThread thread)
+    {
+        ThrowIfAborting(thread);
+        HandOver(thread, Reason.Blocked);
+    }
+
+    /// <summary>Lets others run until the condition holds. Returns false after the timeout.</summary>
+    public bool Block(ControlledThread thread, object? resource, Func<bool> until, TimeSpan? timeout = null)
+    {
+        if (until() || timeout == TimeSpan.Zero)
+        {
+            return until();
+        }
+
+        ThrowIfAborting(thread);
+        using var timer = new VirtualTimer(this, () => thread.Until = null);
+        timer.Change(timeout ?? Timeout.InfiniteTimeSpan, TimeSpan.Zero);
+        thread.Until = until;
+        thread.Resource = resource;
+        if (resource is not null)
+        {
+            Note(thread, StepKind.Wait);
+        }
+
+        HandOver(thread, Reason.Blocked);
+        ThrowIfAborting(thread);
+        thread.Until = null;
+        thread.Resource = null;
+        return until();
+    }
+
+    public void Note(ControlledThread thread, StepKind kind, long? number = null)
+    {
+        if (Trace.Count < Limits.TraceStepsMax && !IsAborting && Failure is null)
+        {
+            Trace.Add(new(thread, thread.Origin, kind, thread.Site) { Number = number });
+        }
+    }
+
+    /// <summary>Adds the value that it has read or written to the thread's last step.</summary>
+    public void Annotate(ControlledThread thread, long? number, object? reference)
+    {
+        if (Trace.Count is > 0 and < Limits.TraceStepsMax && !IsAborting && Failure is null && thread.AtomicDepth == 0)
+        {
+            ref var step = ref CollectionsMarshal.AsSpan(Trace)[^1];
+            step = step with { Number = number, Reference = reference, HasReference = number is null };
+        }
+    }
+
+    private void OnContextChanged(AsyncLocalValueChangedArgs<ControlledThread?> change)
+    {
+        if (ControlledThread.Current is { } thread)
+        {
+            thread.Origin = change.CurrentValue;
+        }
+        else if (change.CurrentValue is not null)
+        {
+            _hasEscape = true;
+        }
+    }
+
+    private void Assign(ControlledThread thread)
+    {
+        if (!_carriers.Exists(static carrier => carrier.Assigned is null))
+        {
+            _carriers.Add(new Carrier(_carriers.Count).Start(Execute));
+        }
+
+        thread.Carrier = _carriers.Find(static carrier => carrier.Assigned is null)!;
+        thread.Carrier.Assigned = thread;
+    }
+
+    private void Execute(ControlledThread thread)
+    {
+        ControlledThread.Current = thread;
+        VirtualHost.Current = Host;
+        try
+        {
+            _origin.Value = thread.IsPooled ? null : thread;
+            thread.Body();
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
+        }
+
+        Collect(thread);
+        thread.HasEnded = true;
+        thread.Carrier!.Assigned = thread.IsPooled && thread.Locks.Count == 0 ? null : thread;
+        if (thread.Locks.Count == 0)
+        {
+            Threads.Remove(thread);
+        }
+
+        var next = IsAborting ? null : Pick(thread, Reason.Blocked);
+        ControlledThread.Current = null;
+        Resume(next);
+    }
+
+    private void Collect(ControlledThread thread)
+    {
+        while (thread.Carrier!.Pool?.Take() is { } item)
+        {
+            Queue(item);
+        }
+    }
+
+    private void HandOver(ControlledThread thread, Reason reason)
+    {
+        Collect(thread);
+        var next = Pick(thread, reason);
+        if (next == thread)
+        {
+            // A preemption that finds nobody else is not recorded, so it must leave no trace.
+            if (reason != Reason.Preempted)
+            {
+                BeginSlice();
+            }
+
+            return;
+        }
+
+        Threads.Remove(thread);
+        Threads.Add(thread);
+        Resume(next);
+        thread.Carrier!.Park(Timeout.InfiniteTimeSpan);
+        if (IsAborting && _keepsStacks)
+        {
+            thread.Stack = new(fNeedFileInfo: true);
+        }
+    }
+
+    /// <summary>The thread that runs next; null to return to the caller.</summary>
+    private ControlledThread? Pick(ControlledThread previous, Reason reason)
+    {
+        while (true)
+        {
+            Gather(previous, reason);
+            if (reason == Reason.Preempted && _candidates.Count == 0)
+            {
+                return previous;
+            }
+
+            Steps += ChoiceSteps;
+            previous.Steps += reason == Reason.Preempted ? 0 : 1;
+            _halt = _candidates.Count == 0 && reason == Reason.Blocked ? Halt.Idle : Halt.Stalled;
+            if (_halt == Halt.Idle || Stall > _patience || Failure is not null)
+            {
+                return null;
+            }
+
+            var next = _candidates.Count == 0 ? previous : Choose(previous, reason);
+            if (next != _clock)
+            {
+                return next;
+            }
+
+            AdvanceClock();
+            reason = Reason.Blocked;
+        }
+    }
+
+    private void Gather(ControlledThread previous, Reason reason)
+    {
+        _candidates.Clear();
+        foreach (var thread in Threads)
+        {
+            if (!thread.HasEnded && (thread != previous || reason == Reason.Blocked) && thread.Until?.Invoke() != false)
+            {
+                _candidates.Add(thread);
+            }
+        }
+
+        var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || Stall > DistantTimerSteps;
+        if (!IsFinished && Timers.Count > 0 && (isIdle || Timers[0].Due - Host.Elapsed <= _slack))
+        {
+            _candidates.Add(_clock);
+        }
+        else
+        {
+            _clock.PassedOver = 0;
+        }
+    }
+
+    private ControlledThread Choose(ControlledThread previous, Reason reason)
+    {
+        var starved = _candidates.FindIndex(static thread => thread.PassedOver >= PassedOverMax);
+        var at = starved >= 0 ? starved : _strategy.Choose(previous, _candidates);
+        if (reason == Reason.Preempted)
+        {
+            Note(previous, StepKind.Preemption);
+        }
+
+        if (reason == Reason.Preempted || (at > 0 && starved < 0))
+        {
+            Switches.Add(new(previous.Activity, previous.Steps, _candidates[at].Id));
+        }
+
+        foreach (var thread in _candidates)
+        {
+            thread.PassedOver += reason == Reason.Yielded ? PassedOverMax / 4 : 1;
+        }
+
+        _candidates[at].PassedOver = 0;
+        return _candidates[at];
+    }
+
+    private void AdvanceClock()
+    {
+        if (Timers[0].Due - Host.Elapsed is { Ticks: > 0 } jump)
+        {
+            _slack -= jump <= _slack ? jump : TimeSpan.Zero;
+            Host.Elapsed += jump;
+            Note(_clock, StepKind.Time, jump.Ticks);
+        }
+
+        while (Timers.Count > 0 && Timers[0].Due <= Host.Elapsed)
+        {
+            Timers[0].Fire();
+        }
+    }
+
+    private void BeginSlice()
+    {
+        _sliceBegan = Steps;
+        _idleRounds = 0;
+    }
+
+    private void Resume(ControlledThread? thread)
+    {
+        if (thread is null)
+        {
+            _caller.Wake();
+            return;
+        }
+
+        if (thread.Carrier is null)
+        {
+            Assign(thread);
+        }
+
+        BeginSlice();
+        Running = thread;
+        thread.HasStarted = true;
+        thread.Carrier!.Wake();
+    }
+
+    private Halt AwaitHalt()
+    {
+        for (var seen = Steps; !_caller.Park(_watchdog); seen = Steps)
+        {
+            if (seen == Steps && !System.Diagnostics.Debugger.IsAttached)
+            {
+                IsAborting = true;
+                return _halt = Halt.Stuck;
+            }
+        }
+
+        return _halt;
+    }
+
+    private void ThrowIfAborting(ControlledThread thread)
+    {
+        if (!IsAborting)
+        {
+            return;
+        }
+
+        if (++_aborts > AbortsMax)
+        {
+            _carriers[thread.Carrier!.Number] = new Carrier(thread.Carrier.Number).Start(Execute);
+            _caller.Wake();
+            Thread.Sleep(Timeout.Infinite);
+        }
+
+        throw new RunAbortedException();
+    }
+
+    /// <summary>Why a thread gives up its turn.</summary>
+    private enum Reason
+    {
+        Preempted,
+        Yielded,
+        Blocked,
+    }
+}

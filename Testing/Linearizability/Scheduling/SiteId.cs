@@ -1,0 +1,31 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>A place in the code at which threads can switch; zero for none. No choice depends on its number, which varies by process.</summary>
+internal readonly record struct SiteId(int Value)
+{
+    public SiteId(int number, SiteTraits traits)
+        : this((number << 3) | (int)traits) { }
+
+    public int Number => Value >> 3;
+
+    public SiteTraits Traits => (SiteTraits)(Value & 7);
+
+    public bool IsWrite => (Traits & SiteTraits.Writes) != 0;
+
+    public bool IsInLibrary => (Traits & SiteTraits.InLibrary) != 0;
+}
+
+[Flags]
+internal enum SiteTraits
+{
+    None = 0,
+
+    /// <summary>It is in the base library.</summary>
+    InLibrary = 1,
+
+    /// <summary>It certainly changes memory.</summary>
+    Writes = 2,
+
+    /// <summary>It is no step of synchronization, such as taking a lock or an atomic operation.</summary>
+    Plain = 4,
+}

@@ -1,0 +1,38 @@
+namespace Wetware.Linearizability.Scheduling;
+
+internal enum StepKind
+{
+    /// <summary>The thread runs the instruction at the site.</summary>
+    Access,
+
+    /// <summary>It is stopped before the instruction at the site.</summary>
+    Preemption,
+
+    /// <summary>It cannot continue.</summary>
+    Wait,
+
+    /// <summary>The clock jumps to the next timer.</summary>
+    Time,
+
+    /// <summary>It starts a call of the test.</summary>
+    Invoke,
+
+    /// <summary>It ends that call.</summary>
+    Return,
+}
+
+/// <summary>An entry of a run's trace.</summary>
+/// <param name="Thread">Who did it.</param>
+/// <param name="Origin">The thread whose work it continues, as after an await.</param>
+/// <param name="Kind">What it did.</param>
+/// <param name="Site">Where.</param>
+internal record struct Step(ControlledThread Thread, ControlledThread? Origin, StepKind Kind, SiteId Site)
+{
+    /// <summary>The number that was read or written, or the position of the call.</summary>
+    public long? Number { get; set; }
+
+    /// <summary>The reference that was read or written, if <see cref="HasReference"/>.</summary>
+    public object? Reference { get; set; }
+
+    public bool HasReference { get; set; }
+}

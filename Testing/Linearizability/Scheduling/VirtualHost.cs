@@ -1,0 +1,32 @@
+using Wetware.Core;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>What rewritten code sees instead of the computer's clock, entropy and hash seed.</summary>
+/// <param name="start">The date at which its clock starts.</param>
+/// <param name="seed">Decides its random numbers.</param>
+/// <param name="hashSeed">Decides the hashes of strings. Tables must not outlive a change of it.</param>
+internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
+{
+    private Prng _random = new(seed);
+    private long _reads;
+
+    [field: ThreadStatic]
+    public static VirtualHost? Current { get; set; }
+
+    public int HashSeed => hashSeed;
+
+    /// <summary>The time since its start.</summary>
+    public TimeSpan Elapsed { get; set; }
+
+    public Random Shared => field ??= new(NextSeed());
+
+    public int NextSeed() => (int)(_random.Next() >> 33);
+
+    /// <summary>Each look at the clock moves it, by more and more, so that a loop that waits for a time ends.</summary>
+    public DateTime ReadClock()
+    {
+        Elapsed += TimeSpan.FromTicks(1 + (_reads++ / 8));
+        return start + Elapsed;
+    }
+}

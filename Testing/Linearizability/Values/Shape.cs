@@ -1,0 +1,223 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Collections.Specialized;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Linearizability.Values;
+
+/// <summary>How the values of one type are taken apart and compared.</summary>
+internal sealed class Shape
+{
+    private const BindingFlags Public = BindingFlags.Instance | BindingFlags.Public;
+
+    private readonly Type _type;
+    private readonly MethodInfo? _equals;
+    private readonly MethodInfo? _toArray;
+    private readonly PropertyInfo? _markup;
+    private readonly PropertyInfo? _isDefault;
+    private readonly MemberInfo[] _members = [];
+
+    public Shape(Type type)
+    {
+        _type = type;
+        Fields = FieldsOf(type);
+        var open = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+        var isEnumerable = typeof(IEnumerable).IsAssignableFrom(type);
+        _toArray = open == typeof(Memory<>) || open == typeof(ReadOnlyMemory<>) ? type.GetMethod("ToArray") : null;
+        _isDefault = open == typeof(ImmutableArray<>) ? type.GetProperty("IsDefault") : null;
+        _markup = Lineage(type).FirstOrDefault(static level => level.FullName == "System.Xml.XmlNode")?.GetProperty("OuterXml");
+        _equals = Array.Find(type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.FlattenHierarchy), IsDeepEquals);
+        IsPlainCollection = _toArray is not null || open == typeof(ArraySegment<>) || (isEnumerable && IsLibraryCollection(type));
+        if (_markup is not null || _equals is not null)
+        {
+            Equality = Equality.Document;
+        }
+        else if (!IsPlainCollection && IsComposite(type))
+        {
+            Equality = Equality.Fields;
+        }
+        else if (!IsPlainCollection && (Overrides(nameof(Equals), typeof(object)) || Equatable() is not null))
+        {
+            Equality = Equality.Own;
+            _equals = Overrides(nameof(Equals), typeof(object)) ? null : Equatable();
+            HasOwnHash = Overrides(nameof(GetHashCode));
+        }
+        else if (isEnumerable || IsPlainCollection)
+        {
+            Equality = Equality.Items;
+            IsUnordered = HasNoOrder(type);
+            Wrapped = Array.Find(Fields, static field =>
+                field.DeclaringType!.Name is "ReadOnlySet`1" or "ReadOnlyDictionary`2" && field.FieldType.IsInterface
+            );
+            _members = [.. type.GetMembers(Public).Where(IsContent)];
+        }
+        else
+        {
+            Equality = type.IsValueType ? Equality.Fields : Equality.Identity;
+        }
+
+        HasHiddenItems = type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute));
+    }
+
+    public Equality Equality { get; }
+
+    public FieldInfo[] Fields { get; }
+
+    /// <summary>A collection of the base library or the compiler, which is nothing but its items.</summary>
+    public bool IsPlainCollection { get; }
+
+    public bool IsUnordered { get; }
+
+    /// <summary>The collection of which it is a read-only view, and whose order it has.</summary>
+    public FieldInfo? Wrapped { get; }
+
+    public bool HasOwnHash { get; }
+
+    /// <summary>An inline array or a fixed buffer, of which reflection sees only the first item.</summary>
+    public bool HasHiddenItems { get; }
+
+    public static bool IsScalar(Type type) =>
+        (Nullable.GetUnderlyingType(type) ?? type) is var plain
+        && (plain.IsPrimitive || plain.IsEnum || plain == typeof(string) || plain == typeof(decimal) || plain == typeof(Guid));
+
+    /// <summary>All instance fields, with those of base classes, in the order of their declaration.</summary>
+    public static FieldInfo[] FieldsOf(Type type) =>
+        [
+            .. Lineage(type)
+                .SelectMany(static level =>
+                    level
+                        .GetFields(Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+                        .OrderBy(static field => field.MetadataToken)
+                ),
+        ];
+
+    public static bool IsIn(Type type, string space) => $"{type.Namespace}.".StartsWith(space + ".", StringComparison.Ordinal);
+
+    /// <summary>The answer of the type itself, for <see cref="Equality.Own"/> and <see cref="Equality.Document"/>.</summary>
+    public bool SaysEqual(object left, object right)
+    {
+        if (_markup is not null)
+        {
+            return right.GetType() == _type && TextOf(left) == TextOf(right);
+        }
+
+        if (_equals is null)
+        {
+            return left.Equals(right);
+        }
+
+        return _equals.GetParameters()[0].ParameterType.IsInstanceOfType(right)
+            && _equals.Invoke(left, _equals.IsStatic ? [left, right] : [right]) is true;
+    }
+
+    public string TextOf(object document) => (_markup?.GetValue(document) ?? document).ToString() ?? "";
+
+    public IEnumerable<object?> ItemsOf(object value) =>
+        value switch
+        {
+            _ when _isDefault?.GetValue(value) is true => [],
+            NameValueCollection pairs => pairs.AllKeys.Select(key => (object?)(key, pairs.GetValues(key))),
+            _ => ((IEnumerable)(_toArray?.Invoke(value, null) ?? value)).Cast<object?>(),
+        };
+
+    /// <summary>What a collection shows beside its items, such as the version of a page or the key of a group.</summary>
+    public object?[] MembersOf(object value) =>
+        value is Array { Rank: > 1 } grid
+            ? [.. Enumerable.Range(0, grid.Rank).Select(grid.GetLength)]
+            : Array.ConvertAll(_members, member => Read(member, value));
+
+    private static object? Read(MemberInfo member, object value)
+    {
+        try
+        {
+            return member is FieldInfo field ? field.GetValue(value) : ((PropertyInfo)member).GetValue(value);
+        }
+        catch (TargetInvocationException failure)
+        {
+            // The head of an empty list, for example.
+            return failure.InnerException?.GetType();
+        }
+    }
+
+    private static IEnumerable<Type> Lineage(Type type)
+    {
+        for (var level = type; level is not null; level = level.BaseType)
+        {
+            yield return level;
+        }
+    }
+
+    private static bool IsLibraryCollection(Type type) =>
+        type.IsArray
+        || type == typeof(Array)
+        || IsIn(type, "System.Collections")
+        || IsIn(type, "System.Linq")
+        || IsIn(type, "Microsoft.FSharp.Collections")
+        || type.Name.StartsWith('<');
+
+    /// <summary>Whether the type's equality is that of its fields, which would compare the collections among them by reference.</summary>
+    private static bool IsComposite(Type type) =>
+        (type.Namespace == "System" && typeof(ITuple).IsAssignableFrom(type))
+        || type.Name.StartsWith("<>f__AnonymousType", StringComparison.Ordinal)
+        || Lineage(type)
+            .Where(static level => level != typeof(object) && level != typeof(ValueType))
+            .DefaultIfEmpty(type)
+            .All(static level =>
+                level
+                    .GetMethod(nameof(Equals), Public | BindingFlags.ExactBinding, [level])
+                    ?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true
+            );
+
+    /// <summary>Only the hash tables of the base library are known to promise no order.</summary>
+    private static bool HasNoOrder(Type type) =>
+        Lineage(type).FirstOrDefault(IsLibraryCollection) is { } library
+        && Lineage(library)
+            .Any(static level =>
+                level.Name.Split('`')[0]
+                    is "HashSet"
+                        or "Dictionary"
+                        or "Hashtable"
+                        or "HybridDictionary"
+                        or "ImmutableHashSet"
+                        or "ImmutableDictionary"
+                        or "ConcurrentDictionary"
+                        or "ConcurrentBag"
+                        or "FrozenSet"
+                        or "FrozenDictionary"
+            );
+
+    private bool IsDeepEquals(MethodInfo method) =>
+        method.Name == "DeepEquals"
+        && method.GetParameters() is [var left, var right]
+        && left.ParameterType == right.ParameterType
+        && left.ParameterType.IsAssignableFrom(_type);
+
+    private bool Overrides(string name, params Type[] parameters) =>
+        _type.GetMethod(name, Public, parameters)?.DeclaringType is var owner && owner != typeof(object) && owner != typeof(ValueType);
+
+    private MethodInfo? Equatable() =>
+        Array
+            .Find(_type.GetInterfaces(), contract =>
+                contract.IsGenericType
+                && contract.GetGenericTypeDefinition() == typeof(IEquatable<>)
+                && contract.GenericTypeArguments[0].IsAssignableFrom(_type)
+            )
+            ?.GetMethod(nameof(Equals));
+
+    private bool IsContent(MemberInfo member)
+    {
+        var type = member switch
+        {
+            FieldInfo field => field.FieldType,
+            PropertyInfo { GetMethod.IsPublic: true } property when property.GetIndexParameters() is [] => property.PropertyType,
+            _ => null,
+        };
+
+        // A member of the collection's own type, such as the tail of a list, repeats its items.
+        return type is { IsByRefLike: false }
+            && type != member.DeclaringType
+            && member.Name is not ("SyncRoot" or "Capacity")
+            && (member.Name == "Key" || !(IsPlainCollection || IsLibraryCollection(member.DeclaringType!)));
+    }
+}

@@ -1,0 +1,218 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Says which instructions another thread could observe or influence.</summary>
+internal static class Accesses
+{
+    private static readonly string[] s_changes =
+    [
+        "Add",
+        "TryAdd",
+        "Remove",
+        "Clear",
+        "Insert",
+        "Enqueue",
+        "Dequeue",
+        "TryDequeue",
+        "Push",
+        "Pop",
+        "TryPop",
+        "Sort",
+        "Reverse",
+        "Append",
+        "Trim",
+        "EnsureCapacity",
+        "UnionWith",
+        "ExceptWith",
+        "IntersectWith",
+        "SymmetricExceptWith",
+        "GetValueRefOrAdd",
+        "set_",
+    ];
+
+    /// <summary>A load or a store of memory that may be shared; otherwise null.</summary>
+    public static Access? OfMemory(Instruction instruction, Instruction? previous)
+    {
+        var code = instruction.OpCode.Code;
+        if (instruction.Operand is FieldReference field)
+        {
+            var isWrite = code is Code.Stfld or Code.Stsfld;
+            var isLocal = code == Code.Ldfld && previous?.OpCode.Code is Code.Ldloca or Code.Ldarga;
+            return (isWrite || code is Code.Ldfld or Code.Ldsfld) && !isLocal && MayChange(field)
+                ? new(
+                    $"{(isWrite ? "write" : "read")} {Site.Plain(field.Name)}",
+                    isWrite,
+                    KindOf(Resolve(field.FieldType, field.DeclaringType, null))
+                )
+                : null;
+        }
+
+        var value = code switch
+        {
+            Code.Ldelem_I4
+            or Code.Stelem_I4
+            or Code.Ldind_I4
+            or Code.Stind_I4
+            or Code.Ldelem_I8
+            or Code.Stelem_I8
+            or Code.Ldind_I8
+            or Code.Stind_I8 => MetadataType.Int64,
+            Code.Ldelem_Ref or Code.Stelem_Ref or Code.Ldind_Ref or Code.Stind_Ref => MetadataType.Object,
+            _ => MetadataType.Void,
+        };
+        return code switch
+        {
+            (>= Code.Ldelem_I1 and <= Code.Ldelem_Ref) or Code.Ldelem_Any => new("read element", false, value),
+            (>= Code.Stelem_I and <= Code.Stelem_Ref) or Code.Stelem_Any => new("write element", true, value),
+            (>= Code.Ldind_I1 and <= Code.Ldind_Ref) or Code.Ldobj => new("read", false, value),
+            (>= Code.Stind_Ref and <= Code.Stind_R8) or Code.Stind_I or Code.Stobj or Code.Cpblk or Code.Initblk => new(
+                "write",
+                true,
+                value
+            ),
+            Code.Initobj when IsSharedAddress(previous) => new("clear", true, value),
+            _ => null,
+        };
+    }
+
+    /// <summary>A call of the base library that synchronizes, or that may touch shared memory; otherwise null.</summary>
+    public static Access? OfCall(MethodReference callee, Instruction? previous)
+    {
+        var (type, space) = (callee.DeclaringType, HookTable.NamespaceOf(callee.DeclaringType));
+        var isShared = (space, type.Name) switch
+        {
+            _ when type.IsArray => true,
+            (
+                _,
+                "ExecutionContext"
+                    or "SynchronizationContext"
+                    or "EqualityComparer`1"
+                    or "IEqualityComparer`1"
+                    or "Comparer`1"
+                    or "KeyValuePair`2"
+            ) => false,
+            _ when callee.Name
+                    is ".ctor"
+                        or "GetAwaiter"
+                        or "ConfigureAwait"
+                        or "FromResult"
+                        or "get_CompletedTask"
+                        or "get_Task"
+                        or "get_Length"
+                        or "Empty" => false,
+            ("System.Runtime.CompilerServices", _) => callee.Name
+                is "get_IsCompleted"
+                    or "SetResult"
+                    or "SetException"
+                    or "ReadUnaligned"
+                    or "WriteUnaligned"
+                || type.Name == "ConditionalWeakTable`2",
+            ("System", "Array" or "Buffer" or "MemoryExtensions" or "Lazy`1" or "WeakReference" or "WeakReference`1" or "BitConverter") =>
+                true,
+            ("System", "Span`1" or "ReadOnlySpan`1" or "Memory`1" or "ReadOnlyMemory`1") => callee.Name
+                is "CopyTo"
+                    or "TryCopyTo"
+                    or "Fill"
+                    or "Clear"
+                    or "ToArray",
+            ("System", _) => IsSharedAddress(previous) || callee.Name is "get_UtcNow" or "GetUtcNow" or "get_TickCount64" or "GetTimestamp",
+            ("System.Collections.Immutable", _) => type.Name == "ImmutableInterlocked" || IsSharedAddress(previous),
+            ("System.Linq" or "System.IO" or "System.Buffers" or "System.Buffers.Binary" or "System.Text", _)
+            or (_, "CollectionsMarshal" or "MemoryMarshal" or "Stopwatch") => true,
+            _ => space.StartsWith("System.Threading", StringComparison.Ordinal)
+                || space.StartsWith("System.Collections", StringComparison.Ordinal),
+        };
+        if (!isShared)
+        {
+            return null;
+        }
+
+        // Threads may set different items of a list.
+        var isWrite =
+            UsesCollection(callee)
+            && (type.Name, callee.Name) is not ("List`1" or "IList`1", "set_Item")
+            && Array.Exists(s_changes, start => callee.Name.StartsWith(start, StringComparison.Ordinal));
+        var action =
+            type.Name == "Scope" ? "Lock.Exit" : $"{Site.Plain(type.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
+        return new(
+            action,
+            isWrite,
+            type.Name is "Interlocked" or "Volatile" ? KindOf(Resolve(callee.ReturnType, type, callee)) : MetadataType.Void
+        )
+        {
+            Synchronizes =
+                space is "System.Threading" or "System.Threading.Channels" or "System.Collections.Concurrent"
+                && type.Name != "Scope"
+                && callee.Name is not ("Exit" or "get_IsHeldByCurrentThread"),
+        };
+    }
+
+    /// <summary>Whether the first argument may be a collection that must not be used during a change. Reading its count does no harm.</summary>
+    public static bool UsesCollection(MethodReference callee) =>
+        callee.Name is not ("get_Count" or "get_Capacity" or "get_Comparer" or "get_Keys" or "get_Values")
+        && (callee.DeclaringType.Namespace, callee.DeclaringType.Name) switch
+        {
+            ("System.Collections.Generic", "CollectionExtensions") or (_, "CollectionsMarshal") => callee.Parameters
+                is [{ ParameterType.IsValueType: false }, ..],
+            ("System.Linq", "Enumerable") => callee.Parameters is [{ ParameterType.Name: "IEnumerable`1" }, ..]
+                && !callee.ReturnType.Name.Contains("Enumerable", StringComparison.Ordinal)
+                && callee.Name is not ("Count" or "Any"),
+            ("System.Collections.Generic", not "LinkedListNode`1") or ("System.Text", "StringBuilder") => callee.HasThis
+                && !callee.DeclaringType.IsValueType,
+            _ => false,
+        };
+
+    /// <summary>A type in the signature of a member, as its user sees it.</summary>
+    public static TypeReference Resolve(TypeReference type, TypeReference owner, MethodReference? method)
+    {
+        switch (type)
+        {
+            case GenericParameter parameter:
+                var instance = parameter.Type == GenericParameterType.Type ? owner as IGenericInstance : method as IGenericInstance;
+                return instance?.GenericArguments[parameter.Position] ?? type;
+            case IModifierType modified:
+                return Resolve(modified.ElementType, owner, method);
+            case ByReferenceType reference:
+                return new ByReferenceType(Resolve(reference.ElementType, owner, method));
+            case ArrayType { IsVector: true } array:
+                return new ArrayType(Resolve(array.ElementType, owner, method));
+            case GenericInstanceType generic:
+                var resolved = new GenericInstanceType(generic.ElementType);
+                foreach (var argument in generic.GenericArguments)
+                {
+                    resolved.GenericArguments.Add(Resolve(argument, owner, method));
+                }
+
+                return resolved;
+            default:
+                return type;
+        }
+    }
+
+    private static MetadataType KindOf(TypeReference type) =>
+        type is GenericInstanceType { IsValueType: false } ? MetadataType.Class : type.MetadataType;
+
+    private static bool IsSharedAddress(Instruction? load) =>
+        load?.OpCode.Code == Code.Ldelema || (load?.OpCode.Code is Code.Ldflda or Code.Ldsflda && MayChange((FieldReference)load.Operand));
+
+    /// <summary>Not so the locals of a state machine, the compiler's caches of delegates, and read-only fields.</summary>
+    private static bool MayChange(FieldReference field) =>
+        !field.Name.StartsWith("<>", StringComparison.Ordinal)
+        && field.DeclaringType.Name != "<>O"
+        && !field.DeclaringType.Name.Contains(">d", StringComparison.Ordinal)
+        && (field.DeclaringType.GetElementType() as TypeDefinition)?.Fields.FirstOrDefault(own => own.Name == field.Name)
+            is not { IsInitOnly: true, DeclaringType.IsValueType: false };
+
+    /// <param name="Action">See <see cref="Site"/>.</param>
+    /// <param name="IsWrite">Whether it certainly changes memory.</param>
+    /// <param name="Value">The type of the value that a trace can show.</param>
+    public sealed record Access(string Action, bool IsWrite, MetadataType Value)
+    {
+        public bool Synchronizes { get; init; }
+
+        public SiteTraits Traits => (IsWrite ? SiteTraits.Writes : default) | (Synchronizes ? default : SiteTraits.Plain);
+    }
+}

@@ -1,0 +1,288 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Scheduling;
+using static Mono.Cecil.Cil.Instruction;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Inserts the probes into one method, and redirects its calls to their hooks.</summary>
+internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Func<Site, SiteTraits, SiteId> register)
+{
+    /// <summary>The options of tasks and continuations that bypass <see cref="PoolCapture"/>.</summary>
+    private const int Escaping = (int)(TaskCreationOptions.LongRunning | TaskCreationOptions.PreferFairness);
+
+    private readonly List<Instruction> _code = [];
+    private SequencePoint? _line;
+
+    private string Name => field ??= Site.MethodName(method.DeclaringType.FullName, method.Name);
+
+    /// <param name="inheritsStatics">Whether a static constructor ends with <see cref="Sandbox.InheritStatics"/>.</param>
+    public void Weave(bool inheritsStatics)
+    {
+        var body = method.Body;
+        var lines = method.DebugInformation.SequencePoints.Where(static point => !point.IsHidden).ToLookup(static point => point.Offset);
+        method.DebugInformation.Scope = null;
+        method.CustomDebugInformations.Clear();
+        method.DebugInformation.CustomDebugInformations.Clear();
+
+        // This compiles fastest, and keeps each frame and line in a stack.
+        method.NoInlining = method.NoOptimization = true;
+        method.AggressiveInlining = method.AggressiveOptimization = false;
+        body.SimplifyMacros();
+        if (method.IsSynchronized)
+        {
+            Synchronize();
+        }
+
+        var isInitializer = method is { IsConstructor: true, IsStatic: true };
+        if (isInitializer)
+        {
+            _code.Add(hooks.Call(Probes.BeginAtomic));
+        }
+        else if (method is { Name: "Finalize", IsVirtual: true, HasParameters: false })
+        {
+            // No seed decides when a finalizer runs.
+            _code.Add(Create(OpCodes.Ret));
+        }
+
+        var (originals, passed) = (body.Instructions.ToArray(), new HashSet<Instruction>());
+        var copies = Array.ConvertAll(originals, static original => Assign(Create(OpCodes.Nop), original));
+        for (int first = 0, last; first < copies.Length; first = last + 1)
+        {
+            last = Array.FindIndex(copies, first, static one => one.OpCode.OpCodeType != OpCodeType.Prefix);
+            _line = lines[originals[first].Offset].FirstOrDefault() ?? _line;
+            passed.Add(originals[first]);
+            var start = _code.Count;
+            if (
+                copies[last].Operand is Instruction target
+                    ? passed.Contains(target)
+                    : (copies[last].Operand as Instruction[])?.Any(passed.Contains) == true
+            )
+            {
+                _code.Add(hooks.Call(Probes.Loop));
+            }
+            else if (isInitializer && copies[last].OpCode == OpCodes.Ret)
+            {
+                _code.AddRange(inheritsStatics ? [Create(OpCodes.Ldtoken, OwnType()), hooks.Call(Sandbox.InheritStatics)] : []);
+                _code.Add(hooks.Call(Probes.EndAtomic));
+            }
+
+            Emit(copies[first..(last + 1)], first > 0 ? copies[first - 1] : null);
+
+            // Branches, handlers and lines refer to the original, so it becomes the first of the new instructions.
+            _code[start] = Assign(originals[first], _code[start]);
+        }
+
+        body.Instructions.Clear();
+        _code.ForEach(body.Instructions.Add);
+    }
+
+    private static Instruction Assign(Instruction target, Instruction source)
+    {
+        target.OpCode = source.OpCode;
+        target.Operand = source.Operand;
+        return target;
+    }
+
+    private TypeReference OwnType() =>
+        method.DeclaringType is { HasGenericParameters: true } type
+            ? type.MakeGenericInstanceType([.. type.GenericParameters])
+            : method.DeclaringType;
+
+    /// <summary>Writes out the lock that the runtime takes for <c>MethodImplOptions.Synchronized</c>.</summary>
+    private void Synchronize()
+    {
+        var (code, exit) = (method.Body.Instructions, Locking(Monitor.Exit));
+        var result = method.ReturnType.MetadataType == MetadataType.Void ? null : Local(method.ReturnType);
+        var (store, end) = result is null
+            ? (Create(OpCodes.Nop), Create(OpCodes.Nop))
+            : (Create(OpCodes.Stloc, result), Create(OpCodes.Ldloc, result));
+        foreach (var handler in method.Body.ExceptionHandlers)
+        {
+            handler.HandlerEnd ??= store;
+        }
+
+        foreach (var leaving in code.Where(static one => one.OpCode == OpCodes.Ret))
+        {
+            Assign(leaving, Create(OpCodes.Br, store));
+        }
+
+        method.IsSynchronized = false;
+        method.Body.ExceptionHandlers.Add(
+            new(ExceptionHandlerType.Finally)
+            {
+                TryStart = code[0],
+                TryEnd = exit[0],
+                HandlerStart = exit[0],
+                HandlerEnd = end,
+            }
+        );
+        Instruction[] all =
+        [
+            .. Locking(Monitor.Enter),
+            .. code,
+            store,
+            Create(OpCodes.Leave, end),
+            .. exit,
+            Create(OpCodes.Endfinally),
+            end,
+            Create(OpCodes.Ret),
+        ];
+        code.Clear();
+        Array.ForEach(all, code.Add);
+
+        Instruction[] Locking(Action<object> call) =>
+            method.IsStatic
+                ? [Create(OpCodes.Ldtoken, OwnType()), hooks.Call(Type.GetTypeFromHandle), hooks.Call(call)]
+                : [Create(OpCodes.Ldarg_0), hooks.Call(call)];
+    }
+
+    /// <param name="group">An instruction after its prefixes.</param>
+    /// <param name="previous">The instruction before them.</param>
+    private void Emit(Instruction[] group, Instruction? previous)
+    {
+        var instruction = group[^1];
+        if (instruction is { OpCode.Code: Code.Call or Code.Callvirt or Code.Newobj, Operand: MethodReference callee })
+        {
+            EmitCall(group, callee, previous);
+        }
+        else if (
+            instruction is { OpCode.Code: Code.Ldftn, Operand: MethodReference { DeclaringType.IsValueType: false } target }
+            && group.Length == 1
+            && hooks.Replace(target, target.DeclaringType) is [{ Operand: MethodReference hook }]
+        )
+        {
+            _code.Add(Create(OpCodes.Ldftn, hook));
+        }
+        else if (!IsOwnStruct(instruction) && Accesses.OfMemory(instruction, previous) is { } access)
+        {
+            Probe(Probes.Point, access);
+            _code.AddRange(access.IsWrite ? [.. Show(access), .. group] : [.. group, .. Show(access)]);
+        }
+        else
+        {
+            _code.AddRange(group);
+        }
+    }
+
+    private bool IsOwnStruct(Instruction instruction) =>
+        method is { IsConstructor: true, DeclaringType.IsValueType: true }
+        && (instruction.Operand as FieldReference)?.DeclaringType.GetElementType() == method.DeclaringType;
+
+    private void EmitCall(Instruction[] group, MethodReference callee, Instruction? previous)
+    {
+        var constraint = group[0].OpCode == OpCodes.Constrained ? (TypeReference)group[0].Operand : null;
+        var space = HookTable.NamespaceOf(callee.DeclaringType);
+        var access = Accesses.OfCall(callee, previous);
+        if (
+            space == "System.Threading.Tasks"
+            && callee.DeclaringType.Name is "Task" or "Task`1" or "TaskFactory" or "TaskFactory`1"
+            && callee.Parameters.FirstOrDefault(static one => one.ParameterType.Name is "TaskCreationOptions" or "TaskContinuationOptions")
+                is { } options
+        )
+        {
+            Beneath(callee, options.Index + 1, () => _code.AddRange([Create(OpCodes.Ldc_I4, ~Escaping), Create(OpCodes.And)]));
+        }
+
+        if (access is not null && constraint is null && Accesses.UsesCollection(callee))
+        {
+            Beneath(callee, callee.HasThis ? 0 : 1, () =>
+            {
+                _code.Add(Create(OpCodes.Dup));
+                Probe(Probes.Collection, access);
+            });
+        }
+        else if (access is not null)
+        {
+            Probe(Probes.Point, access);
+        }
+        else if (callee.Name is "AwaitUnsafeOnCompleted" or "AwaitOnCompleted")
+        {
+            Probe(Probes.Point, new("await", false, MetadataType.Void) { Synchronizes = true }, isAwait: true);
+        }
+        else if (
+            space == "System.Runtime.CompilerServices"
+            && callee is { Name: "OnCompleted" or "UnsafeOnCompleted", Parameters: [{ ParameterType.Name: "Action" }] }
+        )
+        {
+            _code.Add(hooks.Call(Probes.Guard));
+        }
+
+        _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? group);
+        _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
+    }
+
+    private Instruction[]? Replacement(Code code, MethodReference callee, TypeReference? constraint)
+    {
+        var isHash = callee is { Name: nameof(GetHashCode), HasParameters: false, DeclaringType.FullName: "System.Object" };
+        if (constraint is not null)
+        {
+            return isHash && constraint.Name is not ("Span`1" or "ReadOnlySpan`1")
+                    ? [hooks.Call(typeof(EntropyHooks).GetMethod(nameof(EntropyHooks.OfVariable))!, constraint)]
+                : constraint.Name == nameof(CancellationTokenRegistration) ? hooks.Replace(callee, constraint)
+                : null;
+        }
+
+        if (code == Code.Call && isHash)
+        {
+            return [hooks.Call(EntropyHooks.Identity.GetHashCode)];
+        }
+
+        // The hook of a call of the base class would call this method again.
+        var isOfBase =
+            code == Code.Call
+            && (
+                callee.Name == ".ctor"
+                || (method.IsVirtual && callee.Name == method.Name && callee.DeclaringType.Name == nameof(WaitHandle))
+            );
+        return isOfBase ? null : hooks.Replace(callee, callee.DeclaringType);
+    }
+
+    /// <summary>Emits code that finds the stack without the arguments from a position on.</summary>
+    private void Beneath(MethodReference callee, int position, Action emit)
+    {
+        var locals = callee
+            .Parameters.Skip(position)
+            .Select(one => Local(Accesses.Resolve(one.ParameterType, callee.DeclaringType, callee)))
+            .ToArray();
+        _code.AddRange(locals.Select(static local => Create(OpCodes.Stloc, local)).Reverse());
+        emit();
+        _code.AddRange(locals.Select(static local => Create(OpCodes.Ldloc, local)));
+    }
+
+    private VariableDefinition Local(TypeReference type)
+    {
+        method.Body.Variables.Add(new(type));
+        return method.Body.Variables[^1];
+    }
+
+    private void Probe(Delegate probe, Accesses.Access access, bool isAwait = false)
+    {
+        var site = new Site(access.Action, Name, _line?.Document.Url, _line?.StartLine ?? 0)
+        {
+            IsAwait = isAwait,
+            IsFlag = access.Value == MetadataType.Boolean,
+        };
+        _code.AddRange([Create(OpCodes.Ldc_I4, register(site, access.Traits).Value), hooks.Call(probe)]);
+    }
+
+    /// <summary>Adds the value on the stack to the trace.</summary>
+    private Instruction[] Show(Accesses.Access access) =>
+        access.Value switch
+        {
+            >= MetadataType.Boolean and <= MetadataType.UInt64 =>
+            [
+                Create(OpCodes.Dup),
+                Create(access.Value == MetadataType.UInt32 ? OpCodes.Conv_U8 : OpCodes.Conv_I8),
+                hooks.Call(Probes.Number),
+            ],
+            MetadataType.Class or MetadataType.Object or MetadataType.String or MetadataType.Array =>
+            [
+                Create(OpCodes.Dup),
+                hooks.Call(Probes.Reference),
+            ],
+            _ => [],
+        };
+}

@@ -1,0 +1,139 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Copies objects into or out of a <see cref="Sandbox"/>: calls, outputs, and delegates with what they capture.</summary>
+internal sealed class ObjectCopier(TypeMap types, Twins twins)
+{
+    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+
+    /// <exception cref="NotSupportedException">It refers to code that was generated at run time, such as a mock.</exception>
+    public object? Copy(object? value)
+    {
+        try
+        {
+            return Visit(value);
+        }
+        catch (Exception failure) when (failure is ArgumentException or InvalidCastException or InsufficientExecutionStackException)
+        {
+            throw new NotSupportedException(
+                $"an object cannot be copied for the rewritten code; create it inside the function that creates the object under test ({failure.Message})",
+                failure
+            );
+        }
+        finally
+        {
+            _copies.Clear();
+        }
+    }
+
+    private static object RehashSet<T>(ICollection<T> items)
+    {
+        var all = items.ToArray();
+        switch (items)
+        {
+            case ImmutableHashSet<T> set:
+                return set.Clear().Union(all);
+            case FrozenSet<T> set:
+                return all.ToFrozenSet(set.Comparer);
+            case { IsReadOnly: false }:
+                items.Clear();
+                Array.ForEach(all, items.Add);
+                break;
+        }
+
+        return items;
+    }
+
+    private static object RehashMap<TKey, TValue>(IDictionary<TKey, TValue> items)
+        where TKey : notnull =>
+        items switch
+        {
+            ImmutableDictionary<TKey, TValue> map => map.Clear().AddRange([.. map]),
+            FrozenDictionary<TKey, TValue> map => map.ToArray().ToFrozenDictionary(map.Comparer),
+            _ => RehashSet(items),
+        };
+
+    private static object Rehash(object table)
+    {
+        var contract = table.GetType().GetInterface("IDictionary`2") ?? table.GetType().GetInterface("ISet`1");
+        var name = contract?.GenericTypeArguments.Length == 2 ? nameof(RehashMap) : nameof(RehashSet);
+        return contract is null
+            ? table
+            : typeof(ObjectCopier)
+                .GetMethod(name, BindingFlags.Static | BindingFlags.NonPublic)!
+                .MakeGenericMethod(contract.GenericTypeArguments)
+                .Invoke(null, [table])!;
+    }
+
+    private object? Visit(object? value)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        return value switch
+        {
+            null or string or int or long or bool => value,
+            Type type => types.Of(type),
+            TimeProvider time when time == TimeProvider.System => Hooks.ClockHooks.System(),
+            Delegate function => Delegate.Combine(Array.ConvertAll(function.GetInvocationList(), CopyDelegate)),
+            _ when types.LayoutOf(value.GetType()) is { } layout => _copies.GetValueOrDefault(value)
+                ?? twins.Of(value)
+                ?? (value is Array array ? CopyArray(array, layout.Target) : CopyObject(value, layout)),
+            _ => value,
+        };
+    }
+
+    private Delegate CopyDelegate(Delegate function) =>
+        function.Method.DeclaringType is null
+            ? function
+            : Delegate.CreateDelegate(types.Of(function.GetType()), Visit(function.Target), types.Of(function.Method));
+
+    private Array CopyArray(Array array, Type target)
+    {
+        int[] lengths = [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
+        var (copy, index) = (Array.CreateInstanceFromArrayType(target, lengths), new int[array.Rank]);
+        _copies[array] = copy;
+        foreach (var item in array)
+        {
+            copy.SetValue(Visit(item), index);
+            for (var rank = array.Rank - 1; rank >= 0 && ++index[rank] == lengths[rank]; rank--)
+            {
+                index[rank] = 0;
+            }
+        }
+
+        return copy;
+    }
+
+    [SuppressMessage("Usage", "CA1816", Justification = "The original still owns what a finalizer would release.")]
+    private object CopyObject(object value, TypeMap.Layout layout)
+    {
+        if (layout.IsPlainData)
+        {
+            return RuntimeHelpers.Box(ref Unsafe.As<StrongBox<byte>>(value).Value, layout.Target.TypeHandle)!;
+        }
+
+        var copy = _copies[value] = RuntimeHelpers.GetUninitializedObject(layout.Target);
+        GC.SuppressFinalize(copy);
+        if (layout.HasIdentity && !Shape.IsIn(layout.Target, "System"))
+        {
+            twins.Add(value, copy);
+        }
+
+        foreach (var (from, to) in layout.Fields)
+        {
+            // The buckets of a copied table must not be those of the original.
+            var part = from.GetValue(value);
+            var copied = part is int[] numbers && Shape.IsIn(from.DeclaringType!, "System.Collections") ? numbers.Clone() : Visit(part);
+
+            // Shared code knows only the original of a rewritten library.
+            to.SetValue(copy, to.FieldType.IsInstanceOfType(copied) ? copied : part);
+        }
+
+        return layout.IsHashed ? _copies[value] = Rehash(copy) : copy;
+    }
+}

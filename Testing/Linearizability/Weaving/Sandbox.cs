@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.Loader;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>
+/// A second, rewritten copy of the code under test and of the libraries that it uses, with static state of its own. Its types differ from
+/// the originals, so objects enter and leave it as copies. The core library, this package and the test frameworks are shared.
+/// </summary>
+internal sealed class Sandbox : AssemblyLoadContext, IDisposable
+{
+    private const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly string[] s_shared =
+    [
+        "FsCheck",
+        "FSharp.Core",
+        "Mono.Cecil",
+        "xunit",
+        "nunit",
+        "TUnit",
+        "MSTest",
+        "Microsoft.Testing",
+        "Microsoft.TestPlatform",
+        "Microsoft.VisualStudio",
+    ];
+
+    /// <summary>These only forward types, and must do so to the rewritten ones.</summary>
+    private static readonly string[] s_facades = ["netstandard", "mscorlib", "System", "System.Core"];
+
+    private readonly ConcurrentDictionary<Assembly, (Assembly Original, WovenImage Image)> _woven = [];
+    private readonly Dictionary<string, Assembly> _loaded = [];
+    private readonly Assembly _entry;
+    private readonly string[] _libraries;
+    private readonly Assembly[] _shared;
+
+    /// <param name="entry">The test's assembly. Others are found where it finds them.</param>
+    /// <param name="libraries">The assemblies of the base library that are rewritten too.</param>
+    /// <param name="shared">Further assemblies that are not.</param>
+    public Sandbox(Assembly entry, string[] libraries, params Assembly[] shared)
+        : base("controlled schedules", isCollectible: true)
+    {
+        _entry =
+            entry.Location.Length > 0
+                ? entry
+                : throw new NotSupportedException("code can only be rewritten from its file; do not publish the tests as a single file");
+        _libraries = libraries;
+        _shared = [typeof(Sandbox).Assembly, .. shared];
+        Inward = new(assembly => assembly.IsDynamic || assembly == typeof(object).Assembly ? assembly : Copy(assembly));
+        Outward = new(assembly => _woven.TryGetValue(assembly, out var woven) ? woven.Original : assembly);
+    }
+
+    public TypeMap Inward { get; }
+
+    public TypeMap Outward { get; }
+
+    /// <summary>
+    /// Ends each rewritten static constructor. A test may have set a static field, and would otherwise test other code than it thinks. Of
+    /// other assemblies than the test's, only plain values are taken, because their objects may be in use.
+    /// </summary>
+    public static void InheritStatics(RuntimeTypeHandle handle)
+    {
+        var type = Type.GetTypeFromHandle(handle)!;
+        var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
+        var original = sandbox.Outward.Of(type);
+        foreach (
+            var field in original
+                .GetFields(Statics)
+                .Where(static field => !field.IsInitOnly && !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute)))
+        )
+        {
+            // An object of the base library, such as a lock or a random generator, would be shared instead of copied.
+            var own = type.GetField(field.Name, Statics)!;
+            var isCopied =
+                original.Assembly == sandbox._entry
+                && (own.GetValue(null) is null or Delegate || !Shape.IsIn(own.GetValue(null)!.GetType(), "System"));
+            if (isCopied || Shape.IsScalar(field.FieldType) || field.FieldType == typeof(TimeSpan))
+            {
+                own.SetValue(null, new ObjectCopier(sandbox.Inward, new()).Copy(field.GetValue(null)));
+            }
+        }
+    }
+
+    public Site? Find(SiteId id) => _woven.Values.Select(woven => woven.Image.Find(id)).FirstOrDefault(static site => site is not null);
+
+    public bool Contains(Assembly assembly) => _woven.ContainsKey(assembly);
+
+    public void Dispose()
+    {
+        // The runtime holds an unloading context until nothing refers to its types, and that includes these tables.
+        _woven.Clear();
+        Inward.Clear();
+        Outward.Clear();
+        lock (_loaded)
+        {
+            _loaded.Clear();
+        }
+
+        Unload();
+    }
+
+    protected override Assembly? Load(AssemblyName assemblyName) =>
+        string.IsNullOrEmpty(assemblyName.CultureName) ? Copy(GetLoadContext(_entry)!.LoadFromAssemblyName(assemblyName)) : null;
+
+    private Assembly Copy(Assembly original)
+    {
+        var name = original.GetName().Name!;
+        var isLibrary =
+            Path.GetDirectoryName(original.Location) == Path.GetDirectoryName(typeof(object).Assembly.Location)
+            && name.Split('.') is ["System", ..] or ["Microsoft", "Win32" or "CSharp" or "VisualBasic", ..];
+        var isShared =
+            original.Location.Length == 0
+            || _shared.Contains(original)
+            || (isLibrary && !_libraries.Contains(name))
+            || (
+                original != _entry
+                && Array.Exists(s_shared, start => $"{name}.".StartsWith(start + ".", StringComparison.OrdinalIgnoreCase))
+            );
+        if (s_facades.Contains(name))
+        {
+            return LoadFromAssemblyPath(original.Location);
+        }
+
+        if (isShared)
+        {
+            return original;
+        }
+
+        lock (_loaded)
+        {
+            if (!_loaded.TryGetValue(name, out var copy))
+            {
+                var image = WovenImage.Of(original, isLibrary);
+                _loaded[name] = copy = image.LoadInto(this);
+                _woven[copy] = (original, image);
+            }
+
+            return copy;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>An instruction before which threads can switch.</summary>
+/// <param name="Action">What it does, such as <c>read _count</c>.</param>
+/// <param name="Method">The method that has it, as its author knows it.</param>
+/// <param name="File">The source file; null without symbols.</param>
+/// <param name="Line">The line there.</param>
+internal sealed record Site(string Action, string Method, string? File, int Line)
+{
+    /// <summary>Whether an asynchronous method is suspended here.</summary>
+    public bool IsAwait { get; init; }
+
+    /// <summary>Whether its value is true or false.</summary>
+    public bool IsFlag { get; init; }
+
+    public string Place => File is null ? Method : $"{File[(File.AsSpan().LastIndexOfAny('/', '\\') + 1)..]}:{Line}";
+
+    /// <summary>The name of a method as its author knows it, given the full name of its type.</summary>
+    public static string MethodName(string type, string method)
+    {
+        var nesting = type.Split('[')[0].Split('/', '+');
+        var written = Array.FindLast(nesting, static name => !name.StartsWith('<')) ?? type;
+        return $"{Plain(written.Split('.')[^1])}.{Plain(method == "MoveNext" && nesting[^1].StartsWith('<') ? nesting[^1] : method)}";
+    }
+
+    /// <summary>The name in the source of a backing field, a lambda's method or a state machine's, without the arity of a generic.</summary>
+    public static string Plain(string name) => name.TrimStart('<').Split('>', '`')[0] is { Length: > 0 } inner ? inner : name;
+}

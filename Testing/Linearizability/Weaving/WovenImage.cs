@@ -1,0 +1,95 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>The rewritten form of an assembly. It is made once in a process, and loaded anew for each test.</summary>
+internal sealed class WovenImage
+{
+    private static readonly ConditionalWeakTable<Assembly, WovenImage> s_images = [];
+    private static readonly Lock s_gate = new();
+    private static int s_sites = 1;
+
+    private readonly int _firstSite = s_sites;
+    private readonly List<Site> _sites = [];
+    private readonly byte[] _code;
+    private readonly byte[] _symbols;
+
+    private WovenImage(Assembly original, bool isLibrary)
+    {
+        using var resolver = new Resolver(AssemblyLoadContext.GetLoadContext(original)!);
+        using var module = ModuleDefinition.ReadModule(
+            original.Location,
+            new()
+            {
+                AssemblyResolver = resolver,
+                InMemory = true,
+                SymbolReaderProvider = new DefaultSymbolReaderProvider(throwIfNoSymbol: false),
+                ThrowIfSymbolsAreNotMatching = false,
+            }
+        );
+
+        // This drops code that was compiled ahead of time.
+        module.Attributes = ModuleAttributes.ILOnly;
+        module.Architecture = TargetArchitecture.I386;
+        new ModuleWeaver(module, Register).Weave(inheritsStatics: !isLibrary);
+        using MemoryStream code = new(),
+            symbols = new();
+        module.Write(
+            code,
+            module.HasSymbols ? new() { SymbolStream = symbols, SymbolWriterProvider = new PortablePdbWriterProvider() } : new()
+        );
+        _code = code.ToArray();
+        _symbols = symbols.ToArray();
+
+        SiteId Register(Site site, SiteTraits traits)
+        {
+            _sites.Add(site);
+            return new(s_sites++, isLibrary ? traits | SiteTraits.InLibrary : traits);
+        }
+    }
+
+    public static WovenImage Of(Assembly original, bool isLibrary)
+    {
+        lock (s_gate)
+        {
+            return s_images.GetValue(original, _ => new(original, isLibrary));
+        }
+    }
+
+    public Site? Find(SiteId id) => _sites.ElementAtOrDefault(id.Number - _firstSite);
+
+    public Assembly LoadInto(AssemblyLoadContext context)
+    {
+        using MemoryStream code = new(_code),
+            symbols = new(_symbols);
+        return context.LoadFromStream(code, _symbols.Length > 0 ? symbols : null);
+    }
+
+    /// <summary>Finds references where the runtime finds them.</summary>
+    private sealed class Resolver(AssemblyLoadContext context) : IAssemblyResolver
+    {
+        private readonly Dictionary<string, AssemblyDefinition> _read = [];
+
+        public AssemblyDefinition Resolve(AssemblyNameReference name) => Resolve(name, new());
+
+        public AssemblyDefinition Resolve(AssemblyNameReference name, ReaderParameters parameters)
+        {
+            parameters.AssemblyResolver = this;
+            return _read.GetValueOrDefault(name.Name)
+                ?? (_read[name.Name] = AssemblyDefinition.ReadAssembly(context.LoadFromAssemblyName(new(name.Name)).Location, parameters));
+        }
+
+        public void Dispose()
+        {
+            foreach (var assembly in _read.Values)
+            {
+                assembly.Dispose();
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Reflection;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>A rewritten copy of the machine's code, with static fields, string hashes and a clock of its own, as on another node.</summary>
+internal sealed class OtherProcess(MachineRegistration registration, int hashSeed, string[] libraries) : IDisposable
+{
+    private Sandbox? _sandbox;
+    private Func<IReplicatedMachine>? _create;
+
+    /// <summary>Runs code that creates instances there. They must not outlive it.</summary>
+    public T Run<T>(DateTime now, Func<MachineRegistration, VirtualHost, T> use)
+    {
+        VirtualHost.Current = new(now, seed: 0, hashSeed);
+        try
+        {
+            // Instances cross the border as they are, so the contracts must be the same types on both sides.
+            var ours = typeof(OtherProcess).Assembly;
+            _sandbox ??= new(
+                registration.Create.Method.Module.Assembly,
+                libraries,
+                [
+                    ours,
+                    .. ours.GetReferencedAssemblies()
+                        .Where(static name => name.Name!.StartsWith("Wetware.", StringComparison.Ordinal))
+                        .Select(Assembly.Load),
+                ]
+            );
+            _create ??= (Func<IReplicatedMachine>)new ObjectCopier(_sandbox.Inward, new()).Copy(registration.Create)!;
+            using var instances = new Instances();
+            var copy = instances.Track(registration with { Create = _create });
+            return _sandbox.Contains(copy.Create().GetType().Assembly)
+                ? use(copy, VirtualHost.Current)
+                : throw new NotSupportedException("its instances come from code that was created outside the registration");
+        }
+        finally
+        {
+            VirtualHost.Current = null;
+        }
+    }
+
+    public void Dispose() => _sandbox?.Dispose();
+}

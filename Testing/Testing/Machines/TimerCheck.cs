@@ -1,0 +1,58 @@
+using Wetware.Queue.Applications;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>Lets time pass without commands. A timer may repeat for ever, but not so fast that its entries fill the log.</summary>
+internal static class TimerCheck
+{
+    /// <summary>Ticks over which the pace of timers is measured.</summary>
+    private const int WindowTicks = 50;
+
+    /// <summary>Ticks after which timers count as endless.</summary>
+    private const int TicksMax = 10_000;
+
+    /// <summary>The shortest average period that a timer may keep for ever.</summary>
+    private const int PeriodMillisecondsMin = 10;
+
+    /// <param name="journal">The log.</param>
+    /// <param name="mustEnd">Whether a slow timer must end too.</param>
+    public static Defect? FindDefect(Journal journal, bool mustEnd)
+    {
+        var core = journal.IsNear(journal.Reference.NextDue) ? journal.Rebuild(journal.Steps.Count - 1) : null;
+        for (var (ticks, from) = (1, core?.NextDue); core is not null && journal.IsNear(core.NextDue); ticks++)
+        {
+            try
+            {
+                LogEntry.Tick(core, core.NextDue).ApplyTo(core);
+            }
+            catch (MachineStoppedException failure)
+            {
+                return Defect.Of(SimulationProblem.MachineFailed, $"a timer threw: {failure.Message}", failure.InnerException);
+            }
+
+            if (ticks % WindowTicks > 0 || core.NextDue == 0)
+            {
+                continue;
+            }
+
+            var period = ((double)core.NextDue - from) / WindowTicks;
+            if (period >= PeriodMillisecondsMin && !mustEnd)
+            {
+                return null;
+            }
+
+            if (period <= 0 || ticks == TicksMax)
+            {
+                var pace =
+                    period <= 0
+                        ? "OnTimer keeps setting a time that has already come"
+                        : $"after {ticks} entries without a command, it still fires every {period:0} ms";
+                return Defect.Of(SimulationProblem.EndlessTimer, $"a timer never stops: {pace}");
+            }
+
+            from = core.NextDue;
+        }
+
+        return null;
+    }
+}
