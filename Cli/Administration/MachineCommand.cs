@@ -34,7 +34,9 @@ internal static class MachineCommand
                         Printable.Of(machine.Name),
                         $"{machine.Group}",
                         $"{machine.Version}",
-                        $"{MachineDisplay.Commands(machine)}",
+                        machine.Version == 0 || machine.Replicas.Any(static one => one.Applied > LogIndex.Zero || one.Commands > 0)
+                            ? $"{MachineDisplay.Commands(machine)}"
+                            : "unknown",
                         string.Join(' ', machine.Replicas.Select(static replica => $"{replica.Node}{(replica.IsLeader ? "*" : "")}")),
                         Printable.Of(MachineDisplay.State(machine)),
                     ]

@@ -303,10 +303,10 @@ public sealed class MachineCore
                 Comparison?.TakeReport(new(request.Session), new(request.Number), body);
                 break;
             case MachineRequestKind.Accept:
-                Comparison = null;
+                StartComparison().Accept();
+                _effects.Checksum = 0;
                 _effects.Unreadable = null;
-                _ = StartComparison();
-                break;
+                goto case MachineRequestKind.Checkpoint;
             case not (MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Rename):
                 return Reply(MachineStatus.Malformed);
         }

@@ -38,6 +38,19 @@ internal sealed class ReplicaComparison
     /// <summary>Null while no difference is known.</summary>
     public Divergence? Divergence { get; private set; }
 
+    /// <summary>Whether an operator has accepted <see cref="Divergence"/>, and the next decision replaces it.</summary>
+    public bool IsAccepted { get; private set; }
+
+    /// <summary>Once a replica is outvoted, its results are no evidence.</summary>
+    public bool MayReport => IsAccepted || Divergence is not { IsOutvoted: true };
+
+    /// <summary>Called when the checksum starts again. A divergence stays until the next decision, because the digests may still differ.</summary>
+    public void Accept()
+    {
+        _nextTrail.Clear();
+        IsAccepted = true;
+    }
+
     /// <summary>Notes the checksum after an entry.</summary>
     public void Add(LogIndex index, ulong checksum)
     {
@@ -67,10 +80,10 @@ internal sealed class ReplicaComparison
         Checkpoint = checkpoint;
     }
 
-    /// <summary>The entry with which a voter reports; null if it has, or must not. Once it is outvoted, its results are no evidence.</summary>
+    /// <summary>The entry with which a voter reports; null if it has, or must not.</summary>
     public byte[]? NewReport(NodeId self)
     {
-        if (Checkpoint == LogIndex.Zero || _reports.ContainsKey(self) || Divergence is { IsOutvoted: true })
+        if (Checkpoint == LogIndex.Zero || _reports.ContainsKey(self) || !MayReport)
         {
             return null;
         }
@@ -106,18 +119,19 @@ internal sealed class ReplicaComparison
         }
 
         _dispute = theirs.Matches(_own) ? _dispute : Locate(voter, theirs, body[HeadBytes..]);
+        // The checksum keeps a difference, so only the first finding has its entry.
+        var finding = IsAccepted ? _dispute : Divergence ?? _dispute;
         if (HasMajority(_own))
         {
             Decide(null);
         }
         else if (!theirs.Matches(_own) && HasMajority(theirs))
         {
-            // The checksum keeps a difference, so only the first finding has its entry.
-            Decide((Divergence ?? _dispute!) with { IsOutvoted = true });
+            Decide(finding! with { IsOutvoted = true });
         }
         else if ((ulong)_reports.Count >= _voters)
         {
-            Decide(Divergence ?? _dispute);
+            Decide(finding);
         }
     }
 
@@ -125,6 +139,7 @@ internal sealed class ReplicaComparison
     {
         Divergence = divergence;
         Decided = Checkpoint;
+        IsAccepted = false;
     }
 
     private bool HasMajority(Result result) => (ulong)_reports.Values.Count(result.Matches) > _voters / 2;

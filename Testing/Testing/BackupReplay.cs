@@ -42,16 +42,6 @@ public static class BackupReplay
         {
             var summary = Replay(stored, core);
             TrySnapshot(machine, core);
-            if (machine.Version > core.Version)
-            {
-                core.Apply(
-                    core.Applied.Next,
-                    core.Clock,
-                    new MachineRequest(MachineRequestKind.Switch, Number: (ulong)machine.Version).Encode()
-                );
-                TrySnapshot(machine, core);
-            }
-
             return summary;
         }
         catch (MachineStoppedException failure)
@@ -84,7 +74,7 @@ public static class BackupReplay
         foreach (var (index, time, entry) in stored.ReadEntries())
         {
             core.Apply(index, time, entry);
-            if (index > accepted && core.Divergence is { } divergence)
+            if (index > accepted && core is { Divergence: { } divergence, Comparison: not { IsAccepted: true } })
             {
                 throw Fail(stored, divergence.Entry, $"machine '{stored.Names.Current}' differs from the cluster: {divergence.Finding}");
             }
@@ -128,7 +118,7 @@ public static class BackupReplay
         }
         catch (Exception failure)
         {
-            throw new BackupReplayException(core.Applied, $"after the replay, at version {core.Version}: {failure.Message}", failure);
+            throw new BackupReplayException(core.Applied, $"after the replay: {failure.Message}", failure);
         }
     }
 

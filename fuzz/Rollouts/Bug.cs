@@ -10,4 +10,5 @@ internal enum Bug
     RepliesDifferently,
     ForgetsFlush,
     LoadsNothing,
+    FailsSwitch,
 }

@@ -148,7 +148,11 @@ internal sealed class Orchestrator(Fleet fleet, Traffic traffic, ulong seed, Can
         var broken =
             bug == Bug.None && _build.Version > 1
                 ? new Build(_build.Version - 1)
-                : new Build(_build.Version + _random.Between(0, 1), Holds: false, bug == Bug.None ? Bug.Throws : bug);
+                : new Build(
+                    _build.Version + _random.Between(bug == Bug.FailsSwitch ? 1 : 0, 1),
+                    Holds: false,
+                    bug == Bug.None ? Bug.Throws : bug
+                );
         var surges = DrawSurge();
         Say($"{(surges ? "surge" : "rolling restart")} with the broken build {broken}");
         var copy = surges ? fleet.Start(broken) : await RestartAsync(DrawCopy(), broken);

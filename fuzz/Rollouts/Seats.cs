@@ -64,6 +64,14 @@ internal sealed class Seats(Build build) : ReplicatedMachine<Seats.Booking, int,
 
     public override void OnTimer(MachineContext context, string timer) => context.Publish(Confirmations, Encoding.UTF8.GetBytes(timer));
 
+    public override void OnVersion(MachineContext context, int former)
+    {
+        if (build.Bug == Bug.FailsSwitch && context.Version == build.Version)
+        {
+            throw new InvalidOperationException($"{build} cannot convert its state");
+        }
+    }
+
     public override long Query(int query) => _booked.GetValueOrDefault(query);
 
     public override ulong? Digest() => (ulong)_booked.Sum(static one => (one.Key + 1) * one.Value);

@@ -37,7 +37,7 @@ internal sealed class MachineFailures(string name)
             ),
             MachineStatus.VersionTooNew => new(
                 FailureReason.Unavailable,
-                $"the command needs a version that machine '{name}' has not switched to, and had no effect; see 'ww machine ls'"
+                $"machine '{name}' has not switched to a version or build that understands the command; it had no effect; see 'ww machine ls'"
             ),
             MachineStatus.KeyReused => new(FailureReason.Conflict, $"machine '{name}': the idempotency key was used for another command"),
             MachineStatus.KeysFull => Exceeds(

@@ -1,10 +1,29 @@
+using System.Runtime.CompilerServices;
+using System.Text;
 using Wetware.Protocol.Machines;
+using Wetware.Queue;
 
 namespace Wetware.Host.Machines;
 
-/// <summary>The end of an instance of the application's class.</summary>
+/// <summary>The identity and the end of an instance of the application's class.</summary>
 internal static class MachineInstance
 {
+    /// <summary>A hash that changes with the code of the machine's class and of its command types.</summary>
+    public static ulong BuildOf(IReplicatedMachine machine)
+    {
+        var text = new StringBuilder();
+        for (var type = machine.GetType(); type is not null; type = type.BaseType)
+        {
+            // A patch of the runtime makes no other build.
+            foreach (var part in type.GenericTypeArguments.Append(type).Where(static one => one.Assembly != typeof(object).Assembly))
+            {
+                text.Append(part.Name).Append(RuntimeFeature.IsDynamicCodeSupported ? part.Module.ModuleVersionId : Guid.Empty);
+            }
+        }
+
+        return StateHash.Of(Encoding.UTF8.GetBytes(text.ToString()));
+    }
+
     /// <summary>Disposes of it if it is disposable, and blocks until then. Returns what that has thrown, if anything.</summary>
     public static Exception? Dispose(IReplicatedMachine? machine)
     {

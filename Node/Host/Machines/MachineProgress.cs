@@ -21,7 +21,8 @@ internal readonly record struct MachineProgress
         HasChecksums = core.Comparison is not null;
         Checkpoint = core.Comparison?.Checkpoint ?? default;
         Decided = core.Comparison?.Decided ?? default;
-        HasChanged = core.Checksum != core.Comparison?.Checksum;
+        HasChanged = core.Checksum != core.Comparison?.Checksum || core.Comparison.IsAccepted;
+        MayReport = core.Comparison?.MayReport != false;
     }
 
     public LogIndex Applied { get; }
@@ -54,5 +55,5 @@ internal readonly record struct MachineProgress
     /// <summary>Whether it has results that no checkpoint covers.</summary>
     public bool HasChanged { get; }
 
-    public bool IsOutvoted => Divergence is { IsOutvoted: true };
+    public bool MayReport { get; }
 }

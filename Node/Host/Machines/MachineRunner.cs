@@ -77,6 +77,9 @@ internal sealed class MachineRunner : IMachineState
     /// <summary>Null if the machine takes any bytes. Known once it <see cref="IsLoaded"/>.</summary>
     public ICommandValidator? Validator { get; private set; }
 
+    /// <inheritdoc cref="MachineInstance.BuildOf"/>
+    public ulong Build { get; private set; }
+
     /// <summary>Whether the checks after its start have ended: it has caught up, was compared with its peers, and has tried a snapshot.</summary>
     public bool IsChecked
     {
@@ -171,6 +174,7 @@ internal sealed class MachineRunner : IMachineState
             using (stored?.Bytes)
             {
                 core = new(Registration);
+                Build = MachineInstance.BuildOf(core.Machine);
                 Validator = core.Machine as ICommandValidator;
                 Load(core, stored);
             }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -43,14 +44,16 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     /// <summary>Writes the first section of a <see cref="StoredMachine"/>, and returns its size.</summary>
     /// <param name="running">The instance that is saved.</param>
     /// <param name="snapshot">Its state.</param>
-    /// <param name="output">Receives the section; null for a trial.</param>
+    /// <param name="output">Receives the section; null for a trial, which also tries the switch to the build's version.</param>
     /// <param name="written">Called when the instance can continue, while the verification may still run.</param>
     /// <exception cref="IOException">The snapshot must not be used.</exception>
     public long Save(IReplicatedMachine running, MachineSnapshot snapshot, IBufferWriter<byte>? output, Action written)
     {
         var bytesMax = VerifiedBytesMax;
         using var verifier =
-            _lastBytes < bytesMax ? new SnapshotVerifier(registration, running, snapshot.Digest, bytesMax, Discard, stop) : null;
+            _lastBytes < bytesMax
+                ? new SnapshotVerifier(registration, running, snapshot.Digest, bytesMax, output is null ? TrySwitch : null, Discard, stop)
+                : null;
         using var section = new ChunkWriter(output, chunk =>
         {
             stop.ThrowIfCancellationRequested();
@@ -68,6 +71,11 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
         catch (Exception failure)
         {
             throw section.HasOutputFailed || stop.IsCancellationRequested ? new IOException(failure.Message, failure) : FailSave(failure);
+        }
+
+        if (invalid is MachineStoppedException { Kind: ConditionKind.MachineStopped } stopped)
+        {
+            throw Fail(new(stopped.Kind, stopped.Message), stopped.InnerException);
         }
 
         if (invalid is not null)
@@ -90,6 +98,38 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             new(ConditionKind.MachineSaveFailed, $"machine '{registration.Name}' cannot save its state: {MachineText.Describe(failure)}"),
             failure
         );
+
+    /// <summary>The real switch stops all replicas if it fails, and cannot be undone.</summary>
+    private void TrySwitch(MachineCore copy)
+    {
+        if (copy.Version == registration.Version)
+        {
+            return;
+        }
+
+        try
+        {
+            copy.Apply(
+                copy.Applied.Next,
+                copy.Clock,
+                new MachineRequest(MachineRequestKind.Switch, Number: (ulong)registration.Version).Encode()
+            );
+            new MachineSaver(registration, static () => { }, NullLogger.Instance, stop).Save(
+                copy.Machine,
+                copy.Capture(),
+                null,
+                static () => { }
+            );
+        }
+        catch (Exception failure)
+        {
+            var why = failure is MachineStoppedException { InnerException: { } thrown } ? MachineText.Describe(thrown) : failure.Message;
+            throw new MachineStoppedException(
+                $"machine '{registration.Name}' has failed a trial of the switch to version {registration.Version}: {why}",
+                failure
+            );
+        }
+    }
 
     private IOException Fail(MachineFault fault, Exception? cause)
     {

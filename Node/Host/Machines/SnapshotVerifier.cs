@@ -17,6 +17,7 @@ internal sealed class SnapshotVerifier : IDisposable
     /// <param name="running">The instance that is saved.</param>
     /// <param name="digest">Its digest; null if it has none.</param>
     /// <param name="bytesMax">The size at which the verification is given up.</param>
+    /// <param name="loaded">Checks the second instance further, and throws if it finds a fault.</param>
     /// <param name="dispose">Disposes of the second instance.</param>
     /// <param name="stop">Ends the waits of the writer.</param>
     public SnapshotVerifier(
@@ -24,6 +25,7 @@ internal sealed class SnapshotVerifier : IDisposable
         IReplicatedMachine running,
         ulong? digest,
         long bytesMax,
+        Action<MachineCore>? loaded,
         Action<IReplicatedMachine?> dispose,
         CancellationToken stop
     )
@@ -39,8 +41,13 @@ internal sealed class SnapshotVerifier : IDisposable
             {
                 // An application that hands out one instance would load the snapshot over its own state.
                 core = new MachineCore(registration) is var made && !ReferenceEquals(made.Machine, running) ? made : null;
-                using var input = new Input(_chunks.Reader);
-                core?.Restore(input, digest);
+                if (core is not null)
+                {
+                    using var input = new Input(_chunks.Reader);
+                    core.Restore(input, digest);
+                    loaded?.Invoke(core);
+                }
+
                 return null;
             }
             catch (Exception failure)

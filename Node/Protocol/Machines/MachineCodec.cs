@@ -24,6 +24,7 @@ internal static class MachineCodec
         (wire.Node, wire.IsLeader, wire.Version) = (replica.Node.Value, replica.IsLeader, (uint)replica.Version);
         (wire.Applied, wire.Commands, wire.Bytes) = (replica.Applied.Value, replica.Commands, (ulong)replica.Bytes);
         wire.SetTrouble(replica.Trouble);
+        wire.Build = replica.Build;
         wire.Condition = (ushort)(replica.Condition ?? 0);
         wire.Severity = (byte)replica.Severity;
     }
@@ -51,6 +52,7 @@ internal static class MachineCodec
             Commands = wire.Commands,
             Bytes = (long)wire.Bytes,
             Trouble = wire.Trouble.ToString(),
+            Build = wire.Build,
             Condition = wire.Condition != 0 || HasOnlyText(wire) ? (ConditionKind)wire.Condition : null,
             Severity = HasOnlyText(wire) ? ConditionSeverity.Error : (ConditionSeverity)wire.Severity,
         };

@@ -31,6 +31,9 @@ public sealed record MachineReplicaInfo(NodeId Node)
     /// <summary>The severity of that condition.</summary>
     public ConditionSeverity Severity { get; init; }
 
+    /// <summary>A hash of the code that it runs; 0 if that is not known.</summary>
+    internal ulong Build { get; init; }
+
     /// <summary>Whether it runs the machine, and has passed the checks after its start.</summary>
     internal bool IsSound => Version > 0 && Severity < ConditionSeverity.Error;
 

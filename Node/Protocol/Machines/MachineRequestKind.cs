@@ -39,7 +39,7 @@ public enum MachineRequestKind
     /// <summary>What a voter has noted at a checkpoint. The session is the index of that, and the number is the voter.</summary>
     Report = 11,
 
-    /// <summary>Makes the replicas forget their differences so far.</summary>
+    /// <summary>Restarts the checksums, and is a <see cref="Checkpoint"/>.</summary>
     Accept = 12,
 
     /// <summary>Gives the machine the names in the body: the current one, and optionally a space and the former one.</summary>

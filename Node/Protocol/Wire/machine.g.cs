@@ -310,6 +310,9 @@ public static class MachineService
             /// <summary>Numbers of `ConditionKind` and `ConditionSeverity`, for its worst condition; 0 for none. `trouble` is the message of a warning or worse.</summary>
             public byte Severity => _raw.GetUInt8(9);
 
+            /// <summary>A hash of the code that it runs; 0 if that is not known.</summary>
+            public ulong Build => _raw.GetUInt64(5);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -400,14 +403,21 @@ public static class MachineService
                 set => _raw.SetUInt8(9, value);
             }
 
+            /// <summary>A hash of the code that it runs; 0 if that is not known.</summary>
+            public ulong Build
+            {
+                get => _raw.GetUInt64(5);
+                set => _raw.SetUInt64(5, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MachineService.Replica.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 1)));
         }
     }
 

@@ -42,5 +42,8 @@ interface MachineService {
     condition @7 :UInt16;
     severity @8 :UInt8;
     # Numbers of `ConditionKind` and `ConditionSeverity`, for its worst condition; 0 for none. `trouble` is the message of a warning or worse.
+
+    build @9 :UInt64;
+    # A hash of the code that it runs; 0 if that is not known.
   }
 }

@@ -24,7 +24,7 @@ public sealed class BackupReplayTests : ShopCluster
         Assert.Matches("""checksum mismatch: .* at entry .*\n  command: .*"Seat":501}$""", Failure(sound with { DoubledSeat = 501 }));
         Assert.Matches("cannot read the accepted command", Failure(sound with { RequiresCount = true }));
         Assert.Matches("^machine 'sum' cannot load its snapshot", Failure(sound with { ForgetsLoad = true }));
-        Assert.Matches("^after the replay, at version 1: ", Failure(sound with { ForgetsFlush = true }));
+        Assert.Matches("^after the replay: ", Failure(sound with { ForgetsFlush = true }));
         Assert.Equal(
             "the backup has no machine 'other'; it has 'sum'",
             Assert.Throws<WetwareException>(() => Replay(sound with { Name = "other" })).Message

@@ -33,6 +33,31 @@ public sealed class MixedBuildTests : ShopCluster
     }
 
     [Fact]
+    public async Task An_older_replica_is_not_given_a_newer_command_even_if_the_machine_keeps_its_version()
+    {
+        await FoundThreeAsync(new Shop().Registration);
+        await SellAsync(3);
+        await DeployAsync(new Shop(2).Registration with { Version = 1 }, 2);
+        await CheckedAsync(2);
+        await FailsAsync(FailureReason.Unavailable, "has not switched", () =>
+            new Shop(2).At(Nodes[2].Session).ExecuteAsync(new Refund(), Limit)
+        );
+        Assert.Equal(3, await SoldAsync());
+    }
+
+    [Fact]
+    public async Task Accepting_does_not_clear_a_replica_with_another_digest()
+    {
+        await FoundThreeAsync(new Shop { HasDigest = true }.Registration);
+        await SellAsync(5);
+        await DeployAsync(new Shop { HasDigest = true, DoubledSeat = 3 });
+        Assert.StartsWith("checksum mismatch", (await CheckedAsync()).Trouble, StringComparison.Ordinal);
+        await Session.Machines.AcceptAsync("sum", Limit);
+        Assert.Equal(5, await SoldAsync());
+        await UntilAsync(0, static one => one.Trouble.StartsWith("digest mismatch", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Without_a_digest_only_the_replica_that_differs_is_blamed_and_a_rollback_heals_it()
     {
         await FoundThreeAsync(new Shop().Registration);

@@ -31,12 +31,17 @@ internal sealed record Shop(int Version = 1)
 
     public bool ForgetsLoad { get; init; }
 
+    public bool FailsSwitch { get; init; }
+
+    public bool SavesNothingFromSwitch { get; init; }
+
     public int DoubledSeat { get; init; } = -1;
 
     /// <summary>Called with 1 for each new instance, and with -1 for each disposal.</summary>
     public Action<int>? Counted { get; init; }
 
-    public MachineRegistration Registration => new(Name, () => new Machine(this)) { Version = Version, HoldUpgrade = Holds };
+    public MachineRegistration Registration =>
+        new(Name, () => Version == 1 ? new Machine(this) : new NewerMachine(this)) { Version = Version, HoldUpgrade = Holds };
 
     private MachineContract<Sale, long, long> Contract =>
         new(
@@ -67,7 +72,9 @@ internal sealed record Shop(int Version = 1)
         type.Properties.SingleOrDefault(static one => one.Name == nameof(Buy.Count))?.IsRequired = RequiresCount;
     }
 
-    private sealed class Machine : ReplicatedMachine<Sale, long, long>, IDisposable
+    private sealed class NewerMachine(Shop build) : Machine(build);
+
+    private class Machine : ReplicatedMachine<Sale, long, long>, IDisposable
     {
         private readonly Shop _build;
         private long _sold;
@@ -85,13 +92,21 @@ internal sealed record Shop(int Version = 1)
                 : buy.Seat == _build.DoubledSeat ? 2
                 : 1;
 
+        public override void OnVersion(MachineContext context, int former)
+        {
+            if (_build.FailsSwitch && former > 0)
+            {
+                throw new InvalidOperationException("no conversion");
+            }
+        }
+
         public override long Query(long query) => _sold;
 
         public override ulong? Digest() => _build.HasDigest ? (ulong)_sold : null;
 
         public override void Save(Stream output, int version)
         {
-            var writer = new StreamWriter(output) { AutoFlush = !_build.ForgetsFlush };
+            var writer = new StreamWriter(output) { AutoFlush = !_build.ForgetsFlush && !(_build.SavesNothingFromSwitch && version > 1) };
             writer.Write(new string('x', (int)_sold));
         }
 

@@ -39,6 +39,28 @@ public sealed class SnapshotCheckTests : ShopCluster
         await Eventually.TrueAsync(() => Volatile.Read(ref instances) == 0);
     }
 
+    [Theory]
+    [InlineData(true, "no conversion")]
+    [InlineData(false, "was saved with digest")]
+    public async Task A_build_that_fails_only_at_its_own_version_causes_no_switch(bool throws, string reason)
+    {
+        await DeployAsync(new Shop());
+        await SellAsync(3);
+        await DeployAsync(
+            new Shop(2)
+            {
+                HasDigest = true,
+                FailsSwitch = throws,
+                SavesNothingFromSwitch = true,
+            }
+        );
+        Assert.Matches($"failed a trial of the switch to version 2: .*{reason}", (await CheckedAsync()).Trouble);
+        await FailsAsync(Core.FailureReason.Conflict, reason, () => Session.Machines.UpgradeAsync("sum", Limit));
+
+        await DeployAsync(new Shop());
+        Assert.Equal(3, await SoldAsync());
+    }
+
     [Fact]
     public async Task A_snapshot_above_the_limit_is_stored_with_a_warning()
     {

@@ -87,16 +87,17 @@ internal sealed class MachineAdmin(
             _ when record.Switched < record.Version => Task.FromResult(false),
             MachineChange.Upgrade => UpgradeAsync(record, hosts.FindAll(host => record.Has(host.Name)), retry, stop),
             MachineChange.Rename => RenameAsync(record, newName, hosts, revision, stop),
-            MachineChange.Accept => machines.ReplaceAsync(
-                record,
-                record,
-                new MachineRequest(MachineRequestKind.Accept).Encode(),
-                revision,
-                stop
-            ),
+            MachineChange.Accept => AcceptAsync(record, revision, stop),
             _ => throw new WetwareException(FailureReason.Unsupported, $"this node does not know change {change} of a machine"),
         };
         return await attempt.ConfigureAwait(false) ? record.Group : null;
+    }
+
+    private async Task<bool> AcceptAsync(MachineRecord record, ulong revision, CancellationToken stop)
+    {
+        var voters = (await groups.ReadAsync().ConfigureAwait(false)).First(one => one.Id == record.Group).Wanted.Length;
+        var entry = new MachineRequest(MachineRequestKind.Accept, Number: (ulong)voters).Encode();
+        return await machines.ReplaceAsync(record, record, entry, revision, stop).ConfigureAwait(false);
     }
 
     private async Task<bool> UpgradeAsync(MachineRecord record, List<MachineHost> hosts, Retry retry, CancellationToken stop)
@@ -108,7 +109,7 @@ internal sealed class MachineAdmin(
             return true;
         }
 
-        var blocking = await versions.TryRecordAsync(record, place, hosts, newest, stop).ConfigureAwait(false);
+        var blocking = await versions.TryRecordAsync(record, place, newest, stop).ConfigureAwait(false);
         var mayPass = Array.TrueForAll(blocking, static one => one.Condition is ConditionKind.MachineBehind or ConditionKind.CatchingUp);
         if (blocking.Length > 0 && (!mayPass || retry.HasExpired))
         {

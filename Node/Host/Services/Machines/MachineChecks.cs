@@ -32,6 +32,7 @@ internal sealed class MachineChecks : IDisposable
     private readonly RaftLoop _loop;
     private readonly ReplicaQueues _replica;
     private readonly MachineSlot _slot;
+    private readonly OtherReplicas _others;
     private readonly ILogger _logger;
     private readonly BackgroundJob _checking;
     private readonly BackgroundJob _comparing;
@@ -46,11 +47,12 @@ internal sealed class MachineChecks : IDisposable
     // The digests that are left to take below level 4: one of the latest state, and one entry that compares it.
     private int _digestsLeft;
 
-    public MachineChecks(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, ILogger logger)
+    public MachineChecks(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, OtherReplicas others, ILogger logger)
     {
         _loop = loop;
         _replica = replica;
         _slot = slot;
+        _others = others;
         _logger = logger;
         _checking = new($"the checks of the machine in group {replica.Group.Id}", s_interval, CheckAsync, loop.Jobs);
         _comparing = new($"the comparisons of the machine in group {replica.Group.Id}", s_interval, CompareAsync, loop.Jobs);
@@ -103,7 +105,7 @@ internal sealed class MachineChecks : IDisposable
     /// <returns>False if the group has not taken the checkpoint for now.</returns>
     public async Task<bool> CheckpointAsync(CancellationToken stop)
     {
-        if (Working is not { Latest.IsOutvoted: false } runner || !HasFourthLevel(runner))
+        if (Working is not { Latest.MayReport: true } runner || !HasFourthLevel(runner))
         {
             return true;
         }
@@ -158,7 +160,13 @@ internal sealed class MachineChecks : IDisposable
         try
         {
             await _loop.ReadAsync(Group.Id, s_reportTimeout, onLoop: null).ConfigureAwait(false);
-            if (await runner.CallAsync(static core => core.Commands).WaitAsync(stop).ConfigureAwait(false) == 0)
+            if (runner.Validator is not null)
+            {
+                await _others.CompareBuildsAsync(runner).ConfigureAwait(false);
+            }
+
+            var isNew = runner.CallAsync(core => core.Commands == 0 && core.Version == runner.Registration.Version);
+            if (await isNew.WaitAsync(stop).ConfigureAwait(false))
             {
                 return true;
             }
@@ -184,7 +192,7 @@ internal sealed class MachineChecks : IDisposable
 
     private async Task<bool> CompareAsync(CancellationToken stop)
     {
-        if (_slot.State is not MachineRunner { Fault: null, Latest: { IsOutvoted: false } progress } runner)
+        if (_slot.State is not MachineRunner { Fault: null, Latest: { MayReport: true } progress } runner)
         {
             return false;
         }

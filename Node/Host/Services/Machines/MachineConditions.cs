@@ -37,7 +37,8 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
             null => null,
             { IsOutvoted: true } outvoted => New(ConditionKind.MachineDiverged, $"{outvoted.Finding} (machine '{slot.Name}')") with
             {
-                Remedy = $"roll back, and make the change under a new version; if it is harmless, run 'ww machine accept {slot.Name}'",
+                Remedy =
+                    $"roll back, and make the change under a new version; if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
             },
             // Without a majority, no build is known to be right, and the rollout of a fix must be able to pass.
             var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}')"),

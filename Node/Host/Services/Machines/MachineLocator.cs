@@ -79,14 +79,13 @@ internal sealed class MachineLocator(
         var records = (await machines.ListAsync().ConfigureAwait(false)).FindAll(record =>
             isShown(record.Name) || (record.Former is { } former && isShown(former))
         );
-        var hosts = await local.ListHostsAsync().ConfigureAwait(false);
         var places = await groups.ReadAsync().ConfigureAwait(false);
         return await Task.WhenAll(records.Select(DescribeAsync)).ConfigureAwait(false);
 
         async Task<MachineInfo> DescribeAsync(MachineRecord record)
         {
             var replicas = places.Find(one => one.Id == record.Group) is { } place
-                ? await peers.DescribeAsync(place, hosts.Where(host => record.Has(host.Name)), stop).ConfigureAwait(false)
+                ? await peers.DescribeAsync(place, stop).ConfigureAwait(false)
                 : [];
             return new(record.Name, record.Group, record.Switched, replicas) { FormerName = record.Former };
         }

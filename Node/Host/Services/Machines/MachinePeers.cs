@@ -12,9 +12,11 @@ namespace Wetware.Host.Services.Machines;
 /// <summary>Asks single replicas of machines, on any member. This needs no leader. Safe for concurrent use.</summary>
 internal sealed class MachinePeers(GroupRouter router)
 {
-    /// <summary>The state of the voters of a machine, and of the hosts that follow it as spares.</summary>
-    public Task<MachineReplicaInfo[]> DescribeAsync(GroupPlace place, IEnumerable<MachineHost> hosts, CancellationToken stop) =>
-        DescribeAsync(place.Id, place.Holders.Union(hosts.Select(static host => host.Node).Where(place.IsAt)), stop);
+    /// <summary>The state of the voters of a machine, and of its spares that run. A surge deployment leaves stopped ones behind.</summary>
+    public async Task<MachineReplicaInfo[]> DescribeAsync(GroupPlace place, CancellationToken stop) =>
+        Array.FindAll(await DescribeAsync(place.Id, place.Holders.Union(place.Spares), stop).ConfigureAwait(false), replica =>
+            replica.Condition != ConditionKind.Unreachable || place.Holders.Contains(replica.Node)
+        );
 
     public Task<MachineReplicaInfo[]> DescribeAsync(GroupId group, IEnumerable<NodeId> members, CancellationToken stop) =>
         Task.WhenAll(members.Select(member => DescribeAsync(group, member, stop)));

@@ -88,7 +88,7 @@ internal sealed class MachinePlacement(
         var common = VersionSwitch.Common(place, hosts);
         var isHeld = hosts.Exists(host => host.HoldsUpgrade && place.Holders.Contains(host.Node));
         return record.Switched < record.Version ? () => SwitchAsync(record, stop)
-            : common > record.Version && !isHeld ? () => versions.TryRecordAsync(record, place, hosts, common, stop)
+            : common > record.Version && !isHeld ? () => versions.TryRecordAsync(record, place, common, stop)
             : null;
     }
 

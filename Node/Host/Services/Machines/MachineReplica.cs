@@ -108,11 +108,9 @@ internal sealed class MachineReplica(
         CancellationToken stop
     )
     {
-        var build = runner.Registration;
-        var version = Math.Max(1, runner.Latest.Version);
         var older =
-            build.Version > version && runner.Validator is not null
-                ? await others.ValidateAsync(request.Bytes, version, build.Version, stop).ConfigureAwait(false)
+            runner.Validator is not null && others.MayBeOlder(runner)
+                ? await others.ValidateAsync(request.Bytes, runner, stop).ConfigureAwait(false)
                 : null;
         if (!Thread.CurrentThread.IsThreadPoolThread)
         {
@@ -121,7 +119,7 @@ internal sealed class MachineReplica(
         }
 
         var entry = PooledBuffer.Rent();
-        CommandValidation.Admit(runner.Validator, build, request.Bytes.Span, entry, older);
+        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older);
         var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
         entry.Return();
         return outcome;
@@ -223,6 +221,7 @@ internal sealed class MachineReplica(
         {
             IsLeader = status.IsLeader,
             Version = runner?.Registration.Version ?? 0,
+            Build = runner?.Build ?? 0,
             Applied = progress.Applied,
             Commands = progress.Commands,
             Bytes = state?.Bytes ?? 0,

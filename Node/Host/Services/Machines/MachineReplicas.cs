@@ -63,7 +63,7 @@ internal sealed class MachineReplicas(
     {
         var others = new OtherReplicas(loop, replica.Group, peers);
         var upkeep = new MachineUpkeep(loop, replica, slot, publisher, others);
-        var checks = new MachineChecks(loop, replica, slot, logger);
+        var checks = new MachineChecks(loop, replica, slot, others, logger);
         replica.Ended.Register(upkeep.Dispose);
         replica.Ended.Register(checks.Dispose);
         return new(new(loop, replica, slot, checks, others, timeout), upkeep, checks);

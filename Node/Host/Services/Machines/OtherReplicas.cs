@@ -1,4 +1,5 @@
 using Wetware.Host.Consensus;
+using Wetware.Host.Machines;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
@@ -19,24 +20,33 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     private (MachineReplicaInfo[] States, long At)? _known;
     private Task<MachineReplicaInfo[]>? _reading;
 
+    // Until it has seen that no other build runs. One that starts later asks this one in turn.
+    private volatile bool _mayDiffer = true;
+
     /// <summary>Whether another voter can answer calls in place of this replica.</summary>
     public async Task<bool> HasSoundVoterAsync() =>
         Array.Exists(await ReadAsync().ConfigureAwait(false), other =>
             (other.IsSound || other.Condition == ConditionKind.MachineSaveFailed) && group.Topology.Voters.Contains(other.Node)
         );
 
-    /// <summary>Lets the oldest running build read the commands of a request. Returns null if none is older than this one.</summary>
-    public async Task<CommandValidation.Verdicts?> ValidateAsync(
-        ReadOnlyMemory<byte> request,
-        int groupVersion,
-        int ownVersion,
-        CancellationToken stop
-    )
+    /// <summary>Whether another replica may run an older build. An application can forget to raise its version.</summary>
+    public bool MayBeOlder(MachineRunner own) => _mayDiffer || own.Registration.Version > own.Latest.Version;
+
+    /// <summary>Returns the replicas that run a lower version, or another build of the same one; the lowest first.</summary>
+    public async Task<MachineReplicaInfo[]> CompareBuildsAsync(MachineRunner own)
     {
         var others = await ReadAsync().ConfigureAwait(false);
-        foreach (
-            var older in others.Where(one => one.Version >= groupVersion && one.Version < ownVersion).OrderBy(static one => one.Version)
-        )
+        var version = own.Registration.Version;
+        var lower = others.Where(one => one.Version >= Math.Max(1, own.Latest.Version) && one.Version < version);
+        var differing = Array.FindAll(others, one => one.Version == version && one.Build != own.Build);
+        _mayDiffer = differing.Length > 0;
+        return [.. lower.OrderBy(static one => one.Version), .. differing.Where(static one => one.IsSound)];
+    }
+
+    /// <summary>Lets the oldest running build read the commands of a request. Returns null if none is older than this one.</summary>
+    public async Task<CommandValidation.Verdicts?> ValidateAsync(ReadOnlyMemory<byte> request, MachineRunner own, CancellationToken stop)
+    {
+        foreach (var older in await CompareBuildsAsync(own).ConfigureAwait(false))
         {
             // It answers only if it still has that version.
             var question = new MachineRequest(MachineRequestKind.Validate, Number: (ulong)older.Version).Encode(request.Span);

@@ -17,17 +17,10 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
 
     /// <summary>Records a version, which keeps older builds out, unless a replica is in the way or the directory has changed.</summary>
     /// <returns>The replicas that are in the way. A spare that is down is not.</returns>
-    public async Task<MachineReplicaInfo[]> TryRecordAsync(
-        MachineRecord record,
-        GroupPlace place,
-        List<MachineHost> hosts,
-        int version,
-        CancellationToken stop
-    )
+    public async Task<MachineReplicaInfo[]> TryRecordAsync(MachineRecord record, GroupPlace place, int version, CancellationToken stop)
     {
-        var blocking = Array.FindAll(await peers.DescribeAsync(place, hosts, stop).ConfigureAwait(false), replica =>
-            !(replica.IsSound && replica.Version >= version)
-            && (replica.Condition != ConditionKind.Unreachable || place.Holders.Contains(replica.Node))
+        var blocking = Array.FindAll(await peers.DescribeAsync(place, stop).ConfigureAwait(false), one =>
+            !one.IsSound || one.Version < version
         );
         if (blocking.Length == 0)
         {
