@@ -15,8 +15,8 @@ internal static class Limits
     /// <summary>Bytes of a chunk of a machine's snapshot.</summary>
     public const int ChunkBytes = 256 << 10;
 
-    /// <summary>Bytes of entries that backups carry over from earlier ones, for replays. Beyond it, a backup saves the state instead.</summary>
-    public const long CarriedBytesMax = 16 << 20;
+    /// <summary>Bytes of entries that an early snapshot carries over from the last one, for replays. Beyond it, it saves the state instead.</summary>
+    public const long CarriedBytesMax = 4 << 20;
 
     /// <summary>Bytes by which the verification of a snapshot can be behind its writer. Beyond it, the writer waits.</summary>
     public const int VerifierBufferBytes = 16 << 20;

@@ -28,6 +28,7 @@ internal sealed class MachineRunner : IMachineState
     private volatile SaveJob? _lastSave;
     private volatile bool _isChecked;
     private volatile bool _isOutvoted;
+    private volatile bool _hasOldCommands;
     private long _bytes;
     private long _savedBytes;
 
@@ -109,6 +110,9 @@ internal sealed class MachineRunner : IMachineState
     /// <summary>The bytes of entries in its last snapshot.</summary>
     public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
 
+    /// <summary>Whether the cluster has reached level 4, and a start would still replay commands from before, which it could skip.</summary>
+    public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
+
     public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes : 0;
 
     public void Start() => _thread.UnsafeStart();
@@ -163,6 +167,7 @@ internal sealed class MachineRunner : IMachineState
     private void CountSaved(long bytes)
     {
         Volatile.Write(ref _savedBytes, bytes);
+        _hasOldCommands = !Latest.HasChecksums;
         CountStored(bytes);
     }
 
@@ -238,6 +243,11 @@ internal sealed class MachineRunner : IMachineState
         if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
         {
             Waiters.Answer(request, reply);
+        }
+
+        if (request.HasCommands && core.Comparison is null)
+        {
+            _hasOldCommands = true;
         }
 
         if (core.Version != version)

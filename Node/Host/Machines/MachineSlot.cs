@@ -65,7 +65,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     }
 
     /// <summary>Adds the machine, if there is one, to a capture of the queue machine.</summary>
-    public IStateCapture Capture(IStateCapture queues, bool isBackup)
+    public IStateCapture Capture(IStateCapture queues, bool isEarly)
     {
         if (_state is not { } state)
         {
@@ -73,7 +73,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         }
 
         var runner = state as MachineRunner;
-        var keepsEntries = !state.CanCapture || (isBackup && runner?.CarriedBytes <= Limits.CarriedBytesMax);
+        // A build that starts from the state alone has no command with which to prove itself.
+        var keepsEntries = !state.CanCapture || (isEarly && runner is { CarriedBytes: <= Limits.CarriedBytesMax, NeedsSave: false });
         var machine =
             keepsEntries && History is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
         return new Joined(_names!, Clock, machine, queues);

@@ -28,7 +28,7 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
     public static async Task PrepareSnapshotAsync(WetwareSession session, CancellationToken limit)
     {
         await session.Machines.RenameAsync(Name, "renamed", limit);
-        for (var i = 0; i < 17; i++)
+        for (var i = 0; i < 5; i++)
         {
             await session.Machines.Get(Name).ExecuteAsync(new byte[MachineLimits.CommandBytesMax], limit);
         }

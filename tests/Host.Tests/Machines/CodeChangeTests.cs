@@ -55,6 +55,10 @@ public sealed class CodeChangeTests : ShopCluster
         Assert.Null((await CheckedAsync()).Condition);
         await Session.Upgrade.FinalizeAsync(Limit);
         Assert.Equal(3, await new Shop().At(Session).ExecuteAsync(new Buy(0), "key", Limit));
+
+        // Level 4 soon replaces them by a snapshot.
+        await Session.BackUpAsync(BackupFile);
+        Assert.Equal(3, Testing.BackupReplay.Run(BackupFile, new Shop { RequiresCount = true }.Registration).Loaded);
     }
 
     [Fact]

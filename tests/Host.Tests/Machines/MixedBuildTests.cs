@@ -92,6 +92,18 @@ public sealed class MixedBuildTests : ShopCluster
     }
 
     [Fact]
+    public async Task A_copy_with_an_empty_disk_replays_the_commands_of_a_quiet_machine()
+    {
+        await DeployAsync(new Shop());
+        await SellAsync(8);
+        await DeployAsync(new Shop(), 1);
+        Assert.Null((await CheckedAsync(1)).Condition);
+        await DeployAsync(new Shop { DoubledSeat = 3 }, 2);
+        var replica = await CheckedAsync(2);
+        Assert.Equal((ConditionKind.MachineDiverged, ConditionSeverity.Error), (replica.Condition, replica.Severity));
+    }
+
+    [Fact]
     public async Task Calls_through_a_hung_replica_reach_the_others_also_beyond_its_backlog()
     {
         using var gate = new ManualResetEventSlim();

@@ -30,6 +30,9 @@ internal sealed class GroupSnapshots(
     /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
     private const long FreedBytesMin = 1 << 20;
 
+    /// <summary>Bytes of log from which on a snapshot no longer counts as early. See <see cref="IStateMachine.CaptureEarly"/>.</summary>
+    private const long EarlyLogBytesMax = 8 << 20;
+
     /// <summary>The interval at which the size of the state is checked, in ticks.</summary>
     private const int MeasureTicks = 10;
 
@@ -226,10 +229,11 @@ internal sealed class GroupSnapshots(
     {
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
+        var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
         var capture =
             IsWitness ? null
-            : _wanted.Count > 0 ? machine.CaptureBackup()
-            : machine.Capture();
+            : isLogLong && _wanted.Count == 0 ? machine.Capture()
+            : machine.CaptureEarly();
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var (before, captured) = (_latest, machine.Bytes);

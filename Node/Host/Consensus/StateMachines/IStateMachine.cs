@@ -66,8 +66,8 @@ internal interface IStateMachine
     /// </summary>
     IStateCapture Capture();
 
-    /// <summary>Like <see cref="Capture"/>, for a snapshot that only a backup asks for.</summary>
-    IStateCapture CaptureBackup() => Capture();
+    /// <summary>Like <see cref="Capture"/>, for a backup, a new member or an idle group. It need not be smaller than the log.</summary>
+    IStateCapture CaptureEarly() => Capture();
 
     /// <summary>Reads a stored state on any thread, while the machine continues with its own.</summary>
     /// <param name="snapshot">Disposed of by the machine, which can read parts of it later.</param>

@@ -210,6 +210,13 @@ internal sealed class MachineChecks : IDisposable
             _reported = progress.Checkpoint;
         }
 
+        if (runner is { NeedsSave: true, CanCapture: true })
+        {
+            _ = _loop.Post(
+                new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = () => Group.Snapshots.Want(progress.Applied, static _ => { }) }
+            );
+        }
+
         if (TakeDue(status.IsLeader, runner))
         {
             var entry =

@@ -125,9 +125,9 @@ internal sealed class QueueStateMachine(
         return hasMore;
     }
 
-    public IStateCapture Capture() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isBackup: false);
+    public IStateCapture Capture() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isEarly: false);
 
-    public IStateCapture CaptureBackup() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isBackup: true);
+    public IStateCapture CaptureEarly() => Hosted.Capture(new QueueStateCapture(_machine.Capture()), isEarly: true);
 
     public void Dispose()
     {
