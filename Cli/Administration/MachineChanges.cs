@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -75,7 +76,9 @@ internal static class MachineChanges
     private static Command Of(Command command, Change change)
     {
         var name = new Argument<string>("name") { Description = "The machine." };
+        var json = SharedOptions.Json();
         command.Add(name);
+        command.Add(json);
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var done = RequestTimeout.WithinAsync(
@@ -83,7 +86,19 @@ internal static class MachineChanges
                 limit => change(parsed, client.Session.Machines, parsed.GetRequiredValue(name), limit),
                 stop
             );
-            Console.WriteLine(Printable.Of(await done.ConfigureAwait(false)));
+            var result = await done.ConfigureAwait(false);
+            Console.WriteLine(
+                parsed.GetValue(json)
+                    ? JsonSerializer.Serialize(
+                        new
+                        {
+                            machine = parsed.GetValue(name),
+                            change = command.Name,
+                            result,
+                        }
+                    )
+                    : Printable.Of(result)
+            );
         });
     }
 }
