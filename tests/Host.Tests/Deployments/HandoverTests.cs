@@ -96,7 +96,7 @@ public sealed class HandoverTests : IAsyncDisposable
     {
         _copies.Options = _copies.Options with { LeaveOnStop = true, SnapshotBytesPerSecond = 1 << 20 };
         await _copies.UpAsync(0);
-        await _copies[0].Session.DoAsync("pad 60000000");
+        await _copies[0].Session.GrowAsync(60000000);
         await _copies.StartAsync(1);
         await _copies.UntilAsync(() => _copies[0].Groups[1].Learners.Length == 1);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
@@ -104,6 +104,21 @@ public sealed class HandoverTests : IAsyncDisposable
         Assert.Contains(_copies.Warnings.Lines, static line =>
             line.Contains("group 2 needs 1 of its 1 voters, and has 0 ready", StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public async Task A_scale_in_that_keeps_its_voters_is_a_warning_and_so_is_the_stop_that_costs_the_majority()
+    {
+        _copies.Options = _copies.Options with { Machines = [] };
+        await _copies.UpAsync(0, 1, 2, 3, 4);
+        await _copies.UntilAsync(() => Enumerable.Range(0, 5).All(copy => _copies[copy].Groups[0] is { Voters.Length: 5, IsJoint: false }));
+        await _copies.StopAsync(3, 4);
+        await _copies.UntilAsync(() =>
+            _copies[2].IsReady
+            && _copies[2].Conditions.Any(static one => one is { Kind: ConditionKind.VoterDown, Severity: ConditionSeverity.Warning })
+        );
+        await _copies.StopAsync(2);
+        Assert.Contains(_copies.Warnings.Lines, static line => line.Contains("needs 3 of its 5 voters", StringComparison.Ordinal));
     }
 
     private async Task AssertVotersAsync(params int[] copies) =>

@@ -20,7 +20,7 @@ public sealed class ReadinessTests : IAsyncDisposable
         _copies.Options = _copies.Options with { SnapshotBytesPerSecond = 2 << 20 };
         await _copies.UpAsync(0, 1, 2);
         await _copies[0].Session.Groups.GrowAsync(3, replicas: 3, TimeSpan.FromMinutes(1), Limit);
-        await _copies[0].Session.DoAsync("pad 4000000");
+        await _copies[0].Session.GrowAsync(4000000);
         await _copies[0].Session.DoAsync("add 7");
         for (var copy = 0; copy < 3; copy++)
         {

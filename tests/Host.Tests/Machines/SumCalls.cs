@@ -23,6 +23,15 @@ internal static class SumCalls
     public static async Task<string> SumAsync(this WetwareSession session) =>
         Encoding.UTF8.GetString(await session.Machines.Get("sum").QueryAsync([], Limit));
 
+    /// <summary>Makes the state large, and the log so long that a new replica gets the state instead.</summary>
+    public static async Task GrowAsync(this WetwareSession session, int bytes)
+    {
+        for (var i = 0; i < 9; i++)
+        {
+            await session.DoAsync($"pad {bytes.ToString("D1000000", System.Globalization.CultureInfo.InvariantCulture)}");
+        }
+    }
+
     /// <summary>The state of replicas changes without a signal.</summary>
     public static async Task<MachineInfo> UntilAsync(this WetwareSession session, Func<MachineInfo, bool> holds)
     {

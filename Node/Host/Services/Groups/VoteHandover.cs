@@ -37,8 +37,14 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     /// <summary>Waits until nothing more will move. If that takes too long, or a group still needs this node, it logs the risk.</summary>
     public async Task FinishAsync(CancellationToken limit)
     {
-        if (first.Departure == Departure.None || !MayMove)
+        if (first.Departure == Departure.None)
         {
+            return;
+        }
+
+        if (!MayMove)
+        {
+            await WarnIfNeededAsync(limit).ConfigureAwait(false);
             return;
         }
 
@@ -74,6 +80,29 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
         if (leaves || (hasWaited && last.FindRisks(countsHandover: false).Count > 0))
         {
             Warn(last, "no other member can take over");
+        }
+    }
+
+    /// <summary>A surge from one copy leaves two voters, and a scale-in more voters than copies. Their operator expects no outage.</summary>
+    private async Task WarnIfNeededAsync(CancellationToken limit)
+    {
+        if (first.Status is not { IsReady: true, Voters.Length: 2 or > 3 } status || limit.IsCancellationRequested)
+        {
+            return;
+        }
+
+        var survey = surveyor.TakeAsync(isLinear: false, limit).WaitAsync(limit);
+        await ((Task)survey).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (survey.IsCompletedSuccessfully && await survey.ConfigureAwait(false) is var seen)
+        {
+            var assessment = new StopAssessment(seen, status.Node);
+            if (
+                status.Voters.Any(voter => seen.Find(voter) is { Departure: Departure.None })
+                && assessment.FindRisks(countsHandover: false).Count > 0
+            )
+            {
+                Warn(assessment, "there is no spare, and LeaveOnStop is not set");
+            }
         }
     }
 

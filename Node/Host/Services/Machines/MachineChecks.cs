@@ -150,7 +150,7 @@ internal sealed class MachineChecks : IDisposable
             _trialAt = null;
         }
 
-        _trialAt = runner.Saver.Fault is null ? null : _trialAt ?? _loop.Now + TrialMilliseconds;
+        _trialAt = runner.Saver.Fault is null ? null : _trialAt ?? (_loop.Now + TrialMilliseconds);
         return !runner.IsChecked || runner.Saver.Fault is not null;
     }
 

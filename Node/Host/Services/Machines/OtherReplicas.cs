@@ -63,7 +63,7 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     {
         lock (_gate)
         {
-            var age = loop.Now - _known?.At ?? long.MaxValue;
+            var age = (loop.Now - _known?.At) ?? long.MaxValue;
             if (age >= RefreshMilliseconds && _reading is not { IsCompleted: false })
             {
                 _reading = Task.Run(RefreshAsync);

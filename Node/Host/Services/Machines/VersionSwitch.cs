@@ -1,6 +1,5 @@
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Groups;
-using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;

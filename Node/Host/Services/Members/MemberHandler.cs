@@ -80,13 +80,22 @@ internal sealed class MemberHandler(
         }
 
         var first = Find(GroupInfo.First);
-        foreach (var member in first.Directory.Members.Where(member => member.Node != first.Topology.Node && !hosts.IsUp(member.Peer)))
+        var down = first
+            .Directory.Members.Where(member => member.Node != first.Topology.Node && !hosts.IsUp(member.Peer))
+            .Select(static member => member.Node)
+            .ToArray();
+        foreach (var member in down)
         {
-            if (loop.Groups.All.Any(group => group.Topology.Voters.Contains(member.Node)))
+            var groups = loop.Groups.All.Select(static group => group.Topology.Voters).Where(voters => voters.Contains(member)).ToList();
+            if (groups.Count > 0)
             {
-                yield return new(ConditionKind.VoterDown, default, $"voter {member.Node} is not among the running nodes")
+                // Three copies look as if they could lose one, but not if they are the rest of five.
+                var isFragile = groups.Exists(voters => voters.Length > 3 && voters.Except(down).Count() == (voters.Length / 2) + 1);
+                var risk = isFragile ? ", and the next stop loses the majority" : "";
+                yield return new(ConditionKind.VoterDown, default, $"voter {member} is not among the running nodes{risk}")
                 {
-                    Replica = member.Node,
+                    Replica = member,
+                    Severity = isFragile ? ConditionSeverity.Warning : ConditionSeverity.Info,
                 };
             }
         }
