@@ -131,7 +131,12 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
         else if (IsAtSignIn())
         {
-            Visit = WithoutLastExchange() with { Headers = ResponseHeaders.None, Body = default };
+            Visit = WithoutLastExchange() with
+            {
+                Headers = ResponseHeaders.None,
+                Body = default,
+                Cause = IsRedirected() ? Visit.Cause : "the site shows it in place of the page",
+            };
             End(FetchProblem.SignIn, Subject);
         }
         else if (Progress.IsProbe && !RetryPolicy.MayPass(Visit))
@@ -156,10 +161,16 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     private bool LosesLoginAt(CanonicalUrl target) => NeedsLogin() && Login.IsSignIn(target);
 
     /// <summary>Only the end of the redirects counts, because a sign-in page can renew a session and lead back.</summary>
-    private bool IsAtSignIn() =>
-        !Subject.PathAndQuery.TrimEnd('/').SequenceEqual(Progress.Url.PathAndQuery.TrimEnd('/'))
-        && NeedsLogin()
-        && (Login.IsSignIn(Subject) || (Visit.IsPage && ContentType.IsHtml(Visit.MediaType) && Login.IsSignInPage(Visit.ReadText())));
+    private bool IsAtSignIn() => NeedsLogin() && ((IsRedirected() && Login.IsSignIn(Subject)) || AsksForPassword());
+
+    /// <summary>The search of the bytes spares most pages a second decoding.</summary>
+    private bool AsksForPassword() =>
+        Visit.IsPage
+        && ContentType.IsHtml(Visit.MediaType)
+        && (IsRedirected() || Visit.Body.Span.IndexOf("password"u8) >= 0)
+        && Login.IsSignInPage(Visit.ReadText(), IsRedirected());
+
+    private bool IsRedirected() => !Subject.PathAndQuery.TrimEnd('/').SequenceEqual(Progress.Url.PathAndQuery.TrimEnd('/'));
 
     private void Follow(CanonicalUrl next, bool isProbe)
     {

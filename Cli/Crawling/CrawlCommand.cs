@@ -75,11 +75,12 @@ internal sealed class CrawlCommand
             request,
             hasFollow: parsed.GetResult("--follow") is System.CommandLine.Parsing.OptionResult { Implicit: false }
         );
-        if (plan.IsRetry && !File.Exists(RetryFile.PathOf(plan.File!)))
+        if (plan.IsRetry && !File.Exists(RetryFile.PathOf(plan.Stem!)))
         {
-            return File.Exists(plan.File) && !File.Exists(CrawlFiles.ListOf(plan.File))
-                ? await NothingToRetryAsync(plan.File).ConfigureAwait(false)
-                : throw new WetwareOptionsException($"no finished run has left results beside {plan.File}; crawl without --retry");
+            var output = plan.File ?? plan.Mirror;
+            return Path.Exists(output) && !File.Exists(CrawlFiles.ListOf(plan.Stem!))
+                ? await NothingToRetryAsync(output).ConfigureAwait(false)
+                : throw new WetwareOptionsException($"no finished run has left results to complete {output} from; crawl without --retry");
         }
 
         using var list = new UrlSpool();
@@ -111,7 +112,7 @@ internal sealed class CrawlCommand
         job.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
         if (plan.IsRetry)
         {
-            RetryFile.Read(plan.File!, inputs, job.TakeEarlier);
+            RetryFile.Read(plan, inputs, job.TakeEarlier);
         }
 
         await using var node = await NeedsNodeAsync(parsed, plan, stop).ConfigureAwait(false)

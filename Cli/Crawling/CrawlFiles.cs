@@ -43,11 +43,11 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             : plan.Format == ResultFormat.Csv ? CsvText.Header(LinkReport.Columns, plan.Csv)
             : ""
         );
-        if (Output is { IsAtomic: true } && !plan.Request.CheckLinks)
+        if (Output is not { IsAtomic: false } && plan.Stem is { } stem)
         {
-            _list = new OutputFile(ListOf(plan.File!), model: plan.File);
+            _list = new OutputFile(ListOf(stem), model: stem);
             _list.Write(CsvText.Row(["url", "status", "kind", "reason", "referrer"]));
-            _retry = plan.CanRetry ? new RetryFile(plan.File!, inputs) : null;
+            _retry = new RetryFile(plan, inputs);
         }
     }
 
@@ -76,6 +76,20 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
+    /// <summary>Takes a response, after all results. A copy for a retry doubles the space, which a mere 404 is not worth.</summary>
+    public void Take(ArchivedResponse response)
+    {
+        if (plan.Format == ResultFormat.Warc)
+        {
+            TakeRecords(response.Records);
+        }
+
+        if (HasLostPages)
+        {
+            _retry?.Add(response);
+        }
+    }
+
     /// <summary>Takes WARC records as gzip members.</summary>
     public void TakeRecords(ReadOnlyMemory<byte> members)
     {
@@ -97,11 +111,15 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     {
         var isComplete = status.State == CrawlState.Done && !HasLostPages;
         var keepsEarlier = !isComplete && Output is { IsAtomic: true } && File.Exists(Output.Target);
-        var canRetry = _retry is not null && _missing > 0 && !isBrokenOff;
+        var canRetry = _retry is not null && (plan.NeedsResponses ? HasLostPages : _missing > 0) && !isBrokenOff;
         if (_list is not null)
         {
-            File.Delete(RetryFile.PathOf(plan.File!));
-            File.Delete(Output!.Target + Partial);
+            File.Delete(RetryFile.PathOf(plan.Stem!));
+        }
+
+        if (Output is { IsAtomic: true })
+        {
+            File.Delete(Output.Target + Partial);
         }
 
         if (isComplete || status.Pages > 0)
@@ -119,12 +137,12 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         {
             _list.Commit();
             notes.Add(
-                $"{ListOf(plan.File!)} lists {Urls(_missing)} without a {(plan.Request.Extract.Names.Count > 0 ? "row" : "page")}{(canRetry && _isWorthRetry ? "; to fetch only those, add --retry to this command" : "")}"
+                $"{ListOf(plan.Stem!)} lists {Urls(_missing)} without a {(plan.Request.Extract.Names.Count > 0 ? "row" : "page")}{(canRetry && _isWorthRetry ? "; to fetch only those, add --retry to this command" : "")}"
             );
         }
         else if (_list is not null)
         {
-            File.Delete(ListOf(plan.File!));
+            File.Delete(ListOf(plan.Stem!));
         }
 
         notes.AddRange(_lostToOutages > 0 ? [$"incomplete: lost {Urls(_lostToOutages)} to outages (--host-wait, --accept-status)"] : []);

@@ -14,6 +14,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     private readonly ulong _began = (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
     private readonly RetrySet? _retries = isResumed || plan.IsRetry ? new() : null;
     private readonly Mirror? _mirror = plan.Mirror is null ? null : new(plan.Mirror, plan.Request.Fetch.Normalize);
+    private readonly LinkReport? _report = plan.Request.CheckLinks ? new(plan.Request) : null;
     private readonly Dictionary<PageOutcome, ulong> _outcomes = [];
 
     public CrawlGaps Gaps { get; } = new();
@@ -26,7 +27,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     {
         await Console.Error.WriteLineAsync($"URLs to retry: {_retries!.Open.Count}").ConfigureAwait(false);
         return await crawls
-            .StartWithAsync(plan.Request with { Seeds = [] }, _retries.Seeds(plan.Request).ToAsyncEnumerable(), stop)
+            .StartWithAsync(plan.Request with { Seeds = [] }, _retries.Begin(plan.Request).ToAsyncEnumerable(), stop)
             .ConfigureAwait(false);
     }
 
@@ -40,14 +41,17 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
                 .ConfigureAwait(false);
         }
 
-        var (code, notes) = await (plan.Request.CheckLinks ? CheckAsync(watch, id, stop) : ExportAsync(watch, id, stop)).ConfigureAwait(
-            false
-        );
+        var status = await FollowAsync(watch, id, stop).ConfigureAwait(false);
+        ulong[] ids = status.Id == id ? [id] : [id, status.Id];
+        var (code, notes) = _report is null
+            ? await ExportAsync(watch, status, ids, stop).ConfigureAwait(false)
+            : await CheckAsync(watch, status, ids, _report, stop).ConfigureAwait(false);
         notes.ForEach(static note => Console.Error.WriteLine($"ww: {note}"));
         return code;
     }
 
-    private async Task<(int Code, List<string> Notes)> ExportAsync(CrawlWatch watch, ulong id, CancellationToken stop)
+    /// <summary>Takes the final result of each URL. The status has the number of the last crawl.</summary>
+    private async Task<CrawlStatus> FollowAsync(CrawlWatch watch, ulong id, CancellationToken stop)
     {
         var status = await watch.FollowAsync(id, item => Take(item, isRetried: WasLostBefore(item)), stop).ConfigureAwait(false);
         if (isResumed && _retries!.Open.Count > 0 && !IsBrokenOff(status))
@@ -57,18 +61,39 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         }
 
         _retries?.Open.ToList().ForEach(Keep);
-        status = plan.IsRetry || status.Id != id ? Total(status) : status;
-        await WriteArchivesAsync(watch, status.Id == id ? [id] : [id, status.Id], stop).ConfigureAwait(false);
+        return plan.IsRetry || status.Id != id ? Total(status) : status;
+    }
+
+    private async Task<(int Code, List<string> Notes)> ExportAsync(
+        CrawlWatch watch,
+        CrawlStatus status,
+        ulong[] ids,
+        CancellationToken stop
+    )
+    {
+        if (plan.NeedsResponses)
+        {
+            await WriteArchivesAsync(watch, ids, stop).ConfigureAwait(false);
+        }
+
         var notes = files.Commit(status, IsBrokenOff(status));
         var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
         return (files.HasLostPages && !IsBrokenOff(status) ? ExitCode.Incomplete : code, notes);
     }
 
-    private async Task<(int Code, List<string> Notes)> CheckAsync(CrawlWatch watch, ulong id, CancellationToken stop)
+    private async Task<(int Code, List<string> Notes)> CheckAsync(
+        CrawlWatch watch,
+        CrawlStatus status,
+        ulong[] ids,
+        LinkReport report,
+        CancellationToken stop
+    )
     {
-        var report = new LinkReport(plan.Request);
-        var status = await watch.FollowAsync(id, TakeOutcome, stop).ConfigureAwait(false);
-        await watch.ReadAsync<PageItem>(id, crawls => crawls.ResultsAsync, report.TakeLinks, stop).ConfigureAwait(false);
+        foreach (var id in ids)
+        {
+            await watch.ReadAsync<PageItem>(id, crawls => crawls.ResultsAsync, report.TakeLinks, stop).ConfigureAwait(false);
+        }
+
         var broken = report.Targets.ToList();
         broken.ForEach(target => files.Output?.Write(LinkReport.Format(plan.Format, plan.Csv, target)));
         if (!IsBrokenOff(status))
@@ -86,19 +111,15 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         Gaps.Add(report.Unchecked, "fragments were not checked, because their targets were not read as HTML", "");
         var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
         return broken.Count > 0 ? (ExitCode.Failure, [$"{broken.Count} broken {(broken.Count == 1 ? "link" : "links")}"]) : (code, []);
-
-        void TakeOutcome(PageItem item)
-        {
-            Gaps.Take(item);
-            report.TakeOutcome(item);
-        }
     }
 
     /// <summary>A crawl also fails if it has worked through its URLs without getting a page.</summary>
     private static bool IsBrokenOff(CrawlStatus status) =>
         status is { State: CrawlState.Cancelled } or { State: CrawlState.Failed, Reason: Host.Services.Crawling.CrawlBook.FrontierLost };
 
-    private bool WasLostBefore(PageItem item) => isResumed && item.FetchedAt < _began && files.Missing.Judge(item) is { IsLost: true };
+    /// <summary>A link check asks again for each broken target, which may have been repaired.</summary>
+    private bool WasLostBefore(PageItem item) =>
+        isResumed && item.FetchedAt < _began && (_report?.IsBroken(item) ?? files.Missing.Judge(item) is { IsLost: true });
 
     private void Take(PageItem item, bool isRetried)
     {
@@ -112,6 +133,12 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     {
         _outcomes[item.Outcome] = _outcomes.GetValueOrDefault(item.Outcome) + 1;
         Gaps.Take(item);
+        if (_report is not null)
+        {
+            _report.TakeOutcome(item);
+            return;
+        }
+
         files.Take(item);
         _mirror?.Take(item);
     }
@@ -135,13 +162,19 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
     private async Task WriteArchivesAsync(CrawlWatch watch, ulong[] ids, CancellationToken stop)
     {
-        var isWarc = plan.Format == ResultFormat.Warc;
-        if (isWarc)
+        if (plan.Format == ResultFormat.Warc)
         {
             files.TakeRecords(Warc.Info($"crawl-{ids[0]}", Path.GetFileName(plan.File), TimeProvider.System.GetUtcNow()));
         }
 
-        foreach (var id in isWarc || _mirror is not null ? ids : [])
+        foreach (var response in plan.IsRetry ? RetryFile.ReadResponses(plan) : [])
+        {
+            stop.ThrowIfCancellationRequested();
+            await SaveAsync((0, response), stop).ConfigureAwait(false);
+            Append(response);
+        }
+
+        foreach (var id in ids)
         {
             await watch
                 .ReadAsync<ArchivedResponse>(
@@ -156,6 +189,11 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         }
 
         Gaps.Add(_mirror?.Incomplete ?? 0, "files are not in the mirror, because they are cut or cannot be decoded", "--max-body");
+        Gaps.Add(
+            _mirror?.RemoteAssets ?? 0,
+            "references to styles, scripts and images lead out of the mirror",
+            "--include, --host, --depth"
+        );
 
         async ValueTask<(ulong, ArchivedResponse)> SaveAsync((ulong, ArchivedResponse Response) one, CancellationToken token)
         {
@@ -165,9 +203,9 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
         void Append(ArchivedResponse response)
         {
-            if (isWarc)
+            if (_retries?.IsReplaced(response) != true)
             {
-                files.TakeRecords(response.Records);
+                files.Take(response);
             }
         }
     }

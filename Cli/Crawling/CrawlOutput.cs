@@ -73,8 +73,8 @@ internal sealed class CrawlOutput
             : isWarc && hasFields ? "a WARC file has no place for extracted fields; write a .csv or .jsonl file"
             : isWarc && path == OutputFile.StandardOutput && !Console.IsOutputRedirected ? "warc is binary; redirect it to a file"
             : mirror is "" ? "--mirror is empty"
-            : plan is { IsRetry: true, CanRetry: false }
-                ? "--retry completes the .csv or .jsonl file of --out; for an archive, a mirror or a link check, repeat the command"
+            : plan is { IsRetry: true, Stem: null }
+                ? "--retry completes a file or a mirror; for standard output or a link check, repeat the command"
             : null;
         return conflict is null ? plan : throw new WetwareOptionsException(conflict);
     }
@@ -103,15 +103,12 @@ internal sealed class CrawlOutput
     {
         public bool KeepsSomething => (File ?? Mirror) is not null || Request.CheckLinks;
 
-        /// <summary>Whether the results alone give the whole output.</summary>
-        public bool CanRetry =>
-            this
-                is {
-                    File: not (null or OutputFile.StandardOutput),
-                    Format: not ResultFormat.Warc,
-                    Mirror: null,
-                    Request.CheckLinks: false,
-                };
+        /// <summary>The path after which the list of missing URLs and the retry file are named; null if the output has neither.</summary>
+        public string? Stem =>
+            Request.CheckLinks || File == OutputFile.StandardOutput ? null : File ?? (Mirror is null ? null : Path.Join(Mirror, "mirror"));
+
+        /// <summary>Whether the output is made of the archived responses too.</summary>
+        public bool NeedsResponses => Format == ResultFormat.Warc || Mirror is not null;
 
         /// <summary>Whether a page that is only known to be unchanged would be missing from the output.</summary>
         public bool NeedsBodies => Mirror is not null || (File is not null && (Request.Extract.Names.Count > 0 || !Request.Rom.IsEmpty));

@@ -105,6 +105,9 @@ internal sealed class CrawlSources
                 throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
             }
 
+            // Pages that are fetched in full give their links again, so a URL that has lost its links gets no row.
+            var findsLinks = needsBodies && (request.Seeds.Count > 0 || parsed.GetValue(_list) is not null);
+
             // They come first, because the first mention of a URL counts. Traps stay out.
             seeds = RequestTimeout
                 .WithinAsync(timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
@@ -117,6 +120,7 @@ internal sealed class CrawlSources
                         ? result.Item.ToSeed()
                         : throw new CommandException("a link check has the URLs of other sites, so it cannot be recrawled")
                 )
+                .Where(seed => !findsLinks || seed.Referrer.Length == 0)
                 .Select(seed => needsBodies ? seed with { Validators = "" } : seed)
                 .Concat(seeds);
         }

@@ -84,7 +84,7 @@ internal sealed class LinkReport(CrawlRequest request)
                 $"{target.Url}  {Printable.Of(target.Reason)}\n{string.Concat(target.Referrers.Select(static from => $"    on {from}\n"))}",
         };
 
-    private bool IsBroken(PageItem item) =>
+    public bool IsBroken(PageItem item) =>
         (item.Outcome == PageOutcome.Failed && !request.AcceptedStatuses.Contains((ushort)item.Status))
         || item.Error == PageReport.Explain(FetchProblem.RedirectsTooMany);
 

@@ -12,12 +12,27 @@ internal sealed class RetrySet
     private readonly HashSet<string> _pages = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PageItem> _open = new(StringComparer.Ordinal);
 
+    /// <summary>The URLs of the results that were replaced, with their times.</summary>
+    private readonly Dictionary<string, ulong> _replaced = new(StringComparer.Ordinal);
+
     /// <summary>The results that wait for a better one.</summary>
     public IReadOnlyCollection<PageItem> Open => _open.Values;
 
-    /// <summary>The start URLs of the later crawl. If it follows links, it must know those that are done.</summary>
-    public IEnumerable<CrawlSeed> Seeds(CrawlRequest request) =>
-        _open.Values.Select(SeedOf).Concat(request.DepthMax > 0 ? _done.Values : []);
+    /// <summary>Returns the start URLs of the later crawl. If it follows links, it must know those that are done.</summary>
+    public IEnumerable<CrawlSeed> Begin(CrawlRequest request)
+    {
+        // The target of a redirect has left its page to the URL that is retried. If it stayed known, neither would give a row.
+        foreach (var item in _open.Values.Where(one => one.Outcome == PageOutcome.Page && !_pages.Contains(one.FinalUrl)))
+        {
+            _done.Remove(item.FinalUrl);
+        }
+
+        return _open.Values.Select(SeedOf).Concat(request.DepthMax > 0 || request.CheckLinks ? _done.Values : []);
+    }
+
+    /// <summary>Whether a response belongs to a failure that has a later result.</summary>
+    public bool IsReplaced(ArchivedResponse response) =>
+        response.Status >= 300 && _replaced.TryGetValue(response.Url, out var time) && response.FetchedAt <= time;
 
     /// <summary>Takes a result, and returns whether it is final and new.</summary>
     public bool Take(PageItem item, bool isRetried)
@@ -34,7 +49,12 @@ internal sealed class RetrySet
             return false;
         }
 
-        _open.Remove(item.Url);
+        if (_open.Remove(item.Url, out var earlier))
+        {
+            _replaced[earlier.Url] = earlier.FetchedAt;
+            _replaced[earlier.FinalUrl] = earlier.FetchedAt;
+        }
+
         _done[item.Url] = SeedOf(item) with { IsDone = true };
         return !isPage || _pages.Add(item.FinalUrl);
     }

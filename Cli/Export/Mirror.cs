@@ -18,6 +18,9 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
+    /// <summary>The references that, by their extensions, name assets which the mirror lacks.</summary>
+    public ulong RemoteAssets { get; private set; }
+
     /// <summary>The names do not depend on the order of the crawl, so a later mirror replaces the same files.</summary>
     private Dictionary<string, string> Paths
     {
@@ -76,6 +79,19 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
         return string.Join('/', Enumerable.Repeat("..", here.Length - common).Concat(there[common..].Select(Uri.EscapeDataString)));
     }
 
+    private string? LinkTo(CanonicalUrl target, string from)
+    {
+        if (Paths.TryGetValue(_redirects.EndOf(target.Text), out var to))
+        {
+            return Relative(from, to);
+        }
+
+        RemoteAssets += Path.GetExtension(target.Path) is ".css" or ".js" or ".png" or ".jpg" or ".jpeg" or ".gif" or ".svg" or ".webp"
+            ? 1u
+            : 0;
+        return null;
+    }
+
     private ReadOnlyMemory<byte> Rewrite(string key, ReadOnlyMemory<byte> body)
     {
         var (url, type, charset) = _files[key];
@@ -85,9 +101,7 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
         }
 
         var encoding = Charset.Detect(body.Span, charset, type == "text/html");
-        var rewriter = new LinkRewriter(url, encoding, target =>
-            Paths.GetValueOrDefault(_redirects.EndOf(target.Text)) is { } to ? Relative(Paths[key], to) : null
-        );
+        var rewriter = new LinkRewriter(url, encoding, target => LinkTo(target, Paths[key]));
         var text = encoding.Decode(body.Span).TrimStart('\uFEFF');
         text =
             type == "text/css" ? rewriter.RewriteStyle(text) : rewriter.RewritePage(text, type == "text/html" ? Markup.Html : Markup.Xml);

@@ -34,6 +34,13 @@ internal static partial class Login
     [GeneratedRegex(@"\b" + In + @"\b", Options, Timeout.Infinite)]
     private static partial Regex SignInTitle { get; }
 
+    [GeneratedRegex(
+        @"(^|[|:·–—‹›»]| - )\s{0,40}(please )?" + In + @"( required| to .{1,40})?\s{0,40}($|[|·–—‹›»]| - )",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex OnlySignInTitle { get; }
+
     /// <summary>Whether a crawl has been given anything that may be a login.</summary>
     public static bool IsGiven(FetchSettings settings) => settings.GivenCookies.Count > 0 || settings.Headers.Any(IsCredential);
 
@@ -51,8 +58,11 @@ internal static partial class Login
         SignInUrl.IsMatch(url.PathAndQuery) || url.Host.Split('.') is ["login" or "signin" or "sso" or "auth" or "accounts", _, _, ..];
 
     /// <summary>Whether a page is there to ask for a password. A form that changes one has more such fields, or a sign-out link.</summary>
-    public static bool IsSignInPage(ReadOnlySpan<char> html)
+    /// <param name="html">The page.</param>
+    /// <param name="isRedirected">Whether a redirect has led to it. If not, a whole part of its title must ask to sign in.</param>
+    public static bool IsSignInPage(ReadOnlySpan<char> html, bool isRedirected)
     {
+        var title = isRedirected ? SignInTitle : OnlySignInTitle;
         var (passwords, links, hasTitle) = (0, 0, false);
         for (var scanner = new HtmlScanner(html, Markup.Html); scanner.MoveNext(); )
         {
@@ -64,9 +74,9 @@ internal static partial class Login
 
             passwords += tag.Is("input") && tag.Has("type", "password") && !tag.Has("autocomplete", "new-password") ? 1 : 0;
             links += tag.Is("a") ? 1 : 0;
-            hasTitle |= (tag.Is("title") || tag.Is("h1")) && SignInTitle.IsMatch(scanner.Text());
+            hasTitle |= (tag.Is("title") || tag.Is("h1")) && title.IsMatch(scanner.Text());
         }
 
-        return passwords == 1 && (hasTitle || links <= SignInLinksMax);
+        return passwords == 1 && (hasTitle || (isRedirected && links <= SignInLinksMax));
     }
 }

@@ -55,6 +55,8 @@ internal static partial class Boilerplate
         || element.LocalName switch
         {
             "nav" or "dialog" or "aside" => true,
+            // DocBook lays out its navigation as tables with headers, which would count as data.
+            "div" => element.ClassName is "navheader" or "navfooter",
             "footer" => element.ParentElement?.LocalName is not ("blockquote" or "figure"),
             "header" => !element.Ancestors<IElement>().Any(static one => one.LocalName is "article" or "section" || IsMain(one)),
             // The headings of an accordion and of a sortable table are buttons.

@@ -20,6 +20,7 @@ public class ContentTests
     [InlineData("<pre><div>a</div><div> b</div>c<br><br>d</pre>", "a\n b\nc\n\nd")]
     [InlineData("a<aside role=note>b</aside><aside>c</aside>", "a\nb")]
     [InlineData("<div class=menu>Soup 3</div>", "Soup 3")]
+    [InlineData("<div class=navheader><table><tr><th>Part I<td><a href=/>Up</a></table></div>a", "a")]
     public void Text_keeps_apart_what_a_browser_does(string html, string text) => Assert.Equal(text, Read(html, PageParts.Text));
 
     [Theory]

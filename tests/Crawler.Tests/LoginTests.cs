@@ -47,6 +47,18 @@ public class LoginTests
     }
 
     [Theory]
+    [InlineData("<title>Log in | Shop</title><input type=password>", FetchProblem.SignIn)]
+    [InlineData("<h1>Please sign in</h1><input type=password>", FetchProblem.SignIn)]
+    [InlineData("<title>How to style a login form</title><input type=password>", FetchProblem.None)]
+    [InlineData("<title>Sign in</title>Type your password.", FetchProblem.None)]
+    [InlineData("<title>Sign in</title><input type=password><a href=/bye>Log out</a>", FetchProblem.None)]
+    public async Task A_sign_in_form_in_place_of_a_page_is_a_lost_login(string html, FetchProblem problem)
+    {
+        using var server = new RawServer(_ => Page(html));
+        Assert.Equal(problem, PageReport.ProblemOf((await CrawlAsync(server))["/"]));
+    }
+
+    [Theory]
     [InlineData("sid=; Max-Age=0", null)]
     [InlineData("sid=2; Path=/other; Path=/", "Cookie: sid=2")]
     [InlineData("sid=2; Path=/next", "Cookie: sid=2; sid=1")]

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.Cli.Tests.Programs;
-using Wetware.Testing;
 using static Wetware.Cli.Tests.Crawling.ScriptedSite;
 
 namespace Wetware.Cli.Tests.Crawling;
@@ -118,6 +117,107 @@ public sealed class CompleteFileTests : IDisposable
         );
 
         Assert.Equal($"url,title\n{site.Root}/,-20%", ended.Succeeded().Output.ReplaceLineEndings("\n").TrimEnd());
+    }
+
+    [Fact]
+    public async Task A_recrawl_has_no_row_of_a_page_that_has_lost_its_links()
+    {
+        var link = "old";
+        await using var site = await StartAsync((path, _) => path == "/" ? Links(Volatile.Read(ref link)) : "<h1>x</h1>");
+        (await Ww.RunAsync(Scrape(site.Root))).Succeeded();
+        Volatile.Write(ref link, "new");
+
+        (await Ww.RunAsync(Scrape(site.Root, "--recrawl", "1"))).Succeeded();
+
+        Assert.Equal(["/,", "/new,x"], Rows(Csv, site));
+    }
+
+    [Theory]
+    [InlineData("--out", "site.warc")]
+    [InlineData("--mirror", "site")]
+    public async Task A_retry_completes_an_archive_or_a_mirror(string option, string name)
+    {
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/" => Links("/a.html") + "<img src=/logo.png>",
+                    "/a.html" => context.Request.Cookies["sid"] == "new" ? Links("/", "/b.html") : Results.StatusCode(401),
+                    "/b.html" => "b",
+                    _ => null,
+                }
+        );
+        var output = _folder.File(name);
+        string[] command = ["crawl", site.Root, option, output, "--exclude", "*.png", "--data", _folder.File("data"), "--cookie"];
+        Assert.Equal(ExitCode.Incomplete, (await Ww.RunAsync([.. command, "sid=old"])).Code);
+        Assert.Equal(ExitCode.Incomplete, (await Ww.RunAsync([.. command, "sid=old", "--retry"])).Code);
+        site.Requested.Clear();
+
+        var ended = (await Ww.RunAsync([.. command, "sid=new", "--retry"])).Succeeded();
+
+        Assert.Equal(["/a.html", "/b.html", "/robots.txt"], site.Requested.Order(StringComparer.Ordinal));
+        if (option == "--out")
+        {
+            var heads = (await File.ReadAllLinesAsync(output)).Where(static line => line.StartsWith("HTTP/", StringComparison.Ordinal));
+            Assert.Equal(["200", "200", "200"], heads.Select(static line => line.Split(' ')[1]));
+        }
+        else
+        {
+            var host = Assert.Single(Directory.GetFileSystemEntries(output));
+            Assert.Equal(3, Directory.GetFiles(host).Length);
+            Assert.Matches("href=.a.html", await File.ReadAllTextAsync(Path.Join(host, "index.html")));
+            Assert.Contains("1  references to styles", ended.ToString(), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_resumed_link_check_asks_again_for_broken_targets_and_crawls_no_other_site()
+    {
+        var reached = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var other = await StartAsync((path, _) => path == "/in/far" && reached.Task.IsCompleted ? Links("beyond") : null);
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/" => Links(other.Root + "/in/far", "in/a", "out", "gone", "in/next"),
+                    "/in/a" or "/out" when reached.Task.IsCompleted => Links("lost"),
+                    // With --depth, all links of the start page have their results before this one is requested.
+                    "/in/next" => Links("last"),
+                    "/in/last" => Results.Stream(_ =>
+                        reached.TrySetResult(true) ? Task.Delay(Timeout.Infinite, context.RequestAborted) : Task.CompletedTask
+                    ),
+                    _ => null,
+                }
+        );
+        string[] command =
+        [
+            "crawl",
+            site.Root,
+            "--check-links",
+            "--include",
+            "/in/",
+            "--depth",
+            "5",
+            "--allow-network",
+            "loopback",
+            "--out",
+            Csv,
+            "--data",
+            _folder.File("data"),
+        ];
+        using (var first = Ww.Start(Ww.StartInfo(command)))
+        {
+            await Patience.For(first.StandardError.ReadLineAsync(), "the first line of progress");
+            await Patience.For(reached.Task, "the last page");
+            Signals.Send("TERM", first.Id);
+            await Patience.For(first.StandardError.ReadToEndAsync(), "the end of the command");
+        }
+
+        var ended = await Ww.RunAsync(command);
+
+        Assert.Contains("URLs to retry: 4", ended.ToString(), StringComparison.Ordinal);
+        Assert.Equal(["/gone,404,status 404,/", "/in/lost,404,status 404,/in/a"], Rows(Csv, site));
+        Assert.DoesNotContain(other.Requested, static path => path == "/in/beyond");
     }
 
     [Fact]

@@ -81,10 +81,14 @@ internal sealed class CrawlStarter(CrawlBook book)
         _last = areLast ? null : plan;
         var tasks = seeds
             .Select(CrawlRequests.TaskOf)
-            .Where(task => task.Referrer.Length == 0 || task.IsSitemap || plan.Scope.Permits(task.Url, task.Depth))
+            .Where(task =>
+                task.Referrer.Length == 0
+                || task.IsSitemap
+                || (plan.Request.CheckLinks ? !plan.Scope.Excludes(task.Url) : plan.Scope.Permits(task.Url, task.Depth))
+            )
             .ToArray();
-        // A sitemap on another host does not bring that host into the scope.
-        var pages = Array.FindAll(tasks, static task => task.Referrer.Length == 0 || !task.IsSitemap);
+        // A sitemap or a checked link on another host does not bring that host into the scope.
+        var pages = Array.FindAll(tasks, task => task.Referrer.Length == 0 || !(task.IsSitemap || plan.Request.CheckLinks));
         var sources = plan
             .Request.Fetch.SitemapSources(pages.Select(static task => task.Url.Text))
             .Except(tasks.Select(static task => task.Url.Text), StringComparer.Ordinal)
