@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Text;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Linearizability;
@@ -19,7 +18,7 @@ internal sealed class CheckCommand
 
     private readonly Option<double?> _time = Durations.Seconds(
         "--time-limit",
-        "The longest time to read and search, such as 90s or 10m. [default: 1m of search]"
+        "The longest time to read, search and explain, such as 90s or 10m. [default: 1m of search]"
     );
 
     private readonly Option<ulong> _memory = SharedOptions.Limit(
@@ -102,17 +101,12 @@ internal sealed class CheckCommand
         return Task.WaitAny([reading], patience, cancellationToken) < 0 ? null : reading.GetAwaiter().GetResult();
     }
 
-    private static CheckOptions Remaining(HistoryOptions limits, TimeSpan spent)
-    {
-        var options = CheckOptions.Default with { MemoryBytesMax = limits.MemoryBytesMax ?? CheckOptions.Default.MemoryBytesMax };
-        return limits.Timeout is { } limit
-            ? options with
-            {
-                Timeout = TimeSpan.FromTicks(Math.Max(1, (limit - spent).Ticks)),
-                MinimizeTimeout = TimeSpan.FromTicks(Math.Min(options.MinimizeTimeout.Ticks, limit.Ticks / 2)),
-            }
-            : options;
-    }
+    private static CheckOptions BudgetsOf(HistoryOptions limits) =>
+        new()
+        {
+            Timeout = limits.Timeout ?? CheckOptions.Default.Timeout,
+            MemoryBytesMax = limits.MemoryBytesMax ?? CheckOptions.Default.MemoryBytesMax,
+        };
 
     private int Run(ParseResult parsed, ResultLine line, CancellationToken cancellationToken)
     {
@@ -145,13 +139,12 @@ internal sealed class CheckCommand
         };
         try
         {
-            var clock = Stopwatch.StartNew();
             if (Read(path, meaning, cancellationToken) is not { } file)
             {
                 return Commands.Complain("undecided: the history was not read within --time-limit", ExitCode.Undecided);
             }
 
-            var result = file.Check(parsed.GetValue(_model)!, Remaining(meaning, clock.Elapsed), cancellationToken);
+            var result = file.Check(parsed.GetValue(_model)!, BudgetsOf(meaning), cancellationToken);
             var (verdict, code) = result.Verdict switch
             {
                 Verdict.Linearizable => ("linearizable", ExitCode.Success),

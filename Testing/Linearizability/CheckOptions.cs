@@ -21,10 +21,13 @@ public sealed record CheckOptions
     /// <summary>The longest time to minimize a counterexample. After it, the smallest so far is reported. 5 s by default.</summary>
     public TimeSpan MinimizeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The <see cref="Budget.Deadline"/> of the search and all reports together.</summary>
+    internal long Deadline { get; init; } = long.MaxValue;
+
     internal Budget Start(CancellationToken cancellationToken)
     {
         Validate();
-        return Budget.Start(Timeout, MemoryBytesMax, cancellationToken);
+        return Budget.Start(Timeout, MemoryBytesMax, cancellationToken).Until(Deadline);
     }
 
     [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Wetware.Linearizability.Engine;
 using Wetware.Linearizability.Files;
 
@@ -14,6 +15,7 @@ public sealed class HistoryFile
 
     /// <summary>The result of each check, if the file was not read to its end.</summary>
     private CheckResult? _unread;
+    private TimeSpan _readingTime;
 
     private HistoryFile(HistoryOptions options) => _options = options;
 
@@ -31,6 +33,7 @@ public sealed class HistoryFile
     {
         ArgumentNullException.ThrowIfNull(text);
         ArgumentNullException.ThrowIfNull(options);
+        var started = Stopwatch.GetTimestamp();
         var budget = Budget.Start(options.Timeout ?? TimeSpan.MaxValue, options.MemoryBytesMax ?? long.MaxValue, cancellationToken);
         var (file, scanner) = (new HistoryFile(options), new Scanner(text) { Budget = budget });
         try
@@ -52,6 +55,7 @@ public sealed class HistoryFile
         }
 
         file._events.End();
+        file._readingTime = Stopwatch.GetElapsedTime(started);
 
         // An empty file is more likely a broken recorder than a correct system.
         return file._events.Operations.Count > 0 ? file : throw scanner.Bad("the history has no operations");
@@ -66,6 +70,11 @@ public sealed class HistoryFile
         if (_options.MemoryBytesMax - _events.Bytes is { } left)
         {
             options = options with { MemoryBytesMax = Math.Min(options.MemoryBytesMax, Math.Max(1, left)) };
+        }
+
+        if (_options.Timeout - _readingTime is { } time)
+        {
+            options = options with { Deadline = Budget.Start(time, options.MemoryBytesMax, cancellationToken).Deadline };
         }
 
         return _unread ?? new Interpretations(_events, model, options, options.Start(cancellationToken)).Check(_options);

@@ -30,7 +30,10 @@ public sealed record HistoryOptions
     /// </summary>
     public bool? IsOrderedByTime { get; init; }
 
-    /// <summary>The longest time to read. After it, each check is undecided. No limit by default.</summary>
+    /// <summary>
+    /// The longest time for reading, a check and its reports together. After it, a check is undecided, and a counterexample is not minimized
+    /// any further. No limit by default.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>

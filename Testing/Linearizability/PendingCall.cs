@@ -22,19 +22,26 @@ public sealed class PendingCall<TInput, TOutput>
         Volatile.Read(ref _ending) is { } ending && ending.Time <= now
             ? _invocation with
             {
-                Output = ending.Output,
+                Output = Unchanged(ending),
                 Returned = ending.Time,
                 Outcome = ending.Outcome,
             }
             : _invocation;
 
+    private TOutput? Unchanged(Ending ending) =>
+        ending.Hash is { } recorded && _recorder.HashOf(ending.Output) is { } current && current != recorded
+            ? throw new InvalidOperationException(
+                $"the output of '{ValueText.Of(_invocation.Input)}' has changed since the call returned; record a copy"
+            )
+            : ending.Output;
+
     private void End(CallOutcome outcome, TOutput? output)
     {
-        if (Interlocked.CompareExchange(ref _ending, new(_recorder.Tick(), outcome, output), null) is not null)
+        if (Interlocked.CompareExchange(ref _ending, new(_recorder.Tick(), outcome, output, _recorder.HashOf(output)), null) is not null)
         {
             throw new InvalidOperationException($"the call '{ValueText.Of(_invocation.Input)}' has an outcome already");
         }
     }
 
-    private sealed record Ending(long Time, CallOutcome Outcome, TOutput? Output);
+    private sealed record Ending(long Time, CallOutcome Outcome, TOutput? Output, int? Hash);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability;
 
@@ -6,6 +7,9 @@ namespace Wetware.Linearizability;
 public sealed class Recorder<TInput, TOutput>
 {
     private readonly ConcurrentQueue<PendingCall<TInput, TOutput>> _calls = new();
+
+    /// <summary>Null if no output can change.</summary>
+    private readonly Structure? _outputs = Fingerprints.IsImmutable(typeof(TOutput)) ? null : new();
     private long _clock;
 
     /// <summary>Call this just before the call itself. Its outcome is unknown until you report another.</summary>
@@ -37,6 +41,7 @@ public sealed class Recorder<TInput, TOutput>
     }
 
     /// <summary>The history until now, in the order of invocation. Calls in progress have an unknown outcome.</summary>
+    /// <exception cref="InvalidOperationException">An output has changed since it was recorded, as a reused buffer does.</exception>
     public IReadOnlyList<Operation<TInput, TOutput>> ToHistory()
     {
         // A call that returns later may have seen one that the enumeration misses.
@@ -45,4 +50,18 @@ public sealed class Recorder<TInput, TOutput>
     }
 
     internal long Tick() => Interlocked.Increment(ref _clock);
+
+    /// <summary>The hash of an output's content; null if it cannot change or has no hash.</summary>
+    internal int? HashOf(TOutput? output)
+    {
+        try
+        {
+            return _outputs?.Hash(output);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // A model may ignore such an output, or compare it in its own way.
+            return null;
+        }
+    }
 }

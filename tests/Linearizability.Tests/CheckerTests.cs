@@ -8,6 +8,7 @@ namespace Wetware.Linearizability.Tests;
 public sealed class CheckerTests
 {
     [Fact]
+    [Long]
     public void Agrees_with_trying_every_order_and_its_counterexamples_fail()
     {
         var (random, model, verdicts) = (new Prng(Property.Seed()), Model.CasRegister<int>(), new int[3]);

@@ -7,6 +7,7 @@ namespace Wetware.Linearizability.Tests;
 public sealed class DeadEndTests
 {
     [Fact]
+    [Long]
     public void Turning_back_early_never_changes_a_verdict()
     {
         var random = new Prng(Property.Seed());

@@ -79,6 +79,29 @@ public sealed class ExplorerTests(ITestOutputHelper output)
         );
     }
 
+    [Theory]
+    [InlineData("lazy")]
+    [InlineData("initializer")]
+    [InlineData("key")]
+    [InlineData("key and argument")]
+    public void A_later_factory_may_publish_its_result_first(string way)
+    {
+        var model = Model.Create(0, (int state, string _) => (state, 1));
+        var failure = Assert.Throws<LinearizabilityException>(() =>
+            model.Explore(
+                Gen.Constant(way).ToArbitrary(),
+                () => new Singleton(),
+                (one, call) => one.Get(call),
+                Quiet with
+                {
+                    Programs = 50,
+                    ShrinkSchedules = 100,
+                }
+            )
+        );
+        Assert.Contains("is preempted before: publish the factory's result", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Captured_objects_and_static_fields_reach_the_rewritten_code()
     {

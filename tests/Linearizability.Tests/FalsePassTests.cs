@@ -108,6 +108,17 @@ public sealed class FalsePassTests
         Assert.Equal(new(3, 0, 0, 2), Model.Counter().Check([add, add, add with { Invoked = 2, Returned = 3 }]).Counts);
     }
 
+    [Fact]
+    public void A_buffer_that_is_reused_for_outputs_is_refused()
+    {
+        var recorder = new Recorder<string, (int, byte[])>();
+        byte[] buffer = [9];
+        recorder.Record(0, "read", () => (1, buffer));
+        Assert.Single(recorder.ToHistory());
+        buffer[0] = 1;
+        Assert.Contains("record a copy", Assert.Throws<InvalidOperationException>(recorder.ToHistory).Message, StringComparison.Ordinal);
+    }
+
     private static CheckResult Read(Func<int, object> value, int read) =>
         Model
             .Register<object>()

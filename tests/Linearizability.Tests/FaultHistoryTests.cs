@@ -1,3 +1,5 @@
+using Wetware.Linearizability.Engine;
+
 namespace Wetware.Linearizability.Tests;
 
 /// <summary>Histories as fault tests write them: with timeouts, failed calls, coarse clocks and the forms of other tools.</summary>
@@ -9,6 +11,8 @@ public sealed class FaultHistoryTests
     /// <summary>A call is its name, its argument and the rest of its completion. No verdict means that the file is refused.</summary>
     [Theory]
     [InlineData("counter", null, "add|1|1;add|1|2;add|1|2", No)]
+    [InlineData("counter", null, "add|1|1 :Result 1;add|1|1 :Result 1", No)]
+    [InlineData("counter", null, "add|1|1 :output 1;add|1|1 :output 1", null)]
     [InlineData("counter", "5", "add|1|6;add|1|7", Yes)]
     [InlineData("set", null, "add|5|true;add|5|true", No)]
     [InlineData("set", "#{4}", "add|5|5;read|nil|#{4 5}", Yes)]
@@ -147,6 +151,38 @@ public sealed class FaultHistoryTests
         Assert.Equal(No, Check($"0 :invoke :read nil\n0 :ok :read {new string('7', 1_000_000)}").Verdict);
         var endless = Model.Nondeterministic(0, (int _, int _) => Enumerable.InfiniteSequence(0, 1).Select(next => (next, 0)));
         Assert.Equal(Verdict.Undecided, endless.Check([new(0, 0, 0, 0, 1)], new() { MemoryBytesMax = 1 << 20 }).Verdict);
+    }
+
+    [Theory]
+    [InlineData("'Type':'fail'", No)]
+    [InlineData("'KEY':2", No)]
+    [InlineData("'Type':'event','type':'ok'", Yes)]
+    public void Names_of_fields_may_be_in_any_case(string field, Verdict verdict)
+    {
+        var text = $$"""
+            {'Process':0,'F':'write','Value':1,'Start':0,'End':1,{{field}}}
+            {'process':0,'f':'read','value':1,'start':2,'end':3}
+            """;
+        Assert.Equal(verdict, Check(text).Verdict);
+    }
+
+    [Fact]
+    public void A_report_after_the_deadline_takes_no_step_of_the_model()
+    {
+        var steps = 0;
+        var model = Model.Create(0, (int sum, int amount) =>
+        {
+            steps++;
+            return (sum + amount, sum);
+        });
+        Operation<int, int>[] history = [new(0, 1, 0, 0, 1), new(0, 0, 1, 2, 3), new(0, 0, 0, 4, 5)];
+        var checker = new PartitionChecker<int, int, int>(model);
+        var result = Checker.Check(checker, history, default, Histories.Patient with { Deadline = 0 }, Budget.Unlimited);
+        var searched = steps;
+        result.WriteHtml(TextWriter.Null);
+        Assert.Equal((No, searched), (result.Verdict, steps));
+        Assert.Equal([0, 1, 2], result.Counterexample);
+        Assert.Contains("the time to minimize them ran out", result.Explanation, StringComparison.Ordinal);
     }
 
     private static string Call(int process, string name, int? value, int time, string more = "") =>

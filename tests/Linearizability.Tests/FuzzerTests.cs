@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 
 namespace Wetware.Linearizability.Tests;
 
+/// <summary>The tests that need real threads to overlap, or interrupt them after a real time, are long.</summary>
 public sealed class FuzzerTests
 {
     private static readonly FuzzOptions Few = new()
@@ -21,6 +22,7 @@ public sealed class FuzzerTests
         .ToArbitrary();
 
     [Fact]
+    [Long]
     public void A_correct_queue_passes() =>
         Model
             .Queue<int>()
@@ -106,6 +108,7 @@ public sealed class FuzzerTests
         );
 
     [Fact]
+    [Long]
     public void A_call_that_the_model_lets_block_is_no_deadlock()
     {
         var model = Model.Nondeterministic<int, bool, bool>(0, (count, waits) =>
@@ -125,6 +128,7 @@ public sealed class FuzzerTests
     }
 
     [Fact]
+    [Long]
     public async Task A_deadlock_is_reported()
     {
         var (never, options) = (new TaskCompletionSource<object?>(), Few with { RunTimeout = TimeSpan.FromMilliseconds(20) });

@@ -31,6 +31,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Long]
     public void The_ledger_conserves_money_through_every_kind_of_event()
     {
         var summary = LedgerScenario.Run(

@@ -19,6 +19,8 @@ internal readonly record struct Budget(long Deadline, long BytesMax, long StepsM
     public static Budget Start(TimeSpan time, long bytesMax, CancellationToken cancellationToken) =>
         new((long)(Stopwatch.GetTimestamp() + (time.TotalSeconds * Stopwatch.Frequency)), bytesMax, long.MaxValue, cancellationToken);
 
+    public Budget Until(long deadline) => this with { Deadline = Math.Min(Deadline, deadline) };
+
     /// <exception cref="BudgetException">The time is over, or the bytes are too many.</exception>
     public void Require(long bytes = 0)
     {

@@ -5,7 +5,10 @@ internal interface IMonitor<TInput, TOutput>
 {
     /// <summary>The verdict; null if the history is not of the form that the monitor decides.</summary>
     /// <param name="history">The operations of one partition.</param>
-    /// <param name="order">An empty list, which receives the positions of a linearizable history in a valid order.</param>
+    /// <param name="order">
+    /// An empty list, which receives the positions of a linearizable history in a valid order.
+    /// For another history, it may receive an order that breaks at the suspect.
+    /// </param>
     /// <param name="budget">What it may use.</param>
     Verdict? Check(Operation<TInput, TOutput>[] history, List<int> order, Budget budget);
 

@@ -11,13 +11,13 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
     /// <summary>The positions of a sub-history that is not linearizable, and the culprit, which is -1 if the time was too short.</summary>
     public (int[] Kept, int Culprit) Minimize(Operation<TInput, TOutput>[] all)
     {
-        if (checker.Monitor?.Minimize(all, budget) is { } part)
+        if (!budget.IsLate && checker.Monitor?.Minimize(all, budget) is { } part)
         {
             var first = FindCulprit([.. part.Select(at => all[at])]);
             return (part, first < 0 ? first : part[first]);
         }
 
-        var culprit = FindCulprit(all);
+        var culprit = budget.IsLate ? -1 : FindCulprit(all);
         if (culprit < 0)
         {
             return ([.. Enumerable.Range(0, all.Length)], culprit);
@@ -25,7 +25,7 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
 
         var (cut, wrong) = (Cut(all, culprit), all[culprit]);
         var others = Enumerable.Range(0, all.Length).Where(at => at != culprit && all[at].Invoked <= wrong.End).ToArray();
-        var right = Corrected(With(others, wrong));
+        var right = CorrectedRead(With(others, wrong)) ?? Corrected(With(others, wrong));
         var quick = budget with { StepsMax = Limits.QuickSteps(others.Length) + (10 * checker.Steps) };
         var early = wrong with { Invoked = long.MinValue };
         var isStale = checker.Check(With(others, early), quick) == Verdict.Linearizable;
@@ -58,21 +58,31 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
     }
 
     /// <summary>The history as it was known at the return of an operation. Later invocations stay, but constrain nothing.</summary>
-    public static Operation<TInput, TOutput>[] Cut(Operation<TInput, TOutput>[] all, int last) =>
-        [
-            .. all.Select(
-                (one, at) => (one.End, at).CompareTo((all[last].End, last)) <= 0 ? one : one with { Outcome = CallOutcome.Unknown }
-            ),
-        ];
+    public static Operation<TInput, TOutput>[] Cut(Operation<TInput, TOutput>[] all, int last)
+    {
+        var cut = (Operation<TInput, TOutput>[])all.Clone();
+        var time = all[last].End;
+        for (var at = 0; at < cut.Length; at++)
+        {
+            if (at > last ? cut[at].End >= time : cut[at].End > time)
+            {
+                cut[at] = cut[at] with { Outcome = CallOutcome.Unknown };
+            }
+        }
+
+        return cut;
+    }
 
     // Every prefix of a linearizable history is linearizable, so a binary search finds the first one that is not.
     private int FindCulprit(Operation<TInput, TOutput>[] all)
     {
         var returns = Enumerable.Range(0, all.Length).Where(at => all[at].IsKnown).OrderBy(at => all[at].End).ToArray();
         var (low, high) = (0, returns.Length - 1);
+        var suspect = Array.IndexOf(returns, Suspect(all));
         while (low < high)
         {
-            var middle = (low + high) / 2;
+            // If the suspect is the culprit, two checks prove that.
+            var middle = low <= suspect && suspect <= high ? Math.Min(suspect, high - 1) : (low + high) / 2;
             var time = all[returns[middle]].End;
             var verdict = checker.Check(Array.FindAll(Cut(all, returns[middle]), one => one.Invoked <= time), budget);
             if (verdict == Verdict.Undecided)
@@ -84,6 +94,55 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         }
 
         return returns[high];
+    }
+
+    /// <summary>The operation invoked last before the monitor's order ends or goes back in time, such as a stale read; or else -1.</summary>
+    private int Suspect(Operation<TInput, TOutput>[] all)
+    {
+        var latest = -1;
+        if (checker.Monitor is null || checker.Check(all, budget with { StepsMax = 0 }) != Verdict.NotLinearizable)
+        {
+            return latest;
+        }
+
+        foreach (var at in checker.Order)
+        {
+            if (latest < 0 || all[at].Invoked > all[latest].Invoked)
+            {
+                latest = at;
+            }
+            else if (all[at].End < all[latest].Invoked)
+            {
+                break;
+            }
+        }
+
+        return latest;
+    }
+
+    /// <summary>Does the work of <see cref="Corrected"/> without a search, if the last operation is a read and the monitor orders the others.</summary>
+    private Operation<TInput, TOutput>? CorrectedRead(Operation<TInput, TOutput>[] history)
+    {
+        var (read, others, direct) = (history[^1], history[..^1], budget with { StepsMax = 0 });
+        if (
+            checker.Monitor is null
+            || checker.Model.Step is not { } step
+            || checker.Model.IsReadOnly?.Invoke(read.Input) != true
+            || checker.Check(others, direct) != Verdict.Linearizable
+        )
+        {
+            return null;
+        }
+
+        var state = checker.Model.Initial;
+        var before = checker.Order.FindLastIndex(at => others[at].End < read.Invoked);
+        for (var place = 0; place <= before && !budget.IsLate; place++)
+        {
+            state = step(state, others[checker.Order[place]].Input).State;
+        }
+
+        var corrected = read with { Output = step(state, read.Input).Output };
+        return checker.Check([.. others, corrected], direct) == Verdict.Linearizable ? corrected : null;
     }
 
     /// <summary>The last operation with an output that makes the history linearizable, or else with an unknown outcome.</summary>

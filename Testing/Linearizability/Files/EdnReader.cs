@@ -19,7 +19,7 @@ internal sealed class EdnReader(Scanner text)
         {
             var line = text.Line;
             yield return Value(0) is Dictionary<object, object?> fields
-                ? FileEvent.Of(line, name => fields.GetValueOrDefault(name))
+                ? FileEvent.Of(line, fields.Keys.OfType<string>(), name => fields[name])
                 : throw new HistoryFormatException(line, "expected a map such as {:process 0, :type :invoke, :f :read}");
         }
 

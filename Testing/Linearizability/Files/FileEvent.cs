@@ -37,7 +37,22 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
     /// <summary>A field that seems to have an output which the value and the result lack.</summary>
     public string? StrayOutput { get; init; }
 
-    public static FileEvent Of(int line, Func<string, object?> field)
+    /// <summary>Names may be in any case, as the serializers of Go and .NET write them. Of two spellings, that in lower case counts.</summary>
+    public static FileEvent Of(int line, IEnumerable<string> names, Func<string, object?> field)
+    {
+        var spellings = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in names)
+        {
+            if (!spellings.TryAdd(name, name) && !name.Any(char.IsUpper))
+            {
+                spellings[name] = name;
+            }
+        }
+
+        return Of(line, name => spellings.TryGetValue(name, out var spelling) ? field(spelling) : null);
+    }
+
+    private static FileEvent Of(int line, Func<string, object?> field)
     {
         var (type, value, result) = (field("type"), field("value"), field("result"));
         return new(line, field("process"), type is null or string ? (string?)type : ValueText.Of(type), field("f") as string, value)
@@ -52,10 +67,11 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
             StrayOutput = type is null or "ok" && result is null ? Array.Find(s_otherOutputs, IsStray) : null,
         };
 
+        // The sum after an add may equal its argument, and is an output all the same.
         bool IsStray(string name) =>
             field(name) is { } other
             && (name, other) is not (("ok" or "success", true) or (_, "ok" or "OK"))
-            && !new Structure().AreEqual(other, value);
+            && ((other is long && field("f") is "add") || !new Structure().AreEqual(other, value));
     }
 
     private static decimal? TimeOf(object? time) =>

@@ -68,7 +68,8 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
         void Compare(HistoryOptions other, string condition)
         {
             var brief = Budget.Start(options.MinimizeTimeout, budget.BytesMax, budget.Cancellation);
-            var verdict = CheckAs(other, brief.Deadline < budget.Deadline ? brief : budget).Verdict;
+            var verdict = budget.IsLate ? Verdict.Undecided : CheckAs(other, budget.Until(brief.Deadline)).Verdict;
+            budget.Cancellation.ThrowIfCancellationRequested();
             if (verdict != result.Verdict)
             {
                 var opposite = passes ? "not linearizable" : "linearizable";

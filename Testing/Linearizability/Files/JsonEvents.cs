@@ -75,7 +75,7 @@ internal static class JsonEvents
         {
             using var json = JsonDocument.Parse(text, new() { MaxDepth = Limits.NestingMax, AllowDuplicateProperties = false });
             return json.RootElement is { ValueKind: JsonValueKind.Object } fields
-                ? FileEvent.Of(line, name => fields.TryGetProperty(name, out var field) ? ValueOf(field) : null)
+                ? FileEvent.Of(line, fields.EnumerateObject().Select(static field => field.Name), name => ValueOf(fields.GetProperty(name)))
                 : throw new HistoryFormatException(line, "expected a JSON object");
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)

@@ -86,5 +86,20 @@ internal static class Probes
             }
         };
 
+    /// <summary>Adds a point after a function, where the library that has called it is about to publish its result.</summary>
+    public static Func<TResult>? Factory<TResult>(Func<TResult>? create, int site) => create is null ? null : () => Publish(create(), site);
+
+    public static Func<T, TResult>? Factory<T, TResult>(Func<T, TResult>? create, int site) =>
+        create is null ? null : key => Publish(create(key), site);
+
+    public static Func<T1, T2, TResult>? Factory<T1, T2, TResult>(Func<T1, T2, TResult>? create, int site) =>
+        create is null ? null : (key, argument) => Publish(create(key, argument), site);
+
+    private static T Publish<T>(T result, int site)
+    {
+        Point(site);
+        return result;
+    }
+
     private static bool IsUnsafe(Type type) => type.Namespace == "System.Collections.Generic" || type == typeof(StringBuilder);
 }

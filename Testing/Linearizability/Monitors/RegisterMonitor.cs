@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Monitors;
@@ -18,8 +19,8 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
         budget.Require((long)history.Length * Limits.OperationBytes);
         _values.Clear();
         _values.Id(initial);
-        List<Zone> zones = [new(long.MinValue, long.MinValue)];
-        var (places, reads) = (new List<(int Zone, long Rank, int At)>(history.Length), new List<int>());
+        List<Zone> zones = [new(0, long.MinValue, long.MinValue)];
+        var (places, reads) = (new List<Place>(history.Length), new List<int>());
         for (var at = 0; at < history.Length; at++)
         {
             budget.Poll(at);
@@ -35,8 +36,8 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
                 return null;
             }
 
-            places.Add((zones.Count, long.MinValue, at));
-            zones.Add(new(history[at].End, history[at].Invoked));
+            zones.Add(new(zones.Count, history[at].End, history[at].Invoked));
+            places.Add(new(zones[^1], long.MinValue, at));
         }
 
         foreach (var at in reads.Where(at => history[at].IsKnown))
@@ -45,20 +46,18 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
             var id = _values.Id(history[at].Output);
             if (id >= zones.Count)
             {
+                order.Add(at);
                 return IsHashable(history[at].Output) && IsHashable(initial) ? Verdict.NotLinearizable : null;
             }
 
-            places.Add((id, Math.Max(history[at].Invoked, long.MinValue + 1), at));
-            zones[id] = new(Math.Min(zones[id].FirstReturn, history[at].End), Math.Max(zones[id].LastInvocation, history[at].Invoked));
+            places.Add(new(zones[id], Math.Max(history[at].Invoked, long.MinValue + 1), at));
+            zones[id].Cover(history[at].End, history[at].Invoked);
         }
 
-        places.RemoveAll(place => zones[place.Zone].FirstReturn == Schedule.Never);
-        places.Sort((left, right) => left.Zone == right.Zone ? left.CompareTo(right) : Key(left.Zone).CompareTo(Key(right.Zone)));
+        places.RemoveAll(static place => place.Zone.IsUnobserved);
+        places.Sort(Place.Compare);
         order.AddRange(places.Select(static place => place.At));
         return Witness.IsInTime(history, order) ? Verdict.Linearizable : Verdict.NotLinearizable;
-
-        (long, long, int) Key(int id) =>
-            (Math.Min(zones[id].FirstReturn, zones[id].LastInvocation), id == 0 ? long.MinValue : zones[id].LastInvocation, id);
     }
 
     public void Prune(Operation<TInput, object?>[] history, int[] calls, Budget budget)
@@ -118,5 +117,37 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
     private static bool IsHashable(object? value) =>
         value is (not System.Collections.IEnumerable) or string or Array or System.Collections.IList or System.Collections.IDictionary;
 
-    private readonly record struct Zone(long FirstReturn, long LastInvocation);
+    /// <summary>The time that the calls of one value cover. Zone 0 has the initial value.</summary>
+    private sealed class Zone(int id, long firstReturn, long lastInvocation)
+    {
+        private readonly int _id = id;
+        private long _firstReturn = firstReturn;
+        private long _lastInvocation = lastInvocation;
+
+        public bool IsUnobserved => _firstReturn == Schedule.Never;
+
+        public void Cover(long returned, long invoked)
+        {
+            _firstReturn = Math.Min(_firstReturn, returned);
+            _lastInvocation = _id == 0 ? long.MinValue : Math.Max(_lastInvocation, invoked);
+        }
+
+        public int Compare(Zone other)
+        {
+            var order = Math.Min(_firstReturn, _lastInvocation).CompareTo(Math.Min(other._firstReturn, other._lastInvocation));
+            return order != 0 ? order
+                : _lastInvocation != other._lastInvocation ? _lastInvocation.CompareTo(other._lastInvocation)
+                : _id - other._id;
+        }
+    }
+
+    /// <summary>A class, because the runtime ships an optimized sort for references. A short process would sort structs in unoptimized code.</summary>
+    private sealed record Place(Zone Zone, long Rank, int At)
+    {
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+        public static int Compare(Place left, Place right) =>
+            left.Zone != right.Zone ? left.Zone.Compare(right.Zone)
+            : left.Rank != right.Rank ? left.Rank.CompareTo(right.Rank)
+            : left.At - right.At;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Wetware.Linearizability.Engine;
@@ -46,7 +47,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
         var (positions, culprit) = (kept.Select(one => partition.Positions[one]).Order().ToArray(), at < 0 ? at : partition.Positions[at]);
         var headline = $"not linearizable: no valid order exists for {positions.Length} of {Count(history.Length)}{Of(partition)}";
         var text = new StringBuilder(headline).Append(budget.IsLate ? "\nthe time to minimize them ran out\n" : "\n");
-        var suspects = culprit < 0 ? [] : Explaining(partition, positions, culprit).Take(1).ToList();
+        var suspects = culprit < 0 || partition.Failed.Count == 0 ? [] : Explaining(partition, positions, culprit).Take(1).ToList();
         var section = Draw("Counterexample", positions, suspects, culprit, Limits.TimelineOperationsMax, Start());
         List(text, [.. section.Bars], positions.Length + suspects.Count, static bar =>
             string.Create(CultureInfo.InvariantCulture, $"{bar.Name}, client {bar.Client}, time {bar.Invoked}..{bar.Returned}: {bar.Text}")
@@ -110,7 +111,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
             .Failed.Where(at => history[at].Invoked <= end)
             .OrderByDescending(at => history[at].Invoked)
             .TakeWhile(_ => !budget.IsLate)
-            .OrderByDescending(at => PassesWith(counterexample, at))
+            .OrderByDescending(at => !budget.IsLate && PassesWith(counterexample, at))
             .TakeWhile(_ => !budget.IsLate)
             .Where(at => PassesWith(partition.Positions, at));
 
@@ -136,7 +137,11 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
         }
     }
 
-    private Budget Start() => Budget.Start(options.MinimizeTimeout, options.MemoryBytesMax, cancellationToken);
+    /// <summary>Each stage of a report leaves a quarter of the remaining time to those after it.</summary>
+    private Budget Start() =>
+        Budget
+            .Start(options.MinimizeTimeout, options.MemoryBytesMax, cancellationToken)
+            .Until(options.Deadline - ((options.Deadline - Stopwatch.GetTimestamp()) / 4));
 
     private IEnumerable<Section> Context(Partition partition, int culprit)
     {
@@ -164,7 +169,8 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
         var known = last < 0 ? all : Minimizer<TState, TInput, TOutput>.Cut(all, last);
         _ = checker.Search([.. known.TakeWhile(one => last < 0 || one.Invoked <= all[last].End)], budget, excused);
         var place = 0;
-        foreach (var (at, state, output) in checker.Replay(skipped: checker.Order.Count - (2 * room)))
+        var steps = checker.Replay(skipped: checker.Order.Count - (2 * room)).TakeWhile(_ => Stopwatch.GetTimestamp() <= options.Deadline);
+        foreach (var (at, state, output) in steps)
         {
             place++;
             if (at >= first && at < end)

@@ -165,6 +165,20 @@ internal static class Accesses
             _ => false,
         };
 
+    /// <summary>The functions whose results a call publishes in code that is not rewritten. Another thread may publish its own first.</summary>
+    public static IEnumerable<ParameterDefinition> FactoriesOf(MethodReference callee) =>
+        (callee.DeclaringType.Namespace, callee.DeclaringType.Name)
+            is
+                ("System", "Lazy`1")
+                or
+                ("System.Threading", "LazyInitializer")
+                or
+                ("System.Collections.Immutable", "ImmutableInterlocked")
+                or
+                ("System.Runtime.CompilerServices", "ConditionalWeakTable`2")
+            ? callee.Parameters.Where(static one => one.ParameterType.Name is "Func`1" or "Func`2" or "Func`3")
+            : [];
+
     /// <summary>A type in the signature of a member, as its user sees it.</summary>
     public static TypeReference Resolve(TypeReference type, TypeReference owner, MethodReference? method)
     {

@@ -186,6 +186,11 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             Beneath(callee, options.Index + 1, () => _code.AddRange([Create(OpCodes.Ldc_I4, ~Escaping), Create(OpCodes.And)]));
         }
 
+        foreach (var factory in Accesses.FactoriesOf(callee))
+        {
+            WrapFactory(callee, factory);
+        }
+
         if (access is not null && constraint is null && Accesses.UsesCollection(callee))
         {
             Beneath(callee, callee.HasThis ? 0 : 1, () =>
@@ -212,6 +217,16 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? group);
         _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
+    }
+
+    private void WrapFactory(MethodReference callee, ParameterDefinition factory)
+    {
+        var types = ((GenericInstanceType)Accesses.Resolve(factory.ParameterType, callee.DeclaringType, callee)).GenericArguments;
+        var wrapper = typeof(Probes)
+            .GetMethods()
+            .Single(one => one.Name == nameof(Probes.Factory) && one.GetGenericArguments().Length == types.Count);
+        var site = LoadSite(new("publish the factory's result", false, MetadataType.Void) { Synchronizes = true }, isAwait: false);
+        Beneath(callee, factory.Index + 1, () => _code.AddRange([site, hooks.Call(wrapper, [.. types])]));
     }
 
     private Instruction[]? Replacement(Code code, MethodReference callee, TypeReference? constraint)
@@ -258,14 +273,17 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return method.Body.Variables[^1];
     }
 
-    private void Probe(Delegate probe, Accesses.Access access, bool isAwait = false)
+    private void Probe(Delegate probe, Accesses.Access access, bool isAwait = false) =>
+        _code.AddRange([LoadSite(access, isAwait), hooks.Call(probe)]);
+
+    private Instruction LoadSite(Accesses.Access access, bool isAwait)
     {
         var site = new Site(access.Action, Name, _line?.Document.Url, _line?.StartLine ?? 0)
         {
             IsAwait = isAwait,
             IsFlag = access.Value == MetadataType.Boolean,
         };
-        _code.AddRange([Create(OpCodes.Ldc_I4, register(site, access.Traits).Value), hooks.Call(probe)]);
+        return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);
     }
 
     /// <summary>Adds the value on the stack to the trace.</summary>
