@@ -24,7 +24,8 @@ internal sealed class MachineRunner : IMachineState
     // Guards the progress, which is too large for one read.
     private readonly Lock _gate = new();
     private MachineProgress _progress;
-    private volatile MachineCore? _loaded;
+    private volatile MachineCore? _watched;
+    private volatile bool _isLoaded;
     private volatile SaveJob? _lastSave;
     private volatile bool _isChecked;
     private volatile bool _isOutvoted;
@@ -52,7 +53,7 @@ internal sealed class MachineRunner : IMachineState
         _bytes = stored?.PartBytes ?? 0;
         _savedBytes = stored?.SavedBytes ?? 0;
         Saver = new(registration, () => changed(this), logger, _ended.Token);
-        _mailbox = new(() => _loaded is { } core ? (core.Commands, Saver.Written) : null, Worsened, clock);
+        _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock);
         _thread = new(() => Run(stored)) { IsBackground = true, Name = "wetware-machine" };
         // A counter that appears with the value 1 shows no increase.
         Metrics.Stops.Add(0, _tag);
@@ -73,7 +74,7 @@ internal sealed class MachineRunner : IMachineState
     public bool IsBacklogged => _mailbox.IsBacklogged;
 
     /// <summary>Whether it has read its snapshot.</summary>
-    public bool IsLoaded => _loaded is not null;
+    public bool IsLoaded => _isLoaded;
 
     /// <summary>Null if the machine takes any bytes. Known once it <see cref="IsLoaded"/>.</summary>
     public ICommandValidator? Validator { get; private set; }
@@ -197,7 +198,8 @@ internal sealed class MachineRunner : IMachineState
 
         // A copy that is being saved can share resources with the instance.
         _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
-        _loaded = null;
+        _watched = null;
+        _isLoaded = false;
         if (MachineInstance.Dispose(core?.Machine) is { } thrown)
         {
             Log.DisposalFailed(_logger, Registration.Name, thrown);
@@ -207,6 +209,9 @@ internal sealed class MachineRunner : IMachineState
     private void Load(MachineCore core, StoredMachine? stored)
     {
         stored?.LoadInto(core);
+        // The watchdog runs while work waits. The entries in a snapshot can hang like any others.
+        _watched = core;
+        _ = CallAsync(static _ => true);
         foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
         {
             Apply(core, index, time, entry);
@@ -268,7 +273,7 @@ internal sealed class MachineRunner : IMachineState
             _progress = new(core);
         }
 
-        _loaded = core;
+        _isLoaded = true;
         _changed(this);
     }
 

@@ -43,7 +43,9 @@ public sealed class AdmissionTests : IDisposable
         // An open cluster also accepts its false records, before or after the end.
         var isOpen = how == "open";
         var heard = new HashSet<string>();
-        await foreach (var message in subscription.ReadAsync(Limit))
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Limit);
+        deadline.CancelAfter(TimeSpan.FromMinutes(2));
+        await foreach (var message in subscription.ReadAsync(deadline.Token))
         {
             heard.Add(Encoding.UTF8.GetString(message.Data.Span));
             if (heard.Contains("end") && (heard.Contains("lies") || !isOpen))

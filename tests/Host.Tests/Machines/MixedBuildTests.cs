@@ -104,6 +104,19 @@ public sealed class MixedBuildTests : ShopCluster
     }
 
     [Fact]
+    public async Task A_build_that_hangs_at_an_entry_in_its_snapshot_is_reported()
+    {
+        using var gate = new ManualResetEventSlim();
+        await DeployAsync(new MachineRegistration("sum", static () => new ScriptedMachine()));
+        await Session.DoAsync("wait");
+        await Session.BackUpAsync(BackupFile);
+        await DeployAsync(new MachineRegistration("sum", () => new ScriptedMachine { Wait = () => gate.Wait(Limit) }));
+        Assert.Equal(ConditionKind.MachineHung, (await CheckedAsync()).Condition);
+        gate.Set();
+        await UntilAsync(0, static one => one.Condition is null);
+    }
+
+    [Fact]
     public async Task Calls_through_a_hung_replica_reach_the_others_also_beyond_its_backlog()
     {
         using var gate = new ManualResetEventSlim();

@@ -89,7 +89,7 @@ internal static class SumCalls
     public static Task UntilSnapshotAsync(this WetwareNode node) =>
         Eventually.TrueAsync(() =>
             node.Consensus.Loop.CallAsync(new(2), () =>
-                node.Consensus.StoredLog.Group(new(2)).LatestSnapshot?.Metadata.Index.Value >= (ulong)node.Options.SnapshotEntries
+                node.Consensus.StoredLog.Group(new(2)).LatestSnapshot?.Metadata.Index.Value >= node.Options.SnapshotEntries
             )
         );
 
