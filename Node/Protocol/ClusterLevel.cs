@@ -15,12 +15,15 @@ public static class ClusterLevel
     /// <summary>The level of release 0.3.0: the data folder has format 5.</summary>
     internal const int Third = 3;
 
-    /// <summary>The level of release 0.4.0: state machines validate commands and compare checksums, and the data folder has format 6.</summary>
+    /// <summary>State machines validate commands and compare checksums, and the data folder has format 6.</summary>
     internal const int Fourth = 4;
+
+    /// <summary>The level of release 0.4.0: transactions drop no message, and the data folder has format 7.</summary>
+    internal const int Fifth = 5;
 
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Fourth;
+    public static int Max => Fifth;
 }

@@ -17,7 +17,8 @@ namespace Wetware.Host.Founding;
 internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log, int level)
 {
     /// <summary>The digest of <see cref="QueueStateMachine.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
-    public static ReadOnlySpan<ulong> BlankDigests => [0xc5daf82c7dfe672a, 0x794d449b3cceed5a, 0xbf06738eff5f4c49, 0x52b63c7dbeaff1f9];
+    public static ReadOnlySpan<ulong> BlankDigests =>
+        [0xc5daf82c7dfe672a, 0x794d449b3cceed5a, 0xbf06738eff5f4c49, 0x52b63c7dbeaff1f9, 0x986deb6f613850e8];
 
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
     public static bool IsBlank(ulong digest) => BlankDigests.Contains(digest);
