@@ -66,6 +66,9 @@ internal static class HttpLimits
     /// <summary>The time for any other request, as for commands. After it, the outcome is unknown.</summary>
     public static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long the API retries without a quorum. It ends before <see cref="ActionTimeout"/>, so that the reason is known.</summary>
+    public static readonly TimeSpan OutageMax = TimeSpan.FromSeconds(13);
+
     /// <summary>The life of an event stream. The client then connects again, so that its token is checked again.</summary>
     public static readonly TimeSpan StreamTimeMax = TimeSpan.FromHours(1);
 

@@ -11,5 +11,7 @@ internal sealed class FixedSession(HeldSession held, Incarnation? incarnation = 
 
     public SessionOwner? Owner { get; init; }
 
+    public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
+
     public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
 }

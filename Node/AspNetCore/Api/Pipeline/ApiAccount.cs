@@ -30,7 +30,12 @@ internal sealed class ApiAccount
     {
         var held = run.Services.OpenForHttp(rights);
         var life = CancellationTokenSource.CreateLinkedTokenSource(rights.Changed, run.Services.Stopped);
-        (_run, _source, Rights, Ended) = (run, new(held), rights, life.Token);
+        (_run, Rights, Ended) = (run, rights, life.Token);
+        _source = new(held)
+        {
+            Owner = new() { RetriesQueries = true },
+            OutageMax = HttpLimits.OutageMax,
+        };
         Session = new WetwareSession(_source);
         Ended.UnsafeRegister(
             _ =>

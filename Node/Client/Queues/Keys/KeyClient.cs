@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -13,8 +14,10 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class KeyClient
 {
-    /// <summary>How long a node waits for a change before the client asks again.</summary>
-    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
+    /// <summary>How long a node waits for a change before its quorum is checked.</summary>
+    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly QueueCommands _commands;
     private readonly GroupId _group;
     private readonly bool _isStale;
@@ -129,7 +132,7 @@ public sealed class KeyClient
     /// <param name="prefix">The start of the keys; empty for all.</param>
     /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">No node answered for a minute.</exception>
+    /// <exception cref="WetwareException">No node with a quorum answered for a minute.</exception>
     public IAsyncEnumerable<KeyChange> WatchAsync(string prefix = "", ulong from = 0, CancellationToken cancellationToken = default) =>
         ListAndWatchAsync(prefix, from, cancellationToken).Where(static change => change.Kind != KeyChangeKind.Listed);
 
@@ -183,9 +186,7 @@ public sealed class KeyClient
             var answer =
                 from == 0
                     ? new QueueAnswer { Status = QueueStatus.Compacted }
-                    : await commands
-                        .AwaitChangesAsync(QueueQuery.Changes(start, from).In(_group), s_wait, cancellationToken)
-                        .ConfigureAwait(false);
+                    : await NextChangesAsync(commands, start, from, cancellationToken).ConfigureAwait(false);
             if (answer.Status == QueueStatus.Compacted)
             {
                 from = 0;
@@ -211,6 +212,31 @@ public sealed class KeyClient
             }
 
             from = answer.Revision;
+        }
+    }
+
+    /// <summary>A replica that no leader reaches looks like one without changes. So a quorum must confirm each silence.</summary>
+    private async Task<QueueAnswer> NextChangesAsync(PinnedCommands commands, byte[] prefix, ulong from, CancellationToken stop)
+    {
+        var local = await commands.AwaitChangesAsync(QueueQuery.Changes(prefix, from).In(_group), s_wait, stop).ConfigureAwait(false);
+        if (_isStale || local is not { Status: QueueStatus.Ok, Keys.Count: 0 })
+        {
+            return local;
+        }
+
+        for (var retry = new Retry(s_pause) { Timeout = commands.Session.OutageMax }; ; )
+        {
+            try
+            {
+                return await commands.QueryAsync(QueueQuery.Changes(prefix, local.Revision).In(_group), stop).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (failure is { IsTransient: true, NeedsOperator: false })
+            {
+                if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
         }
     }
 
