@@ -6,69 +6,52 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Locks;
 
-/// <summary>A process that runs only while a lock is held. It shares the standard streams of ww.</summary>
-internal static partial class GuardedProcess
+/// <summary>A command that runs only while a lock is held. It shares the standard streams of ww.</summary>
+internal static class GuardedProcess
 {
-    private const int Terminate = 15;
     private const int NoSuchFile = 2;
 
     /// <summary>The exit codes of shells for a program that cannot be run, and for one that does not exist.</summary>
     private const int CannotRun = 126;
     private const int NoSuchProgram = 127;
 
-    /// <summary>How long the process can take to end after an interruption. It is less than <see cref="Interruption"/> gives ww.</summary>
+    /// <summary>How long the command can take to end after an interruption. It is less than <see cref="Interruption"/> gives ww.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long the output of an ended process is still read after an interruption.</summary>
+    /// <summary>How long killed processes can take to vanish. Then they belong to another user, or hang in the kernel.</summary>
+    private static readonly TimeSpan s_killMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long the output of an ended command is still read after an interruption.</summary>
     private static readonly TimeSpan s_lastOutput = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns the exit code of the process, or a failure if the lock was lost before its end.</summary>
+    /// <summary>No system call waits for a process group to become empty.</summary>
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Returns the exit code of the command, or a failure if the lock was lost before its end.</summary>
     /// <param name="program">The program and its arguments.</param>
-    /// <param name="held">The lock. It is released when the process has ended.</param>
+    /// <param name="held">The lock. It is released when the last process of the command has ended.</param>
     /// <param name="output">Takes the standard output instead, if it is not null.</param>
-    /// <param name="interrupted">Asks the process to end.</param>
+    /// <param name="interrupted">Asks the command to end.</param>
     public static async Task<int> RunAsync(string[] program, LockHandle held, Stream? output, CancellationToken interrupted)
     {
         var start = new ProcessStartInfo(program[0], program[1..]) { RedirectStandardOutput = output is not null };
         start.Environment["WETWARE_FENCING_TOKEN"] = held.FencingToken.ToString(CultureInfo.InvariantCulture);
-        using var process = new Process { StartInfo = start };
-        using var kill = new CancellationTokenSource();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        // Without a handler, SIGHUP would end ww, and leave the process running without the lock.
         using var hangup = Hangup.Handle(stop.Cancel);
-        try
+        using var group = TryStart(start, held, out var code);
+        if (group is null)
         {
-            process.Start();
-        }
-        catch (Win32Exception failure)
-        {
-            var line = $"cannot run '{program[0]}': {Marshal.GetPInvokeErrorMessage(failure.NativeErrorCode)}";
-            return Commands.Complain(line, failure.NativeErrorCode == NoSuchFile ? NoSuchProgram : CannotRun);
+            return code;
         }
 
         using var abandon = new CancellationTokenSource();
         var copied = output is null
             ? Task.CompletedTask
-            : Task.Run(() => process.StandardOutput.BaseStream.CopyToAsync(output, abandon.Token), CancellationToken.None);
-        using var killNow = CancellationTokenSource.CreateLinkedTokenSource(kill.Token);
-        // A fifth of the time to live is left when the lock counts as lost. The process gets half of that.
-        await using (held.Lost.Register(() => Ask(process, kill, held.Lease.TimeToLive / 10)))
-        await using (stop.Token.Register(() => Ask(process, killNow, s_grace)))
-        {
-            await process.WaitForExitAsync(killNow.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            process.Kill(entireProcessTree: true);
-            await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
-        }
+            : Task.Run(() => CopyAsync(group.Output!, output, abandon.Token), CancellationToken.None);
+        await SuperviseAsync(group, held, stop.Token).ConfigureAwait(false);
+        code = held.IsHeld ? await group.Exited.ConfigureAwait(false) : ReportLoss(group, held);
 
-        var code = held.IsHeld
-            ? process.ExitCode
-            : Commands.Complain(
-                $"lock '{held.Lease.Name}' was lost while the command ran: "
-                    + (held.RenewalFailure?.Message ?? "it was not renewed in time"),
-                ExitCode.Failure
-            );
-
-        // Children of the process can keep its output open, as in a pipeline. They do not keep the lock.
+        // A daemon that has left the group can keep the output open. It does not keep the lock.
         await held.DisposeAsync().ConfigureAwait(false);
         await using (stop.Token.Register(() => abandon.CancelAfter(s_lastOutput)))
         {
@@ -78,14 +61,75 @@ internal static partial class GuardedProcess
         return copied.Exception?.InnerException is { } lost ? Commands.Complain(lost.Message, ExitCode.Failure) : code;
     }
 
-    /// <summary>Asks the process to end, and sets the time after which it is killed. Windows has no such request.</summary>
-    private static void Ask(Process process, CancellationTokenSource kill, TimeSpan grace)
+    private static IProcessGroup? TryStart(ProcessStartInfo start, LockHandle held, out int code)
     {
-        var isAsked = !OperatingSystem.IsWindows() && !process.HasExited && Signal(process.Id, Terminate) == 0;
-        kill.CancelAfter(isAsked ? grace : TimeSpan.Zero);
+        code = ExitCode.Success;
+        try
+        {
+            return OperatingSystem.IsWindows() ? new WindowsJob(start) : new UnixProcessGroup(start, held, DeadlineOf(held));
+        }
+        catch (Win32Exception failure)
+        {
+            var line = $"cannot run '{start.FileName}': {Marshal.GetPInvokeErrorMessage(failure.NativeErrorCode)}";
+            code = Commands.Complain(line, failure.NativeErrorCode == NoSuchFile ? NoSuchProgram : CannotRun);
+            return null;
+        }
     }
 
-    [LibraryImport("libc", EntryPoint = "kill")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Signal(int process, int signal);
+    /// <summary>Waits until the group is empty, or has outlived both the lock and its own killing.</summary>
+    private static async Task SuperviseAsync(IProcessGroup group, LockHandle held, CancellationToken interrupted)
+    {
+        // A fifth of the time to live is left when the lock counts as lost. The command gets half of that.
+        var tenth = held.Lease.TimeToLive / 10;
+        var clock = Stopwatch.StartNew();
+        var nextDeadline = tenth;
+        TimeSpan? killAt = null;
+        while (!group.IsEmpty && (held.IsHeld || killAt is null || clock.Elapsed < killAt + s_killMax))
+        {
+            var now = clock.Elapsed;
+            if (!held.IsHeld || interrupted.IsCancellationRequested)
+            {
+                if (killAt is null)
+                {
+                    group.Terminate();
+                }
+
+                // After a pause of ww, some of that time is gone.
+                var grace = held.IsHeld ? s_grace : tenth + TimeSpan.FromTicks(Math.Clamp(held.Keeper.Left.Ticks, -tenth.Ticks, 0));
+                killAt = killAt < now + grace ? killAt : now + grace;
+            }
+
+            if (now >= killAt)
+            {
+                group.Kill();
+            }
+
+            if (now >= nextDeadline && held.IsHeld)
+            {
+                group.SetDeadline(DeadlineOf(held));
+                nextDeadline = now + tenth;
+            }
+
+            await Task.Delay(s_poll, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>After ww would have killed the command, and before the lock expires.</summary>
+    private static TimeSpan DeadlineOf(LockHandle held) => held.Keeper.Left + (held.Lease.TimeToLive * 0.15);
+
+    private static int ReportLoss(IProcessGroup group, LockHandle held)
+    {
+        var why = held.RenewalFailure?.Message ?? "it was not renewed in time";
+        var left = group.IsEmpty ? "" : "; some of its processes cannot be killed, and still run";
+        return Commands.Complain($"lock '{held.Lease.Name}' was lost while the command ran: {why}{left}", ExitCode.Failure);
+    }
+
+    /// <summary>Closes the pipe after a failure too, so that the command does not block on it.</summary>
+    private static async Task CopyAsync(Stream pipe, Stream output, CancellationToken stop)
+    {
+        await using (pipe)
+        {
+            await pipe.CopyToAsync(output, stop).ConfigureAwait(false);
+        }
+    }
 }

@@ -55,9 +55,10 @@ internal sealed class TicketKeeper
         }
     }
 
-    private TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _sent));
+    /// <summary>The time until the ticket counts as lost, unless it is renewed.</summary>
+    public TimeSpan Left => (_ticket.Lease.TimeToLive * 4 / 5) - Age;
 
-    private TimeSpan Left => (_ticket.Lease.TimeToLive * 4 / 5) - Age;
+    private TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _sent));
 
     /// <summary>Stops the renewals, and waits for the callbacks of <see cref="Ended"/>, so that linked tokens are cancelled too.</summary>
     public async Task StopAsync() => await _ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

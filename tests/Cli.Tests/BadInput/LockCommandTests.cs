@@ -60,4 +60,76 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(1, await holder.EndAsync());
         Assert.Contains("lock 'lost' was lost while the command ran", holder.Error.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("printf '#!/bin/sh\\necho local' > echo; chmod +x echo; \"$@\" echo path", "path\n")]
+    [InlineData("echo 'echo plain $1' > job; chmod +x job; \"$@\" ./job text", "plain text\n")]
+    [InlineData("touch job; \"$@\" ./job ; echo $?", "126\n")]
+    [InlineData("\"$@\" sh -c 'yes | head -n 1' 2>&1", "y\n")]
+    [InlineData("\"$@\" sh -c 'kill -9 $$'; echo $?", "137\n")]
+    [InlineData("echo in | env a.b=c \"$@\" printenv a.b; echo in | \"$@\" cat", "c\nin\n")]
+    [InlineData("\"$@\" sh -c '(sleep 1; echo late) & exit 3'; echo $?", "late\n3\n")]
+    public async Task A_command_runs_as_from_a_shell(string script, string expected)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");
+        using var folder = new Folder();
+        var ran = await Ww.RunUnderAsync(["sh", "-c", "cd \"$0\"; " + script, folder.FullPath], ["lock", "shell", .. Join, "--"]);
+        Assert.Equal(expected, ran.Output);
+    }
+
+    [Theory]
+    [InlineData("KILL")]
+    [InlineData("STOP")]
+    [InlineData("none")]
+    public async Task No_step_of_a_command_outlives_its_lock(string signal)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "timeout makes a process group, which only Linux can find");
+        using var folder = new Folder();
+
+        // Each process of the command keeps the lock on the file, and ignores SIGTERM.
+        const string Stubborn = "exec 9> \"$0\"; flock 9; timeout 100 sh -c \"trap '' TERM; echo ww $PPID; sleep 100\"; true";
+        using var holder = new WwWatch(["lock", signal, "--ttl", "6s", .. Join, "--", "sh", "-c", Stubborn, folder.File("busy")]);
+        var ww = int.Parse((await holder.SaysAsync("ww", ""))[3..], System.Globalization.CultureInfo.InvariantCulture);
+        if (signal == "none")
+        {
+            live.Nodes[0].Pause();
+            await holder.Error.FirstAsync(static line => line.Contains("was lost", StringComparison.Ordinal), "the loss");
+            Signals.Send("CONT", live.Nodes[0].ProcessId);
+        }
+        else
+        {
+            Signals.Send(signal, ww);
+        }
+
+        (await Ww.RunAsync(["lock", signal, .. Join, "--", "flock", "-n", folder.File("busy"), "true"])).Succeeded();
+    }
+
+    [Theory]
+    [InlineData("", "\u001a", "stopped 148")]
+    [InlineData(" | cat", "\u001a", "stopped 148")]
+    [InlineData("", "\u0003", null)]
+    public async Task A_command_has_the_terminal_with_job_control(string pipe, string key, string? stopped)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/script"), "script provides the terminal");
+        var start = Ww.StartInfo(["lock", "terminal", "--ttl", "1m", .. Join, "--"]);
+        var job = $"dotnet '{string.Join("' '", start.ArgumentList)}' sh -c 'read a; echo got $a; read a; echo got $a'{pipe}";
+        start.Environment["JOB"] = stopped is null ? job + "; echo went on" : $"set -m; {job}; echo stopped $?; fg; read a; echo then $a";
+        (start.FileName, start.RedirectStandardInput) = ("script", true);
+        start.ArgumentList.Clear();
+        Array.ForEach(["-qec", "exec bash -c \"$JOB\"", "/dev/null"], start.ArgumentList.Add);
+        using var terminal = new WwWatch(start);
+        await terminal.TypeAsync("one\n");
+        await terminal.SaysAsync("", "got one");
+        await terminal.TypeAsync(key);
+        if (stopped is not null)
+        {
+            await terminal.SaysAsync("", stopped);
+            await terminal.TypeAsync("two\nthree\n");
+            await terminal.SaysAsync("", "got two");
+            await terminal.SaysAsync("", "then three");
+        }
+
+        Assert.Equal(stopped is null ? 130 : 0, await terminal.EndAsync());
+        (await Ww.RunAsync(["lock", "terminal", "--wait", "0", .. Join, "--", "true"])).Succeeded();
+    }
 }

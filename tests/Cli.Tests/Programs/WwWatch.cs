@@ -31,6 +31,9 @@ internal sealed class WwWatch : IDisposable
             $"'{start}' and '{more}'"
         );
 
+    /// <summary>Writes to its standard input, which must be redirected.</summary>
+    public Task TypeAsync(string text) => _process.StandardInput.WriteAsync(text);
+
     /// <summary>Ctrl-C.</summary>
     /// <returns>Its exit code.</returns>
     public async Task<int> InterruptAsync()

@@ -1,0 +1,62 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+
+namespace Wetware.Cli.Locks;
+
+/// <summary>Lends the terminal of ww to a process group, as a shell does for a job. Without a terminal, it does nothing.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class ControllingTerminal(int group) : IDisposable
+{
+    private readonly int _file = Posix.Open("/dev/tty", flags: 0);
+
+    // Otherwise the runtime resets the modes of the terminal, and the action for SIGTTOU.
+    private readonly PosixSignalRegistration _continued = PosixSignalRegistration.Create(PosixSignal.SIGCONT, static context =>
+        context.Cancel = true
+    );
+
+    /// <summary>False in a pipeline, whose other programs may need the terminal. Then the command gets it at its first use.</summary>
+    public static bool IsUnshared =>
+        Posix.IsTerminal(0) == 1 && (Posix.IsTerminal(1) == 1 || Posix.Seek(1, 0, (int)SeekOrigin.Current) >= 0);
+
+    public bool IsLent => Posix.GetForeground(_file) == group;
+
+    /// <summary>Returns false if ww is in the background.</summary>
+    public bool TryLend() => IsLent || (Posix.GetForeground(_file) == Posix.OwnGroup() && Posix.SetForeground(_file, group) == 0);
+
+    public void TakeBack()
+    {
+        if (IsLent)
+        {
+            Posix.SetAction(Posix.SigTtou, Posix.Ignore);
+            _ = Posix.SetForeground(_file, Posix.OwnGroup());
+
+            // A pager may have been stopped for using it meanwhile.
+            _ = Posix.Kill(0, Posix.SigCont);
+        }
+    }
+
+    /// <summary>Stops ww, so that its shell sees a stopped job. Returns when that is continued, or at once if there is no such shell.</summary>
+    public void Suspend()
+    {
+        Span<long> handler = stackalloc long[Posix.OpaqueWords];
+        _ = Posix.SwapAction(Posix.SigTstp, default, handler);
+        if (IsLent)
+        {
+            // The other processes of the job have not seen Ctrl+Z.
+            TakeBack();
+            Posix.SetAction(Posix.SigTstp, Posix.Ignore);
+            _ = Posix.Kill(0, Posix.SigTstp);
+        }
+
+        Posix.SetAction(Posix.SigTstp, Posix.DefaultAction);
+        _ = Posix.Raise(Posix.SigTstp);
+        _ = Posix.SwapAction(Posix.SigTstp, handler, default);
+    }
+
+    public void Dispose()
+    {
+        TakeBack();
+        _ = Posix.Close(_file);
+        _continued.Dispose();
+    }
+}

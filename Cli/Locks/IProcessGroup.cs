@@ -1,0 +1,21 @@
+namespace Wetware.Cli.Locks;
+
+/// <summary>A running command with the processes that it has started. They are killed if ww ends first.</summary>
+internal interface IProcessGroup : IDisposable
+{
+    /// <summary>The exit code of the first process, as a shell reports it.</summary>
+    Task<int> Exited { get; }
+
+    /// <summary>The standard output, if it is captured.</summary>
+    Stream? Output { get; }
+
+    bool IsEmpty { get; }
+
+    /// <summary>Asks all processes to end. Where the system has no such request, it kills them.</summary>
+    void Terminate();
+
+    void Kill();
+
+    /// <summary>Sets the time from now after which they are killed, even if ww is suspended.</summary>
+    void SetDeadline(TimeSpan left);
+}

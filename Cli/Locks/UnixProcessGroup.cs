@@ -1,0 +1,187 @@
+using System.Diagnostics;
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Wetware.Client;
+
+namespace Wetware.Cli.Locks;
+
+/// <summary>A command in a process group of its own. It takes over the children and the job control signals of this process.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class UnixProcessGroup : IProcessGroup
+{
+    // PR_SET_CHILD_SUBREAPER, WUNTRACED, ESRCH and EINTR.
+    private const int AdoptOrphans = 36;
+    private const int ReportStops = 2;
+    private const int NoSuchProcess = 3;
+    private const int Interrupted = 4;
+
+    /// <summary>The bits of a wait status with the fatal signal. All are set for a stopped process.</summary>
+    private const int SignalBits = 0x7f;
+    private const int SignalExit = 128;
+
+    /// <summary>The pause before a stopped command continues. Without a shell above ww, it can stop again at once.</summary>
+    private static readonly TimeSpan s_resumePause = TimeSpan.FromMilliseconds(50);
+
+    private readonly TaskCompletionSource<int> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Watchdog _watchdog = new();
+    private readonly HashSet<int> _groups = [];
+    private readonly LockHandle _held;
+    private readonly ControllingTerminal _terminal;
+    private readonly PosixSignalRegistration[] _forwarded;
+    private readonly int _leader;
+    private bool _isInterruptedAtTerminal;
+
+    /// <exception cref="System.ComponentModel.Win32Exception">The command cannot be started.</exception>
+    public UnixProcessGroup(ProcessStartInfo start, LockHandle held, TimeSpan deadline)
+    {
+        // Otherwise the runtime can take the exit code, and orphans stay in the group as zombies where nothing reaps them.
+        Posix.SetAction(Posix.SigChld, Posix.DefaultAction);
+        if (OperatingSystem.IsLinux())
+        {
+            _ = Posix.Control(AdoptOrphans, 1, 0, 0, 0);
+        }
+
+        var pipe = start.RedirectStandardOutput ? new AnonymousPipeServerStream(PipeDirection.In) : null;
+        (Output, _held) = (pipe, held);
+        string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
+
+        // The first call compiles the code, so that the command is unwatched only for one write.
+        SetDeadline(deadline);
+        _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
+        _groups.Add(_leader);
+        SetDeadline(deadline);
+        pipe?.ClientSafePipeHandle.Dispose();
+
+        // ww must go on renewing while it is in the background.
+        Posix.SetAction(Posix.SigTtin, Posix.Ignore);
+        Posix.SetAction(Posix.SigTtou, Posix.Ignore);
+        _terminal = new(_leader);
+        Continue();
+        _forwarded = Array.ConvertAll([Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
+        new Thread(Reap) { IsBackground = true, Name = "children" }.Start();
+    }
+
+    public Task<int> Exited => _exited.Task;
+
+    public Stream? Output { get; }
+
+    public bool IsEmpty
+    {
+        get
+        {
+            _groups.RemoveWhere(static group => Posix.Kill(-group, 0) != 0 && Marshal.GetLastPInvokeError() == NoSuchProcess);
+            if (_groups.Count == 0)
+            {
+                _watchdog.Dismiss();
+            }
+
+            return _groups.Count == 0 && Exited.IsCompleted;
+        }
+    }
+
+    public void Terminate()
+    {
+        Signal(Posix.SigTerm);
+        if (_held.IsHeld)
+        {
+            Signal(Posix.SigCont);
+        }
+    }
+
+    public void Kill() => Signal(Posix.SigKill);
+
+    public void SetDeadline(TimeSpan left) => _watchdog.Watch(_groups, left);
+
+    public void Dispose()
+    {
+        Array.ForEach(_forwarded, static one => one.Dispose());
+        _terminal.Dispose();
+        _watchdog.Dispose();
+        if (_isInterruptedAtTerminal && Output is null)
+        {
+            // A script that has called ww has not seen Ctrl+C. It ends only if ww dies of that signal too.
+            Posix.SetAction(Posix.SigInt, Posix.DefaultAction);
+            _ = Posix.Kill(0, Posix.SigInt);
+        }
+    }
+
+    private void Signal(int signal)
+    {
+        ProcessTree.Expand(_groups);
+        foreach (var group in _groups)
+        {
+            _ = Posix.Kill(-group, signal);
+        }
+    }
+
+    private PosixSignalRegistration Forward(int signal) => PosixSignalRegistration.Create((PosixSignal)signal, context =>
+        {
+            context.Cancel = true;
+            _ = Posix.Kill(-_leader, signal);
+        });
+
+    private void Reap()
+    {
+        while (true)
+        {
+            var child = Posix.Wait(-1, out var status, ReportStops);
+            if (child < 0 && Marshal.GetLastPInvokeError() != Interrupted)
+            {
+                return;
+            }
+
+            if (child != _leader)
+            {
+                continue;
+            }
+
+            var signal = status & SignalBits;
+            if (signal == SignalBits)
+            {
+                OnStopped((byte)(status >> 8));
+                continue;
+            }
+
+            _isInterruptedAtTerminal = signal == Posix.SigInt && _terminal.IsLent;
+
+            // Processes in the background ignore Ctrl+C, so from here on it is for ww.
+            _terminal.TakeBack();
+            if (_isInterruptedAtTerminal)
+            {
+                _ = Posix.Raise(Posix.SigInt);
+            }
+
+            _exited.TrySetResult(signal == 0 ? (byte)(status >> 8) : SignalExit + signal);
+        }
+    }
+
+    private void OnStopped(int signal)
+    {
+        if (signal is Posix.SigTtin or Posix.SigTtou && _terminal.TryLend())
+        {
+            Continue();
+        }
+        else if (signal is Posix.SigTtin or Posix.SigTtou || signal == Posix.SigTstp)
+        {
+            _terminal.Suspend();
+            Thread.Sleep(s_resumePause);
+            Continue();
+        }
+    }
+
+    private void Continue()
+    {
+        if (!_held.IsHeld)
+        {
+            return;
+        }
+
+        if (ControllingTerminal.IsUnshared)
+        {
+            _terminal.TryLend();
+        }
+
+        _ = Posix.Kill(-_leader, Posix.SigCont);
+    }
+}

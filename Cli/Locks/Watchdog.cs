@@ -1,0 +1,67 @@
+using System.Globalization;
+using System.IO.Pipes;
+using System.Text;
+
+namespace Wetware.Cli.Locks;
+
+/// <summary>
+/// A process that kills the command when ww has died, or has missed a deadline. It is a shell in a group of its own, so that it starts at
+/// once, and no signal for the group or the name of ww reaches it.
+/// </summary>
+internal sealed class Watchdog : IDisposable
+{
+    private readonly AnonymousPipeServerStream _pipe = new(PipeDirection.Out);
+    private bool _isGone;
+
+    /// <exception cref="System.ComponentModel.Win32Exception">The shell cannot be started.</exception>
+    public Watchdog()
+    {
+        if (!File.Exists(PosixSpawn.Shell))
+        {
+            Warn($"there is no {PosixSpawn.Shell}");
+            return;
+        }
+
+        using var script = new StreamReader(typeof(Watchdog).Assembly.GetManifestResourceStream("watchdog.sh")!);
+        string[] environment =
+        [
+            $"PATH=/usr/bin:/bin:{Environment.GetEnvironmentVariable("PATH")}",
+            $"WATCHDOG={script.ReadToEnd().ReplaceLineEndings("\n")}",
+        ];
+        PosixSpawn.Start([PosixSpawn.Shell, "-c", "eval \"$WATCHDOG\""], environment, _pipe.ClientSafePipeHandle, stream: 0);
+        _pipe.ClientSafePipeHandle.Dispose();
+    }
+
+    public void Watch(IEnumerable<int> groups, TimeSpan left) =>
+        Send(string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, left.TotalSeconds):0.000} {string.Join(' ', groups)}"));
+
+    /// <summary>Ends it without a kill, because the numbers of empty groups can be reused.</summary>
+    public void Dismiss()
+    {
+        Send("done");
+        _isGone = true;
+    }
+
+    public void Dispose() => _pipe.Dispose();
+
+    private void Send(string line)
+    {
+        try
+        {
+            if (!_isGone)
+            {
+                _pipe.Write(Encoding.ASCII.GetBytes(line + "\n"));
+            }
+        }
+        catch (IOException)
+        {
+            Warn("the watchdog has ended");
+        }
+    }
+
+    private void Warn(string why)
+    {
+        _isGone = true;
+        Console.Error.WriteLine($"ww: {why}, so the command would outlive a killed or suspended ww");
+    }
+}

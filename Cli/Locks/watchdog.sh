@@ -1,0 +1,47 @@
+#!/bin/sh
+# Kills the command of 'ww lock' if ww cannot. Each line of input has the seconds until then, and the process groups.
+# "done" dismisses the watchdog. The end of the input means that ww has died.
+exec >/dev/null 2>&1
+trap '' HUP INT QUIT TERM TSTP
+
+# Adds the groups that descendants have made, as timeout does. Only Linux lists them. Succeeds if it has found a new process.
+expand() {
+  before=$members
+  for file in /proc/[0-9]*/stat; do
+    read -r stat <"$file" || continue
+    # shellcheck disable=SC2086 # The state, the parent and the group.
+    set -- ${stat##*) }
+    [ $# -gt 20 ] || continue
+    case " $members " in *" ${stat%% *} "*) continue ;; esac
+    case " $groups " in
+      *" $3 "*) ;;
+      *) case " $members " in *" $2 "*) groups="$groups $3" ;; *) continue ;; esac ;;
+    esac
+    members="$members ${stat%% *}"
+  done
+  [ "$members" != "$before" ]
+}
+
+signal() { for group in $groups; do kill -s "$1" -- "-$group"; done; }
+
+# The search comes first: the death of ww hangs up a stopped group, whose children then have another parent.
+finish() {
+  while expand; do signal STOP; done
+  signal KILL
+}
+
+while read -r seconds listed; do
+  groups=$listed
+  [ -z "$timer" ] || { kill -s USR1 "$timer"; wait "$timer"; }
+  [ "$seconds" != "done" ] || break
+  timer=
+  [ -n "$groups" ] || continue
+  (
+    sleep "$seconds" &
+    trap 'kill -s KILL $!; wait; exit' USR1
+    wait $! && trap '' USR1 && finish
+  ) &
+  timer=$!
+done
+[ -z "$groups" ] || finish
+kill -s KILL -- "-$$"
