@@ -59,7 +59,10 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
             Interlocked.Add(ref _refused, results.Count(static result => result.Outcome == PublishOutcome.LimitReached));
             Interlocked.Add(ref _done, lines.Length);
         }
-        catch (WetwareException failure) when (lines.Length > 1 && failure.Reason is FailureReason.TooLarge or FailureReason.Exhausted)
+        catch (WetwareException failure)
+            when (lines.Length > 1
+                && failure is { Reason: FailureReason.TooLarge or FailureReason.Exhausted, InnerException: not StorageException }
+            )
         {
             // The result must not depend on which lines arrived together.
             await SendAsync(partition, lines[..(lines.Length / 2)]).ConfigureAwait(false);

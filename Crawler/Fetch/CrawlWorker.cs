@@ -175,7 +175,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         {
             // If the last command was not executed, the lease expires and the URL is visited again.
             observer.QueueUnavailable(problem.Message);
-            if (problem.Reason == FailureReason.Storage)
+            if (problem is { Reason: FailureReason.Storage } or { Reason: FailureReason.Exhausted, InnerException: StorageException })
             {
                 _refusal = problem.Message;
                 var back = QueueCommand.Transact(QueueOperation.Nack(Urls, visit.Message.Token, givesBack: true));

@@ -12,6 +12,9 @@ public readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnly
     /// <summary>Whether the same proposal can be made again without harm: it was certainly not applied.</summary>
     public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;
 
+    /// <summary>Whether it was refused for lack of disk space or memory.</summary>
+    internal bool IsFull { get; init; }
+
     /// <summary>The proposal was committed and applied.</summary>
     public static Outcome Committed(LogIndex index, ReadOnlyMemory<byte> reply) => new(OutcomeKind.Committed, index, reply, "");
 
@@ -23,4 +26,8 @@ public readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnly
 
     /// <summary>The proposal was not applied, and will not be until an operator acts.</summary>
     public static Outcome Refused(string reason) => new(OutcomeKind.Refused, default, default, reason);
+
+    /// <summary>The error for a refusal, the same for queues, keys and machines.</summary>
+    internal WetwareException ToRefusal() =>
+        new(IsFull ? FailureReason.Exhausted : FailureReason.Storage, Reason, new StorageException(Reason));
 }

@@ -19,6 +19,7 @@ internal static class OutcomeCodec
                 break;
             case OutcomeKind.Refused:
                 wire.SetRefused(outcome.Reason);
+                wire.IsFull = outcome.IsFull;
                 break;
             default:
                 wire.SetUnknown(outcome.Reason);
@@ -37,7 +38,7 @@ internal static class OutcomeCodec
                 reply is null ? wire.Committed.Reply.ToArray() : reply.Set(wire.Committed.Reply.Span)
             ),
             Wire.Outcome.Which.Dropped => Outcome.Dropped(wire.Dropped.ToString()),
-            Wire.Outcome.Which.Refused => Outcome.Refused(wire.Refused.ToString()),
+            Wire.Outcome.Which.Refused => Outcome.Refused(wire.Refused.ToString()) with { IsFull = wire.IsFull },
             Wire.Outcome.Which.Unknown => Outcome.Unknown(wire.Unknown.ToString()),
             _ => Outcome.Unknown("the node's answer is of an unknown kind"),
         };

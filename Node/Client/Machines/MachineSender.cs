@@ -27,6 +27,7 @@ internal sealed class MachineSender(PinnedSession source, string name, bool isSt
 
     protected override bool IsSessionUnknown(MachineStatus status) => status == MachineStatus.SessionUnknown;
 
-    /// <summary>Most often, the machine has stopped.</summary>
-    protected override WetwareException Refuse(string reason) => new(FailureReason.Unavailable, reason);
+    /// <summary>If there is room, the machine has most often stopped.</summary>
+    protected override WetwareException Refuse(in Protocol.Outcome outcome) =>
+        outcome.IsFull ? outcome.ToRefusal() : new(FailureReason.Unavailable, outcome.Reason);
 }

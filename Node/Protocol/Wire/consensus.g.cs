@@ -4176,6 +4176,9 @@ public static class Outcome
         /// <summary>The command was not applied, and will not be until an operator acts: a disk is full or has failed. Contains the reason.</summary>
         public global::Wetware.Capnp.TextReader Refused => _raw.GetPointer(0).GetText();
 
+        /// <summary>Whether it was refused for lack of disk space or memory.</summary>
+        public bool IsFull => _raw.GetBool(80);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -4296,6 +4299,13 @@ public static class Outcome
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRefused() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether it was refused for lack of disk space or memory.</summary>
+        public bool IsFull
+        {
+            get => _raw.GetBool(80);
+            set => _raw.SetBool(80, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Outcome.Reader AsReader() => new(_raw.AsReader());

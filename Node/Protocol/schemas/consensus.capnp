@@ -149,4 +149,7 @@ struct Outcome {
     refused @4 :Text;
     # The command was not applied, and will not be until an operator acts: a disk is full or has failed. Contains the reason.
   }
+
+  isFull @5 :Bool;
+  # Whether it was refused for lack of disk space or memory.
 }

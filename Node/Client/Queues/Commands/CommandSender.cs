@@ -98,7 +98,7 @@ internal abstract class CommandSender<TStatus>
     protected abstract bool IsSessionUnknown(TStatus status);
 
     /// <summary>The failure of a command that had no effect, because nodes refuse commands until an operator acts.</summary>
-    protected abstract WetwareException Refuse(string reason);
+    protected virtual WetwareException Refuse(in Outcome outcome) => outcome.ToRefusal();
 
     /// <summary>Sends a command once. If it throws, the target may still be using the command and the buffer.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
@@ -158,7 +158,7 @@ internal abstract class CommandSender<TStatus>
                 _refusedAt = _refusedAt == 0 ? Stopwatch.GetTimestamp() : _refusedAt;
                 if (sender._target.IsRecovering ? Elapsed > sender.OutageMax : Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
                 {
-                    var refusal = sender.Refuse(outcome.Reason);
+                    var refusal = sender.Refuse(outcome);
                     throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, outcome.Reason, refusal.InnerException) : refusal;
                 }
             }

@@ -56,6 +56,4 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         (await SendAloneAsync(PooledCommand.OpenSession(secret), CancellationToken.None).ConfigureAwait(false)).Session;
 
     protected override bool IsSessionUnknown(QueueStatus status) => status == QueueStatus.SessionUnknown;
-
-    protected override WetwareException Refuse(string reason) => new(FailureReason.Storage, reason, new StorageException(reason));
 }

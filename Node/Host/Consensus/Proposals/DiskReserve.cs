@@ -25,6 +25,9 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <summary>Whether any command may be refused.</summary>
     public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || machine.MemoryRefusal is not null;
 
+    /// <summary>Whether its refusals are for lack of room, and not for a disk that hangs.</summary>
+    public bool IsFull => log.Trouble == DiskFault.None ? members.Hindrance is null || members.CanDrain : log.Trouble == DiskFault.Full;
+
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
     /// <param name="command">The command.</param>
     /// <param name="bytes">Its size, with that of the commands before it in its batch.</param>

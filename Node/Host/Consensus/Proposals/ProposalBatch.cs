@@ -94,7 +94,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
                 return false;
             }
 
-            proposal.Complete(Outcome.Refused(why));
+            proposal.Complete(Outcome.Refused(why) with { IsFull = reserve.IsFull });
             proposal.Release();
             return true;
         });

@@ -64,10 +64,10 @@ internal static class GroupCalls
 
     /// <exception cref="WetwareException">There is no reply.</exception>
     public static ReadOnlyMemory<byte> ReplyOf(GroupId group, in Outcome outcome) =>
-        outcome.Kind == OutcomeKind.Committed
-            ? outcome.Reply
-            : throw new WetwareException(
-                outcome.Kind == OutcomeKind.Refused ? FailureReason.Storage : FailureReason.Unavailable,
-                $"group {group}: {outcome.Reason}"
-            );
+        outcome.Kind switch
+        {
+            OutcomeKind.Committed => outcome.Reply,
+            OutcomeKind.Refused => throw (outcome with { Reason = $"group {group}: {outcome.Reason}" }).ToRefusal(),
+            _ => throw new WetwareException(FailureReason.Unavailable, $"group {group}: {outcome.Reason}"),
+        };
 }

@@ -199,7 +199,12 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
         return loop.Failure is not null ? ValueTask.FromResult(Outcome.Refused(loop.WhyEnded))
             : group.Refusal is { } refusal ? ValueTask.FromResult(Outcome.Refused(refusal.Message))
             : status.Leader == NodeId.None && loop.DiskFault is not DiskFault.None and var fault
-                ? ValueTask.FromResult(Outcome.Refused($"no leader is known, and this node cannot lead: {DiskMonitor.Describe(fault)}"))
+                ? ValueTask.FromResult(
+                    Outcome.Refused($"no leader is known, and this node cannot lead: {DiskMonitor.Describe(fault)}") with
+                    {
+                        IsFull = fault == DiskFault.Full,
+                    }
+                )
             : status.Leader == NodeId.None ? ValueTask.FromResult(Outcome.Dropped("no leader is known"))
             : status.Leader == status.Node ? loop.ProposeAsync(group.Id, command, timeout, recipient)
             : forwarder.SendAsync(command, recipient);

@@ -64,7 +64,8 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
                 await pause().ConfigureAwait(false);
             }
         }
-        catch (WetwareException failure) when (failure.Reason is FailureReason.Storage or FailureReason.Conflict)
+        catch (WetwareException failure)
+            when (failure is { Reason: FailureReason.Storage or FailureReason.Conflict } or { InnerException: StorageException })
         {
             if (await CommitAsync([QueueOperation.Delete(SplitPlan.Copying)]).ConfigureAwait(false))
             {
