@@ -20,7 +20,7 @@ internal static partial class Log
     [LoggerMessage(93, LogLevel.Error, "the node restarts to repair its log from its peers: {Reason}")]
     public static partial void Repairing(ILogger logger, string reason);
 
-    [LoggerMessage(1801, LogLevel.Warning, "every process on this machine has all rights at {Url}; --http-login applies the policy there")]
+    [LoggerMessage(1801, LogLevel.Warning, "every process on this machine has all rights at {Url}, because of --http-anonymous-dashboard")]
     public static partial void HttpWithoutLogin(ILogger logger, string url);
 
     [LoggerMessage(2843, LogLevel.Information, "SIGHUP: reading the policy file and the certificates again")]

@@ -22,8 +22,14 @@ internal sealed class HttpOptions
     };
     private readonly Option<bool> _login = new("--http-login")
     {
-        Description = "Ask for a token ('ww auth token') on a loopback address too. Use it behind a proxy, and on a shared machine.",
+        Description = "Ask for a token ('ww auth token') for /metrics and the status of nodes on a loopback address too.",
     };
+    private readonly Option<bool> _anonymous = new("--http-anonymous-dashboard")
+    {
+        Description =
+            "In a closed cluster, give all rights in the dashboard to everybody who reaches its loopback address, also by a proxy.",
+    };
+
     private readonly ListOption _hosts = new("--http-host")
     {
         Description = "A DNS name under which requests without a token are served, besides localhost. Repeat for several.",
@@ -50,7 +56,7 @@ internal sealed class HttpOptions
         }
     }
 
-    public IEnumerable<Option> All => [_url, _login, _hosts, _certificate, _key];
+    public IEnumerable<Option> All => [_url, _login, _anonymous, _hosts, _certificate, _key];
 
     /// <summary>Reads the options; null if the node serves no HTTP.</summary>
     /// <exception cref="WetwareOptionsException">They contradict each other, or would let strangers in.</exception>
@@ -81,7 +87,12 @@ internal sealed class HttpOptions
                 + "or use --open if the network itself is protected"
         );
         var needsLogin = login || (isClosed && !isLocal);
-        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key));
+        var isAnonymous = parsed.GetValue(_anonymous);
+        Require(!isAnonymous || !needsLogin, "--http-anonymous-dashboard needs a loopback address in --http, and no --http-login");
+        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key))
+        {
+            HasAnonymousDashboard = isAnonymous,
+        };
     }
 
     private static (IPEndPoint EndPoint, bool IsSecure) Parse(string text, IPAddress noHost) =>

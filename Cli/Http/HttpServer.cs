@@ -81,6 +81,7 @@ internal sealed class HttpServer : IAsyncDisposable
             Dashboard = true,
             Probes = true,
             AllowAnonymous = !settings.NeedsLogin,
+            AllowAnonymousDashboard = settings.HasAnonymousDashboard,
             Hosts = settings.Hosts,
         };
         var metrics = app.Services.GetRequiredService<PrometheusMetrics>();
@@ -91,11 +92,13 @@ internal sealed class HttpServer : IAsyncDisposable
             logs,
             logCategories: ""
         );
-        dashboard.Map(HttpMethods.Get, "/metrics", async (call, stop) =>
-        {
-            call.Require(ServiceNames.MemberAdmin, GrantText.Read);
-            return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
-        });
+        dashboard
+            .Map(HttpMethods.Get, "/metrics", async (call, stop) =>
+            {
+                call.Require(ServiceNames.MemberAdmin, GrantText.Read);
+                return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
+            })
+            .WithMetadata(RouteKind.Metrics);
     }
 
     private static WebApplication Build(HttpSettings settings, HttpsCertificate? https, ILoggerFactory logs)

@@ -4,8 +4,12 @@ namespace Wetware.Cli.Http;
 
 /// <summary>How a node serves HTTP.</summary>
 /// <param name="EndPoint">Where it listens.</param>
-/// <param name="NeedsLogin">Whether requests need a token. Otherwise, a request without one has the rights of the node.</param>
+/// <param name="NeedsLogin">Whether the metrics and the status of nodes need a token too.</param>
 /// <param name="Hosts">The names under which it serves requests without a token, besides IP addresses and localhost.</param>
 /// <param name="Certificate">The PEM file for HTTPS; null for HTTP.</param>
 /// <param name="Key">The PEM file with the private key; null if it is in the certificate's file.</param>
-internal sealed record HttpSettings(IPEndPoint EndPoint, bool NeedsLogin, IReadOnlyList<string> Hosts, string? Certificate, string? Key);
+internal sealed record HttpSettings(IPEndPoint EndPoint, bool NeedsLogin, IReadOnlyList<string> Hosts, string? Certificate, string? Key)
+{
+    /// <summary>Whether a request without a token has all rights in the dashboard of a closed cluster.</summary>
+    public bool HasAnonymousDashboard { get; init; }
+}

@@ -62,7 +62,7 @@ internal static class StartCommand
         using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
         await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
         using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));
-        if (web is { NeedsLogin: false } && (options.Authority is not null || options.Allow.Count > 0))
+        if (web is { HasAnonymousDashboard: true } && (options.Authority is not null || options.Allow.Count > 0))
         {
             Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
         }

@@ -16,10 +16,13 @@ public sealed record WetwareEndpointOptions
     public bool Probes { get; init; }
 
     /// <summary>
-    /// Whether to serve requests without a token, from every address. They have all rights in the dashboard, and those of any client in the
-    /// API of an open cluster. The API of a closed cluster always needs a token.
+    /// Whether to serve requests without a token, from every address. In an open cluster, they have all rights in the dashboard, and those
+    /// of any client in the API. In a closed cluster, they see only the status of nodes and groups.
     /// </summary>
     public bool AllowAnonymous { get; init; }
+
+    /// <summary>Whether requests without a token have all rights in the dashboard, from every address, also in a closed cluster.</summary>
+    public bool AllowAnonymousDashboard { get; init; }
 
     /// <summary>The DNS names under which anonymous requests are served, besides IP addresses and localhost.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];

@@ -55,7 +55,7 @@ public static class WetwareEndpoints
     {
         var all = routes.MapGroup("").ExcludeFromDescription();
         ((IEndpointConventionBuilder)all).Add(static endpoint => endpoint.RequestDelegate = WithHeaders(endpoint.RequestDelegate!));
-        var gate = new HttpGate(options.AllowAnonymous, [.. options.Hosts, "localhost"], current);
+        var gate = new HttpGate(options, current);
         var dashboard = new HttpApi(all, gate, logs.CreateLogger(Category));
         if (options.Api)
         {

@@ -11,8 +11,16 @@ namespace Wetware.AspNetCore.Api;
 /// <summary>Maps everything under <c>/v1</c>.</summary>
 internal static class ApiEndpoints
 {
-    public static void Map(IEndpointRouteBuilder routes, HttpGate gate)
+    public static void Map(IEndpointRouteBuilder parent, HttpGate gate)
     {
+        var routes = parent.MapGroup("");
+        ((IEndpointConventionBuilder)routes).Add(static endpoint =>
+            endpoint.RequestDelegate = RequestMetrics.Around(
+                ((RouteEndpointBuilder)endpoint).RoutePattern.RawText!,
+                endpoint.RequestDelegate!
+            )
+        );
+
         Operation[] operations =
         [
             .. QueueApi.Operations,

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Builder;
 using Wetware.AspNetCore.Display;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
@@ -17,13 +18,9 @@ internal static class ClusterRoutes
 {
     public static void Map(HttpApi api)
     {
-        api.View("/api/cluster", ReadAsync);
+        api.View("/api/cluster", ReadAsync).WithMetadata(RouteKind.Status);
         api.View("/api/machines", async (call, stop) => Rows.Of((await call.Session.Machines.ListAsync(stop)).Select(MachineDisplay.Row)));
-        api.View("/api/members/{member}/can-stop", async (call, stop) =>
-        {
-            var check = await call.Session.Members.CanStopAsync(await FindAsync(call, stop), stop);
-            return new { check.CanStop, risks = check.Risks.Select(ConditionDisplay.Row) };
-        });
+        api.View("/api/members/{member}/can-stop", CanStopAsync).WithMetadata(RouteKind.Status);
         api.Action("/api/members/{member}/transfer", async (call, stop) =>
         {
             var member = await FindAsync(call, stop);
@@ -36,6 +33,12 @@ internal static class ClusterRoutes
             await call.Session.Members.RemoveAsync(member, HttpLimits.ActionTimeout / 2, stop);
             return $"{member} is no longer a member";
         });
+    }
+
+    private static async Task<object> CanStopAsync(HttpCall call, CancellationToken stop)
+    {
+        var check = await call.Session.Members.CanStopAsync(await FindAsync(call, stop), stop);
+        return new { check.CanStop, risks = check.Risks.Select(ConditionDisplay.Row) };
     }
 
     private static async Task<NodeId> FindAsync(HttpCall call, CancellationToken stop) =>

@@ -15,18 +15,16 @@ namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>
 /// Adds routes behind the gate. Each one gets the caller's session and a deadline. A failure becomes a status code and
-/// <c>{"error": "..."}</c>.
+/// <c>{"error": "..."}</c>. A route has <see cref="RouteKind.Data"/>, unless its metadata names another kind.
 /// </summary>
 internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogger logger)
 {
-    private const string EventStream = "text/event-stream";
-
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private readonly SharedQuota _requests = new(ExceededLimit.Of(HttpLimits.RequestsMax), "HTTP requests in progress");
     private readonly SharedQuota _streams = new(ExceededLimit.Of(HttpLimits.StreamsMax), "live pages");
 
     /// <summary>Adds a route that chooses its response.</summary>
-    public void Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>
+    public IEndpointConventionBuilder Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>
         Add(method, pattern, async (call, stop) =>
         {
             var result = await WithinAsync(HttpLimits.ActionTimeout, limit => answer(call, limit), stop);
@@ -44,10 +42,10 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         });
 
     /// <summary>Adds a JSON document. A client that accepts server-sent events receives it every second.</summary>
-    public void View(string pattern, Func<HttpCall, CancellationToken, Task<object>> read) =>
+    public IEndpointConventionBuilder View(string pattern, Func<HttpCall, CancellationToken, Task<object>> read) =>
         Add(HttpMethods.Get, pattern, async (call, stop) =>
         {
-            if (call.Context.Request.Headers.Accept.ToString().Contains(EventStream, StringComparison.Ordinal))
+            if (EventSourceRetry.Accepts(call.Context.Request))
             {
                 await SendEventsAsync(call, limit => RepeatAsync(ReadAsync, limit), stop);
             }
@@ -63,14 +61,17 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
     public void Events(string pattern, Func<HttpCall, CancellationToken, IAsyncEnumerable<object>> events) =>
         Add(HttpMethods.Get, pattern, (call, stop) => SendEventsAsync(call, limit => events(call, limit), stop));
 
-    private void Add(string method, string pattern, Func<HttpCall, CancellationToken, Task> serve) =>
+    private IEndpointConventionBuilder Add(string method, string pattern, Func<HttpCall, CancellationToken, Task> serve) =>
         routes.MapMethods(pattern, [method], context => ServeAsync(context, serve));
 
     private async Task ServeAsync(HttpContext context, Func<HttpCall, CancellationToken, Task> serve)
     {
         try
         {
-            var (served, run, token) = gate.Admit(context, isApi: false);
+            var (served, run, token) = gate.Admit(
+                context,
+                context.GetEndpoint()?.Metadata.OfType<RouteKind>().FirstOrDefault() ?? RouteKind.Data
+            );
             using var call = await LogInAsync(context, served.Node, token);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(
                 context.RequestAborted,
@@ -82,6 +83,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             try
             {
                 HttpGate.Begin(context, HttpLimits.RequestBytesMax);
+                RequestHeaders.RefuseUnsupported(context.Request, hasEntityTags: false);
                 await serve(call, stop.Token);
             }
             finally
@@ -94,12 +96,28 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             // A stream just ends. Its client connects again, and then gets the reason if it still applies.
             if (!context.Response.HasStarted && !context.RequestAborted.IsCancellationRequested)
             {
-                context.Response.StatusCode = status;
-                context.Response.Headers.WWWAuthenticate = status == StatusCodes.Status401Unauthorized ? "Bearer" : null;
-                var error = failure is OperationCanceledException ? "the node stops, or your rights have changed" : failure.Message;
-                await context.Response.WriteAsJsonAsync(new { error }, JsonSerializerOptions.Web, context.RequestAborted);
+                await RefuseAsync(
+                    context,
+                    status,
+                    failure is OperationCanceledException ? "the node stops, or your rights have changed" : failure.Message
+                );
             }
         }
+    }
+
+    private static Task RefuseAsync(HttpContext context, int status, string error)
+    {
+        if (status == StatusCodes.Status503ServiceUnavailable && EventSourceRetry.Accepts(context.Request))
+        {
+            return EventSourceRetry.WriteAsync(
+                context.Response,
+                JsonSerializer.Serialize(new { error, status }, JsonSerializerOptions.Web)
+            );
+        }
+
+        context.Response.StatusCode = status;
+        context.Response.Headers.WWWAuthenticate = status == StatusCodes.Status401Unauthorized ? "Bearer" : null;
+        return context.Response.WriteAsJsonAsync(new { error }, JsonSerializerOptions.Web, context.RequestAborted);
     }
 
     private static async Task<HttpCall> LogInAsync(HttpContext context, WetwareNode node, LoginToken? token)
@@ -141,7 +159,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         {
             using var life = stop.WithTimeout(TimeSpan.FromTicks(Math.Clamp(call.Valid.Ticks, 0, HttpLimits.StreamTimeMax.Ticks)));
             var response = call.Context.Response;
-            response.ContentType = EventStream;
+            response.ContentType = EventSourceRetry.MediaType;
             // Without it, nginx holds events back.
             response.Headers["X-Accel-Buffering"] = "no";
             await foreach (var item in events(life.Token))

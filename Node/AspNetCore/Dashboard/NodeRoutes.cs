@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
+using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host;
@@ -14,15 +16,16 @@ internal static class NodeRoutes
     public static void Map(HttpApi api, RecentLog log)
     {
         api.View("/api/node", (call, _) => Task.FromResult<object>(
-                new
-                {
-                    name = NodeName.Of(call.Node.Peer),
-                    peer = call.Node.Peer.ToString(),
-                    call.Node.Options.Namespace,
-                    WetwareOptions.Version,
-                    call.Session.Account.Grants,
-                }
-            ));
+                    new
+                    {
+                        name = NodeName.Of(call.Node.Peer),
+                        peer = call.Node.Peer.ToString(),
+                        call.Node.Options.Namespace,
+                        WetwareOptions.Version,
+                        call.Session.Account.Grants,
+                    }
+                ))
+            .WithMetadata(RouteKind.Status);
         api.View("/api/logs", (call, _) =>
         {
             // The log names the accounts, addresses and data of others, so it is for administrators.

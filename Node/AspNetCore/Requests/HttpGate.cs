@@ -12,11 +12,16 @@ namespace Wetware.AspNetCore.Requests;
 /// Decides who has sent a request. There are no cookies, so a browser never sends a token by itself. A request without a token has its
 /// rights only from its place in the network, so the gate refuses those that a foreign web page has caused. Safe for concurrent use.
 /// </summary>
-/// <param name="allowsAnonymous">Whether requests without a token are served.</param>
-/// <param name="hosts">The DNS names under which they are.</param>
+/// <param name="options">Which requests without a token are served.</param>
 /// <param name="current">Returns the node; null while there is none.</param>
-internal sealed class HttpGate(bool allowsAnonymous, string[] hosts, Func<ServedNode?> current)
+internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?> current)
 {
+    private const string LoginNeeded =
+        "in a closed cluster, this needs a token from every address ('ww auth token'); "
+        + "--http-anonymous-dashboard, or AllowAnonymousDashboard in an application, serves it without one";
+
+    private readonly string[] _hosts = [.. options.Hosts, "localhost"];
+
     // A signature takes longer to check than a message to publish. Admission and policy are still asked at each request.
     private readonly LruCache<string, LoginToken> _verified = new(HttpLimits.TokenCharsMax);
     private readonly Lock _lock = new();
@@ -51,7 +56,7 @@ internal sealed class HttpGate(bool allowsAnonymous, string[] hosts, Func<Served
     /// <summary>Returns the node for a request, and its token; null for an anonymous request.</summary>
     /// <exception cref="BadHttpRequestException">It is refused.</exception>
     /// <exception cref="WetwareException">The node does not run.</exception>
-    public (ServedNode Served, NodeRun Run, LoginToken? Token) Admit(HttpContext context, bool isApi)
+    public (ServedNode Served, NodeRun Run, LoginToken? Token) Admit(HttpContext context, RouteKind kind)
     {
         if (IsCrawl(context.Request))
         {
@@ -63,16 +68,28 @@ internal sealed class HttpGate(bool allowsAnonymous, string[] hosts, Func<Served
             throw new WetwareException(FailureReason.Unavailable, "the node is starting or stopping");
         }
 
-        if (allowsAnonymous && (run.Services.IsOpen || !isApi))
+        var header = context.Request.Headers.Authorization.ToString();
+        var hasToken = header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase);
+        if (IsAnonymous(run, kind) && (kind != RouteKind.Status || !hasToken || IsAnonymous(run, RouteKind.Data)))
         {
             RefuseOtherSites(context.Request);
             return (served, run, null);
         }
 
+        if (options.AllowAnonymous && kind == RouteKind.Data && !hasToken)
+        {
+            throw Unauthorized(LoginNeeded);
+        }
+
         return run.Services.IsOpen
             ? throw Unauthorized("an open cluster accepts every key, so a token proves nothing; close the cluster, or set AllowAnonymous")
-            : (served, run, ReadToken(context.Request.Headers.Authorization.ToString(), run.Options.Namespace));
+            : (served, run, ReadToken(header, run.Options.Namespace));
     }
+
+    /// <summary>A plain proxy adds no header that would reveal it, so a request from this machine can be anybody's.</summary>
+    private bool IsAnonymous(NodeRun run, RouteKind kind) =>
+        (options.AllowAnonymousDashboard && kind != RouteKind.Api)
+        || (options.AllowAnonymous && (run.Services.IsOpen || kind is RouteKind.Status or RouteKind.Metrics));
 
     private LoginToken ReadToken(string header, string ns)
     {
@@ -104,7 +121,7 @@ internal sealed class HttpGate(bool allowsAnonymous, string[] hosts, Func<Served
     {
         // DNS rebinding: an attacker's name can resolve to this address, and then the attacker's page has the same origin.
         var host = request.Host.Host;
-        if (!IPAddress.TryParse(host, out _) && !hosts.Contains(host, StringComparer.OrdinalIgnoreCase))
+        if (!IPAddress.TryParse(host, out _) && !_hosts.Contains(host, StringComparer.OrdinalIgnoreCase))
         {
             throw Forbidden($"this node does not serve the name '{host}'; use its IP address, or add the name with --http-host or Hosts");
         }

@@ -54,6 +54,13 @@ public sealed class ApiAccessTests
         Assert.Contains("reset", await Patience.For(watch.Content.ReadAsStringAsync(), "the end of the watch"), StringComparison.Ordinal);
         await web.ExpectAsync(503, "GET /ops/readyz");
         await web.ExpectAsync(503, "GET /ops/trafficz");
+        await web.ExpectAsync(503, "GET /all/v1/watch/keys");
+
+        // Any other status would end an EventSource for good.
+        foreach (var stream in (string[])["v1/watch/keys", "v1/watch/peers", "api/keys"])
+        {
+            Assert.Equal("problem", Assert.Single(await web.EventsAsync(2, "/all/" + stream, "Accept: text/event-stream")).EventType);
+        }
     }
 
     [Fact]

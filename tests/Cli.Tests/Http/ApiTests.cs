@@ -54,6 +54,21 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
     [InlineData(409, "exists", """PUT /queues/q {"attempts":1}""")]
     [InlineData(400, "'expect'", """POST /transactions {"delete":["a"]}""", "If-Match: 1")]
     [InlineData(400, "only a key", "PUT /queues/q", "If-None-Match: *")]
+    [InlineData(400, "Content-Range", "PUT /keys/a x", "Content-Range: bytes 1-1/2")]
+    [InlineData(400, "Range", "DELETE /keys/a", "Range: bytes=0-1")]
+    [InlineData(400, "If-Unmodified-Since", "PUT /keys/a x", "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT")]
+    [InlineData(400, "only a key", "GET /queues/q", "If-Match: \"1\"")]
+    [InlineData(400, "method itself", "POST /queues/q/messages x", "X-HTTP-Method-Override: GET")]
+    [InlineData(400, "does not match", "PUT /keys/a y", "Content-MD5: ndTkYSaMgDT1yFZOFVxnpg==")]
+    [InlineData(
+        404,
+        "no queue",
+        "POST /queues/absent/messages x",
+        "Content-Digest: sha-256=:LXEWQrcmsEQBYnyp+6wy9chTD7GQPMTbAiWHF5IaSIE=:"
+    )]
+    [InlineData(400, "sha-256", "PUT /keys/a x", "Content-Digest: adler=:AA==:")]
+    [InlineData(417, "100-continue", "PUT /keys/a x", "Expect: more")]
+    [InlineData(415, "charset", "POST /transactions {\"delete\":[\"\u00c3\u00a4\"]}", "Content-Type: application/json; charset=latin1")]
     [InlineData(415, "Content-Encoding", "PUT /keys/a x", "Content-Encoding: gzip")]
     [InlineData(403, "ww/", "GET /keys/ww/policy")]
     [InlineData(403, "web sites", "POST /queues/q/messages x", "Origin: https://other.example")]

@@ -50,6 +50,37 @@ public sealed class HttpLoginTests
         Assert.Equal(0, await node.StopAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_data_of_a_closed_cluster_needs_a_token_on_loopback_unless_an_option_opens_it(bool isOpened)
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        using var alice = PeerKey.Create();
+        await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--allow", $"{alice.Peer}", $"--http-anonymous-dashboard={isOpened}");
+        await Patience.Until(() => SendAsync(node, "GET /readyz"), static answer => answer.IsSuccessStatusCode, "readiness");
+        foreach (var route in (string[])["keys", "queues", "machines", "crawls", "programs", "registry", "logs"])
+        {
+            var body = await ExpectAsync(isOpened ? 200 : 401, node, "GET /api/" + route);
+            Assert.True(isOpened || body.Contains("--http-anonymous-dashboard", StringComparison.Ordinal), body);
+        }
+
+        await ExpectAsync(isOpened ? 404 : 401, node, "POST /api/queue/retry?name=absent");
+        await ExpectAsync(401, node, "GET /v1/keys");
+        await ExpectAsync(200, node, "GET /api/cluster");
+        await ExpectAsync(
+            200,
+            node,
+            "GET /api/keys",
+            "Authorization: Bearer " + LoginToken.Sign(alice, "ww", DateTimeOffset.UtcNow.AddDays(1))
+        );
+        Assert.Matches(
+            """wetware_http_request_duration_seconds_count{.*"401",http_route="/v1/keys".*} 1""",
+            await ExpectAsync(200, node, "GET /metrics")
+        );
+    }
+
     [Fact]
     public async Task One_account_cannot_take_all_streams()
     {

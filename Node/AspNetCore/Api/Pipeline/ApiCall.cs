@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -37,7 +38,11 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     /// <summary>A parameter of the path.</summary>
     public string Name(string name = "name") => PathNames.Read(context, operation.Pattern, name);
 
-    public T Json<T>() => ApiJson.Read<T>(Body.Span);
+    public T Json<T>()
+    {
+        RequestHeaders.RequireUtf8(context.Request, Body.Span);
+        return ApiJson.Read<T>(Body.Span);
+    }
 
     /// <summary>Returns a source that is canceled when waiting has become pointless. The caller must dispose it.</summary>
     public CancellationTokenSource BeginWaiting() =>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
@@ -32,7 +33,7 @@ internal sealed class ApiServer(HttpGate gate)
     {
         try
         {
-            var (served, run, token) = gate.Admit(context, isApi: true);
+            var (served, run, token) = gate.Admit(context, RouteKind.Api);
             var account = await LogInAsync(run, token);
             var (places, payer) = (_places[(int)operation.Time], token?.Account ?? PeerId.None);
             places.Take(payer, 1);
@@ -63,6 +64,16 @@ internal sealed class ApiServer(HttpGate gate)
             {
                 // A part of a list must not look like the whole.
                 context.Abort();
+                return;
+            }
+
+            if (
+                operation.Time == OperationTime.Streaming
+                && problem.Status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable
+                && EventSourceRetry.Accepts(context.Request)
+            )
+            {
+                await EventSourceRetry.WriteAsync(context.Response, JsonSerializer.Serialize(problem, ApiJson.Options));
                 return;
             }
 
@@ -126,15 +137,8 @@ internal sealed class ApiServer(HttpGate gate)
             }
         }
 
-        if (
-            !call.Operation.IsRead
-            && call.Context.Request.Headers is { IfMatch.Count: > 0 } or { IfNoneMatch.Count: > 0 }
-            && !call.Operation.Parameters.Any(static one => one.Name == "If-Match")
-        )
-        {
-            throw Values.Invalid("only a key takes If-Match and If-None-Match; in a transaction, use 'expect'");
-        }
-
+        RequestHeaders.RefuseUnsupported(call.Context.Request, call.Operation.Parameters.Any(static one => one.Name == "If-Match"));
+        RequestHeaders.VerifyDigests(call.Context.Request, call.Body.Span);
         if (call.Operation.Takes is null && !call.Body.IsEmpty && !call.Body.Span.SequenceEqual("{}"u8))
         {
             throw Values.Invalid("this route takes no body; its options are query parameters");

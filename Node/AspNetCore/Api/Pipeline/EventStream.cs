@@ -12,7 +12,7 @@ internal readonly record struct ServerEvent(string Name, object Data, string? Id
 /// <summary>Sends server-sent events. The framework's writer has no comments, which keep a quiet stream open through proxies.</summary>
 internal static class EventStream
 {
-    public const string MediaType = "text/event-stream";
+    public const string MediaType = Requests.EventSourceRetry.MediaType;
 
     /// <summary>How long the response is held back for a first event, so that an early failure still has a status.</summary>
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200);

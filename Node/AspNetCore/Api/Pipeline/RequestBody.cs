@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
@@ -16,12 +17,12 @@ internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposa
     public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
 
     /// <exception cref="WetwareException">It is too large, or the node has no room for it.</exception>
-    /// <exception cref="BadHttpRequestException">It is compressed, incomplete or late.</exception>
+    /// <exception cref="BadHttpRequestException">It is incomplete or late.</exception>
     public async ValueTask ReadAsync(HttpRequest request, ExceededLimit limit, CancellationToken stop)
     {
-        if (request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
+        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
         {
-            throw new BadHttpRequestException("the body must have no Content-Encoding", StatusCodes.Status415UnsupportedMediaType);
+            return;
         }
 
         PeerText.Require("the body", request.ContentLength ?? 0, limit);

@@ -26,6 +26,12 @@ async function request(path, options) {
   throw Object.assign(new Error(error), { status: response.status });
 }
 
+function readEvent(block) {
+  const data = JSON.parse(block.slice(block.indexOf("data:") + "data:".length));
+  if (block.includes("event: problem\n")) throw Object.assign(new Error(data.error), { status: data.status });
+  return data;
+}
+
 // Yields the server-sent events that arrive together. EventSource cannot send a token.
 async function* events(path, signal) {
   const response = await request(path, { signal, headers: { Accept: "text/event-stream" } });
@@ -34,7 +40,7 @@ async function* events(path, signal) {
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     const blocks = (rest + chunk.value).split("\n\n");
     rest = blocks.pop();
-    if (blocks.length > 0) yield blocks.map((block) => JSON.parse(block.slice("data:".length)));
+    if (blocks.length > 0) yield blocks.map(readEvent);
   }
 }
 
@@ -92,6 +98,7 @@ async function follow() {
 }
 
 function askForLogin() {
+  following.abort();
   sessionStorage.removeItem("token");
   say("link", "Logged out", "badge");
   $("view").replaceChildren();
@@ -142,6 +149,7 @@ $("view").onclick = async ({ target }) => {
     say("outcome", (await (await request(post, { method: "POST" })).json()).done, "notice good");
   } catch (failure) {
     say("outcome", explain(failure), "notice bad");
+    if (failure.status === 401) askForLogin();
   }
 };
 $("filter").onsubmit = (event) => {
@@ -154,10 +162,7 @@ $("login").onsubmit = (event) => {
   event.target.reset();
   follow();
 };
-$("logout").onclick = () => {
-  following.abort();
-  askForLogin();
-};
+$("logout").onclick = askForLogin;
 $("skip").onclick = (event) => {
   event.preventDefault();
   $("title").focus();

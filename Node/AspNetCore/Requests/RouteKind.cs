@@ -1,0 +1,17 @@
+namespace Wetware.AspNetCore.Requests;
+
+/// <summary>What a route reveals. In a closed cluster that serves anonymous requests, it decides whether a token is needed.</summary>
+internal enum RouteKind
+{
+    /// <summary>A route of the dashboard that shows users' data, or changes anything. It needs a token, unless an option opens it.</summary>
+    Data,
+
+    /// <summary>Nodes and groups, for rollouts and monitoring. A token is optional, and limits the rights.</summary>
+    Status,
+
+    /// <summary>The metrics. A token is ignored.</summary>
+    Metrics,
+
+    /// <summary>A route under <c>/v1</c>. It always needs a token.</summary>
+    Api,
+}
