@@ -25,15 +25,11 @@ Area[] areas =
     new(Wetware.Fuzz.Programs.LinearizabilityFuzz.Command(), "--seed 1 --cases 60") { IsSimulated = true },
     new(Wetware.Fuzz.Mutants.MutantFuzz.Command(), "smoke") { IsSimulated = true },
     new(Wetware.Fuzz.Wasm.WasmFuzz.Command(), "--modules 150 --mutants 1500") { IsSimulated = true },
-    new(
-        Wetware.Fuzz.Rpc.RpcFuzz.Command(),
-        "vats --cases 400",
-        "vats --canary",
-        "frames --sessions 100",
-        "interleavings --seconds 15",
-        "interleavings --canary --scenario pipelined --seed 1"
-    ),
-    new(Wetware.Fuzz.Schedules.ScheduleFuzz.Command(), "--seed 1 --schedules 200") { IsSimulated = true },
+    new(Wetware.Fuzz.Rpc.RpcFuzz.Command(), "vats --cases 400", "vats --canary", "frames --sessions 100"),
+    new(Wetware.Fuzz.Schedules.ScheduleFuzz.Command(), "--seed 1 --schedules 200", "--canary --scenario reused --seed 1")
+    {
+        IsSimulated = true,
+    },
 ];
 
 return Areas.Run("Looks for what breaks Wetware: simulations, hostile input and planted bugs. Every run prints its seed.", areas, args);

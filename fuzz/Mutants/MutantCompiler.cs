@@ -12,33 +12,16 @@ internal static class MutantCompiler
     private static readonly Dictionary<string, SyntaxTree> s_trees = [];
 
     /// <exception cref="MutantException">The passage does not exist, or the result does not compile.</exception>
-    public static byte[] Compile(Mutant mutant) =>
-        Compile(mutant, "Wetware." + mutant.Project, OutputKind.DynamicallyLinkedLibrary, FilesOf(mutant.ProjectFolder), []);
-
-    /// <summary>Compiles an assembly that contains the changed file beside others.</summary>
-    /// <param name="mutant">The change.</param>
-    /// <param name="assembly">The name of the assembly.</param>
-    /// <param name="kind">Library or program.</param>
-    /// <param name="files">The paths of all its source files.</param>
-    /// <param name="libraries">The paths of references that this program does not have itself.</param>
-    /// <exception cref="MutantException">The passage does not exist, or the result does not compile.</exception>
-    public static byte[] Compile(Mutant mutant, string assembly, OutputKind kind, IEnumerable<string> files, IEnumerable<string> libraries)
+    public static byte[] Compile(Mutant mutant)
     {
         var root = Sources.Root();
         var target = Path.Combine(root, mutant.File);
-        var trees = files.Select(path => path == target ? Parse(path, mutant.Apply(root)) : Tree(path));
-        return Emit(Create(assembly, mutant.Project, kind, trees, libraries), mutant.Name);
+        var trees = FilesOf(mutant.ProjectFolder).Select(path => path == target ? Parse(path, mutant.Apply(root)) : Tree(path));
+        return Emit(Create(mutant.Project, trees), mutant.Name);
     }
 
     /// <summary>An unchanged library of the sources.</summary>
-    public static Compilation Load(string project) =>
-        Create(
-            "Wetware." + project,
-            project,
-            OutputKind.DynamicallyLinkedLibrary,
-            FilesOf(Path.Combine(Sources.Root(), project)).Select(Tree),
-            []
-        );
+    public static Compilation Load(string project) => Create(project, FilesOf(Path.Combine(Sources.Root(), project)).Select(Tree));
 
     /// <exception cref="MutantException">It does not compile.</exception>
     public static byte[] Emit(Compilation compilation, string name)
@@ -52,21 +35,15 @@ internal static class MutantCompiler
             );
     }
 
-    private static Compilation Create(
-        string assembly,
-        string project,
-        OutputKind kind,
-        IEnumerable<SyntaxTree> trees,
-        IEnumerable<string> libraries
-    )
+    private static Compilation Create(string project, IEnumerable<SyntaxTree> trees)
     {
+        var assembly = "Wetware." + project;
         var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
             .Split(Path.PathSeparator)
-            .Where(path => Path.GetFileNameWithoutExtension(path) is var name && name != assembly && name != "Wetware." + project)
-            .Concat(libraries)
+            .Where(path => Path.GetFileNameWithoutExtension(path) != assembly)
             .Select(path => MetadataReference.CreateFromFile(path));
         var options = new CSharpCompilationOptions(
-            kind,
+            OutputKind.DynamicallyLinkedLibrary,
             optimizationLevel: OptimizationLevel.Release,
             allowUnsafe: true,
             nullableContextOptions: NullableContextOptions.Enable

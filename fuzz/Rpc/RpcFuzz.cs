@@ -3,16 +3,14 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Rpc;
 
-/// <summary>The fuzzers of Rpc: valid calls between vats, mutated messages, and chosen interleavings of threads.</summary>
+/// <summary>The fuzzers of Rpc: valid calls between vats, and mutated messages.</summary>
 internal static class RpcFuzz
 {
     private const int SessionsDefault = 300;
     private const int CanaryCases = 200;
     private const int CasesDefault = 20_000;
-    private const int SecondsDefault = 60;
 
-    public static Command Command() =>
-        new("rpc", "Vats over simulated lines, mutated messages, and interleavings.") { Vats(), Frames(), Interleavings() };
+    public static Command Command() => new("rpc", "Vats over simulated lines, and mutated messages.") { Vats(), Frames() };
 
     private static Command Vats()
     {
@@ -51,37 +49,6 @@ internal static class RpcFuzz
         var sessions = new CountOption("--sessions", SessionsDefault, "The number of connections with mutated messages.");
         var command = new Command("frames", "Mutated messages to a vat over memory.") { seed, sessions };
         command.SetAction(parsed => FrameFuzz.Run(seed.Of(parsed), (ulong)parsed.GetValue(sessions)));
-        return command;
-    }
-
-    private static Command Interleavings()
-    {
-        var (seed, canary) = (new SeedOption(), new CanaryOption());
-        var seconds = new CountOption(
-            "--seconds",
-            SecondsDefault,
-            "For how long it looks, in total; with --canary, for each fault.",
-            min: 1
-        );
-        var scenario = new Option<string>("--scenario")
-        {
-            Description = "Which calls meet: a name from fuzz/Interleavings/Scenarios.cs.",
-            DefaultValueFactory = _ => "all",
-        };
-        var replay = new Option<string>("--replay") { Description = "Runs one schedule again: the file that a failing run printed." };
-        var command = new Command("interleavings", "Relayed calls, in orders of threads that Coyote chooses.")
-        {
-            seed,
-            seconds,
-            scenario,
-            replay,
-            canary,
-        };
-        command.SetAction(parsed =>
-            parsed.GetValue(canary)
-                ? InterleavingFuzz.RunCanary(parsed.GetValue(scenario)!, parsed.GetValue(seconds), seed.Of(parsed))
-                : InterleavingFuzz.Run(parsed.GetValue(scenario)!, parsed.GetValue(seconds), seed.Of(parsed), parsed.GetValue(replay))
-        );
         return command;
     }
 

@@ -11,7 +11,7 @@ internal static class ScheduleFuzz
 {
     private const int SchedulesDefault = 2_000;
 
-    private static readonly Dictionary<string, Func<Task>> s_scenarios = new(Interleavings.Scenarios.All)
+    private static readonly Dictionary<string, Func<Task>> s_scenarios = new(RpcScenarios.All)
     {
         ["pool"] = CoreScenarios.PoolAsync,
         ["batcher"] = CoreScenarios.BatcherAsync,
@@ -21,8 +21,35 @@ internal static class ScheduleFuzz
     /// <summary>Races, each with the scenario that finds it.</summary>
     private static readonly (string Scenario, Mutant Fault)[] s_planted =
     [
-        // Only Coyote is known to find that one. Its build has a pool that hands an object to any thread at once.
-        .. Rpc.InterleavingFuzz.Planted.Where(static one => one.Scenario != "canceled"),
+        (
+            "pipelined",
+            new(
+                "looks-into-another-call",
+                "Rpc/Rpc/CallContext.cs",
+                "return Version == version ? Pipeline(path).Hook.AddReference() : null;",
+                "return Pipeline(path).Hook.AddReference();"
+            )
+        ),
+        (
+            "reused",
+            new(
+                "cancels-without-owning",
+                "Rpc/Rpc/Hooks/OutgoingCall.cs",
+                "Interlocked.Increment(ref _owners); link = _link; } Cancel(); "
+                    + "var isOurs = link is not null && link.Abandon(this, version);"
+                    + " DropOwner(); return isOurs;",
+                "link = _link; } Cancel(); return link is not null && link.Abandon(this, version);"
+            )
+        ),
+        (
+            "ordered",
+            new(
+                "returns-before-pipelined",
+                "Rpc/Rpc/Hooks/IncomingCall.cs",
+                "SettleAll(waiting, results, kept); _link!.Return(this, results, error);",
+                "_link!.Return(this, results, error); SettleAll(waiting, results, kept);"
+            )
+        ),
         ("pool", new("refills-without-lock", "Core/Threading/ObjectPool.cs", "lock (_gate) { while (_count > 0", "{ while (_count > 0")),
         (
             "batcher",

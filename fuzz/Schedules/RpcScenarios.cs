@@ -1,18 +1,19 @@
 using Wetware.Rpc;
 
-namespace Wetware.Fuzz.Interleavings;
+namespace Wetware.Fuzz.Schedules;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
 /// <summary>
 /// What several loops do at once with the same calls. Each scenario is short, because the number of its schedules grows with every step.
 /// </summary>
-internal static class Scenarios
+internal static class RpcScenarios
 {
     public static readonly IReadOnlyDictionary<string, Func<Task>> All = new Dictionary<string, Func<Task>>(StringComparer.Ordinal)
     {
         ["pipelined"] = PipelinedAsync,
         ["canceled"] = CanceledAsync,
+        ["reused"] = ReusedAsync,
         ["ordered"] = OrderedAsync,
         ["closed"] = ClosedAsync,
         ["resolved"] = ResolvedAsync,
@@ -48,6 +49,25 @@ internal static class Scenarios
                 }
             }
         );
+
+    /// <summary>
+    /// A tail call is canceled while it returns. Each thread pools its own objects, so the one that has ended the call makes the next ones.
+    /// </summary>
+    private static async Task ReusedAsync()
+    {
+        var release = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        using var served = Bench.Client.Serve(new Held(release.Task));
+        using var relay = new RevocableCapability(served.Capability);
+        using var first = new Bench.Client(relay.Capability).Ping(1, stop.Token);
+        var canceling = new Thread(stop.Cancel);
+        canceling.Start();
+        Thread.Yield();
+        release.SetResult();
+        canceling.Join();
+        using var second = served.Ping(2);
+        Check((await second).X == 2, "the answer belongs to another call");
+    }
 
     /// <summary>
     /// A caller has the results, and calls them directly. The calls that it pipelined on them before must arrive first. The handler returns
@@ -146,6 +166,16 @@ internal static class Scenarios
         if (!holds)
         {
             throw new InvalidOperationException(otherwise);
+        }
+    }
+
+    /// <summary>Answers pings on the thread that releases them.</summary>
+    private sealed class Held(Task released) : Bench.IServer
+    {
+        public async ValueTask PingAsync(CallContext<Bench.PingParams.Reader, Bench.PingResults.Builder> call)
+        {
+            call.Results.X = call.Params.X;
+            await released;
         }
     }
 }

@@ -1,7 +1,7 @@
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
 
-namespace Wetware.Fuzz.Interleavings;
+namespace Wetware.Fuzz.Schedules;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 

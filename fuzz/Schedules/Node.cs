@@ -1,6 +1,6 @@
 using Wetware.Rpc;
 
-namespace Wetware.Fuzz.Interleavings;
+namespace Wetware.Fuzz.Schedules;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
