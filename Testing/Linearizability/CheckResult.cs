@@ -1,3 +1,4 @@
+using Wetware.Linearizability.Engine;
 using Wetware.Linearizability.Reports;
 
 namespace Wetware.Linearizability;
@@ -65,6 +66,13 @@ public sealed class CheckResult
 
     internal static CheckResult Undecided<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, string reason) =>
         Of(Verdict.Undecided, history, () => new($"undecided: {reason}", $"undecided: {reason}", [], []));
+
+    /// <summary>The result if the time ends outside a search.</summary>
+    internal static CheckResult OutOfTime<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Budget budget)
+    {
+        budget.Cancellation.ThrowIfCancellationRequested();
+        return Undecided(history, "the check reached its time budget while it prepared the calls");
+    }
 
     internal CheckResult With(Interleaving steps) => new(Verdict, Operations, _counts, () => _report.Value with { Interleaving = steps });
 

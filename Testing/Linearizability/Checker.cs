@@ -45,7 +45,25 @@ public static class Checker
         Budget budget
     )
     {
-        var partitions = Partition.Split(history, at => (origins.Keys?[at], checker.Model.PartitionKey?.Invoke(history[at].Input)));
+        try
+        {
+            return SplitAndDecide(checker, history, origins, options, budget);
+        }
+        catch (BudgetException)
+        {
+            return CheckResult.OutOfTime(history, budget);
+        }
+    }
+
+    private static CheckResult SplitAndDecide<TState, TInput, TOutput>(
+        PartitionChecker<TState, TInput, TOutput> checker,
+        Operation<TInput, TOutput>[] history,
+        Origins origins,
+        CheckOptions options,
+        Budget budget
+    )
+    {
+        var partitions = Partition.Split(history, at => (origins.Keys?[at], checker.Model.PartitionKey?.Invoke(history[at].Input)), budget);
         if (!Array.Exists(history, static one => one.IsKnown))
         {
             return CheckResult.Undecided(history, "no call has a known outcome, so nothing was checked");
@@ -56,14 +74,14 @@ public static class Checker
             result.Verdict != Verdict.Linearizable
             || partitions.Count == 1
             || !checker.KeepsClientOrder
-            || ClientOrder.Previous(history) is not { } previous
+            || ClientOrder.Previous(history, budget) is not { } previous
         )
         {
             return result;
         }
 
         // Partitions whose orders contradict those of the clients are checked as one.
-        for (var groups = partitions; ClientOrder.FindCycle(history, previous, groups) is [_, ..] cycle; )
+        for (var groups = partitions; ClientOrder.FindCycle(history, previous, groups, budget) is [_, ..] cycle; )
         {
             var joint = new Partition(default, [.. cycle.SelectMany(static group => group.Positions).Order()]);
             var parts = partitions.FindAll(part => joint.Positions.BinarySearch(part.Positions[0]) >= 0);

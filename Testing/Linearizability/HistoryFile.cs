@@ -43,6 +43,8 @@ public sealed class HistoryFile
                 file._events.Add(next);
                 budget.Require(file._events.Bytes);
             }
+
+            file._events.End(budget);
         }
         catch (BudgetException)
         {
@@ -54,7 +56,6 @@ public sealed class HistoryFile
             return file;
         }
 
-        file._events.End();
         file._readingTime = Stopwatch.GetElapsedTime(started);
 
         // An empty file is more likely a broken recorder than a correct system.

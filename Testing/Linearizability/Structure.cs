@@ -20,6 +20,9 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
     /// <summary>Whether it has called values equal that an exact comparison may tell apart.</summary>
     public bool WasLenient { get; set; }
 
+    /// <summary>Whether a wrong "equal" does no harm, because a replay without this comparison verifies each pass.</summary>
+    public bool IsVerified { get; init; }
+
     /// <summary>The last class without an equality of which it has hashed an object.</summary>
     public Type? HashedByIdentity { get; set; }
 
@@ -46,6 +49,11 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
         }
 
         var (shape, other) = (ShapeOf(left), ShapeOf(right));
+        if (shape.IsDefault(left) != other.IsDefault(right))
+        {
+            return false;
+        }
+
         if (shape != other && !isExact && (ListsItemsOf(shape, other, right) || ListsItemsOf(other, shape, left)))
         {
             return HaveSameItems(left, shape, right, other);
@@ -66,7 +74,8 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
                 WasLenient |= !shape.IsPlainCollection;
                 return other.Equality == Equality.Items
                     && HaveSameItems(left, shape, right, other)
-                    && shape.MembersOf(left).SequenceEqual(other.MembersOf(right), this);
+                    && shape.MembersOf(left).SequenceEqual(other.MembersOf(right), this)
+                    && HaveSameExtras(left, shape, right, other);
             default:
                 return false;
         }
@@ -97,7 +106,7 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
         }
 
         var (hash, isUnordered) = (0, !isExact && IsUnordered(shape, value));
-        foreach (var part in shape.Equality == Equality.Items ? shape.ItemsOf(value) : ValuesOf(shape, value))
+        foreach (var part in shape.Equality == Equality.Items ? shape.ItemsOf(value) : shape.ValuesOf(value))
         {
             hash = isUnordered ? hash + HashCode.Combine(Hash(part)) : HashCode.Combine(hash, Hash(part));
         }
@@ -108,8 +117,6 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
     bool IEqualityComparer<object?>.Equals(object? x, object? y) => AreEqual(x, y);
 
     int IEqualityComparer<object?>.GetHashCode(object obj) => Hash(obj);
-
-    private static IEnumerable<object?> ValuesOf(Shape shape, object value) => shape.Fields.Select(field => field.GetValue(value));
 
     /// <summary>A model may give an array for whatever collection the system returns.</summary>
     private static bool ListsItemsOf(Shape plain, Shape other, object value) =>
@@ -124,7 +131,39 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
         shape.Wrapped?.GetValue(value) is { } inner ? IsUnordered(ShapeOf(inner), inner) : shape.IsUnordered;
 
     private bool HaveSameFields(object left, object right, Shape shape) =>
-        left.GetType() == right.GetType() && ValuesOf(shape, left).SequenceEqual(ValuesOf(shape, right), this);
+        left.GetType() == right.GetType() && shape.ValuesOf(left).SequenceEqual(shape.ValuesOf(right), this);
+
+    /// <summary>
+    /// What a subclass adds to a collection is state. The fields of another collection may also be the layout of its items, as in a ring
+    /// buffer, so a difference in them decides nothing.
+    /// </summary>
+    private bool HaveSameExtras(object left, Shape shape, object right, Shape other)
+    {
+        if (shape != other)
+        {
+            return shape.ExtraFields.Length + other.ExtraFields.Length == 0;
+        }
+
+        if (IsVerified && !shape.ExtendsCollection)
+        {
+            return true;
+        }
+
+        var different = Array.Find(shape.ExtraFields, field => !HaveSameContent(field.GetValue(left), field.GetValue(right)));
+        return different is null || shape.ExtendsCollection
+            ? different is null
+            : throw Refuse(left, $"two with the same items differ in the field {different.Name}, which a method may show");
+    }
+
+    /// <summary>Nobody sees the identity of a private object, such as a lock.</summary>
+    private bool HaveSameContent(object? left, object? right) =>
+        AreEqual(left, right)
+        || (
+            left is not null
+            && left.GetType() == right?.GetType()
+            && ShapeOf(left).Equality == Equality.Identity
+            && new Fingerprints().Of(left) == new Fingerprints().Of(right)
+        );
 
     private bool HaveSameItems(object left, Shape shape, object right, Shape other)
     {
@@ -161,7 +200,6 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
             throw Refuse(value, "they contain themselves or are nested too deeply");
         }
 
-        var shape = _shapes.GetOrAdd(value.GetType(), static type => new(type));
-        return shape is { HasHiddenItems: true, Equality: Equality.Fields } ? throw Refuse(value, "it is an inline array") : shape;
+        return _shapes.GetOrAdd(value.GetType(), static type => new(type));
     }
 }

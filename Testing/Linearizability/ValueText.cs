@@ -48,18 +48,23 @@ internal static class ValueText
         var shape = new Shape(type);
         var hasText =
             type.GetMethod(nameof(ToString), [])?.DeclaringType is var owner && owner != typeof(object) && owner != typeof(ValueType);
+        if (shape.IsDefault(value))
+        {
+            return "default";
+        }
+
         if (shape.Equality == Equality.Items)
         {
-            var members = shape.MembersOf(value);
+            var members = shape.ExtendsCollection
+                ? Array.ConvertAll(shape.ExtraFields, field => field.GetValue(value))
+                : shape.MembersOf(value);
             return $"[{List(shape.ItemsOf(value), depth)}]" + (members.Length > 0 ? $" with {List(members, depth)}" : "");
         }
 
         var showsFields = hasText
             ? isGenerated && !Array.TrueForAll(shape.Fields, static field => Shape.IsScalar(field.FieldType))
             : !Shape.IsIn(type, "System");
-        return showsFields
-            ? $"{type.Name.Split('`')[0]}({List(shape.Fields.Select(field => field.GetValue(value)), depth)})"
-            : shape.TextOf(value);
+        return showsFields ? $"{type.Name.Split('`')[0]}({List(shape.ValuesOf(value), depth)})" : shape.TextOf(value);
     }
 
     private static string List(IEnumerable<object?> items, int depth) => string.Join(", ", items.Select(item => Show(item, depth + 1)));

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Collections.Specialized;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -25,6 +26,11 @@ public sealed class FalsePassTests
             i => new Page(i),
             i => new Rows(i),
             i => new Sealed(i),
+            i => new Tagged(i),
+            i => i == 1 ? default : ImmutableArray<int>.Empty,
+            i => i == 2 ? default(ImmutableArray<int>) : Array.Empty<int>(),
+            i => Pair<int>.Of(i),
+            i => (0, Pair<string>.Of($"{i}")),
             i => "ab".GroupBy(_ => i).First(),
             i => new int[i, 2 / i],
             i => new { Items = new[] { i } },
@@ -55,9 +61,24 @@ public sealed class FalsePassTests
         var circle = new List<object>();
         circle.Add(circle);
         var endless = Assert.Throws<NotSupportedException>(() => Read(_ => circle, 2));
-        Assert.All([keys.Message, endless.Message, Read(_ => new Account(), 2).Explanation], text =>
+        var hidden = Assert.Throws<NotSupportedException>(() => Read(i => new Cursor(i), 1));
+        Assert.All([keys.Message, hidden.Message, endless.Message, Read(_ => new Account(), 2).Explanation], text =>
             Assert.Contains("Equals and GetHashCode", text, StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public void The_layout_of_a_collection_does_not_count() => Assert.Equal(Verdict.Linearizable, Read(i => new Padded(i), 3).Verdict);
+
+    [Fact]
+    public void Inline_arrays_work_as_states_calls_and_outputs()
+    {
+        var swap = Model.Create(Pair<int>.Of(0), (Pair<int> state, Pair<int> call) => (call, state));
+        Assert.Equal(Verdict.Linearizable, Swap(1).Verdict);
+        Assert.Contains("Pair(0, 7)", Swap(7).Explanation, StringComparison.Ordinal);
+        Assert.Equal(Verdict.NotLinearizable, Swap(7).Verdict);
+
+        CheckResult Swap(int seen) => swap.InTurn((Pair<int>.Of(1), Pair<int>.Of(0)), (Pair<int>.Of(2), Pair<int>.Of(seen)));
     }
 
     [Fact]
@@ -65,6 +86,7 @@ public sealed class FalsePassTests
     {
         Refused(new Account(), account => account.Balance -= 7);
         Refused(new PriorityQueue<int, int>(), queue => queue.Enqueue(1, 1));
+        Refused(Pair<Account>.Of(new()), pair => pair[1].Balance++);
         Refused(new StringBuilder(), text => text.Append('a'));
         Refused(new List<int> { 1 }, list => list.Clear());
         Refused(ImmutableList.Create(new Dictionary<int, Account[]> { [0] = [new()] }), deep => deep[0][0][0].Balance++);
@@ -144,5 +166,43 @@ public sealed class FalsePassTests
         public override bool Equals(object? obj) => obj is Sealed other && other.GetHashCode() == secret;
 
         public override int GetHashCode() => secret;
+    }
+
+    private sealed class Tagged(int tag) : List<int>
+    {
+        private readonly Lock _gate = new();
+
+        public bool Has(int wanted)
+        {
+            lock (_gate)
+            {
+                return tag == wanted;
+            }
+        }
+    }
+
+    private sealed class Cursor(int position) : IEnumerable
+    {
+        public bool IsAt(int wanted) => position == wanted;
+
+        public IEnumerator GetEnumerator() => "rows".GetEnumerator();
+    }
+
+    private sealed class Padded(int start) : IEnumerable
+    {
+        public IEnumerator GetEnumerator() => (new string(' ', start) + "rows")[start..].GetEnumerator();
+    }
+
+    [InlineArray(2)]
+    private struct Pair<T>
+    {
+        private T _first;
+
+        public static Pair<T> Of(T second)
+        {
+            var pair = default(Pair<T>);
+            pair[1] = second;
+            return pair;
+        }
     }
 }

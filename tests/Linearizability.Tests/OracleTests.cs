@@ -103,7 +103,7 @@ public sealed class OracleTests
                         "the counterexample fails"
                     );
                     var parts = Partition
-                        .Split(history, at => (null, model.PartitionKey?.Invoke(history[at].Input)))
+                        .Split(history, at => (null, model.PartitionKey?.Invoke(history[at].Input)), Budget.Unlimited)
                         .Select(part => part.Of(history));
                     foreach (var part in checker.Monitor is null ? [] : parts)
                     {

@@ -4,10 +4,10 @@ namespace Wetware.Linearizability.Engine;
 internal static class ClientOrder
 {
     /// <summary>For each operation, the position of its client's previous one if only this rule orders them, or -1. Null if none has one.</summary>
-    public static int[]? Previous<TInput, TOutput>(Operation<TInput, TOutput>[] history)
+    public static int[]? Previous<TInput, TOutput>(Operation<TInput, TOutput>[] history, Budget budget)
     {
         int[]? previous = null;
-        foreach (var (before, at) in Pairs(history).Where(pair => history[pair.Before].End == history[pair.At].Invoked))
+        foreach (var (before, at) in Pairs(history, budget).Where(pair => history[pair.Before].End == history[pair.At].Invoked))
         {
             previous ??= [.. Enumerable.Repeat(-1, history.Length)];
             previous[at] = before;
@@ -17,11 +17,14 @@ internal static class ClientOrder
     }
 
     /// <summary>Each operation with the last known one of its client. Those with equal times follow each other as in the history.</summary>
-    public static IEnumerable<(int Before, int At)> Pairs<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history)
+    public static IEnumerable<(int Before, int At)> Pairs<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Budget budget)
     {
         var last = new Dictionary<int, int>();
-        foreach (var at in Enumerable.Range(0, history.Count).OrderBy(at => history[at].Invoked).ThenBy(at => history[at].Returned))
+        var byReturn = StableSort.Positions([.. history.Select(static one => one.Returned)]);
+        foreach (var rank in StableSort.Positions(Array.ConvertAll(byReturn, at => history[at].Invoked)))
         {
+            budget.Poll(rank);
+            var at = byReturn[rank];
             if (last.TryGetValue(history[at].Client, out var before))
             {
                 yield return (before, at);
@@ -42,7 +45,8 @@ internal static class ClientOrder
     public static List<Partition> FindCycle<TInput, TOutput>(
         Operation<TInput, TOutput>[] history,
         int[] previous,
-        List<Partition> partitions
+        List<Partition> partitions,
+        Budget budget
     )
     {
         var (owners, isPlaced) = (new int[history.Length], new bool[history.Length]);
@@ -56,6 +60,7 @@ internal static class ClientOrder
         var (wanted, isWanted) = (new Stack<int>(), new bool[partitions.Count]);
         foreach (var earliest in Enumerable.Range(0, history.Length).Where(at => history[at].IsKnown).OrderBy(at => history[at].End))
         {
+            budget.Poll(earliest);
             for (wanted.Push(earliest); wanted.TryPeek(out var at); )
             {
                 isWanted[owners[at]] = !isPlaced[at];

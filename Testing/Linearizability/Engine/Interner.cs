@@ -31,6 +31,13 @@ internal sealed class Interner<T>(IEqualityComparer<T>? comparer)
         return id;
     }
 
+    /// <summary>Gives a value a number of its own, without comparing it.</summary>
+    public int AddUnshared(T value)
+    {
+        _values.Add(value);
+        return _values.Count - 1;
+    }
+
     public void Clear()
     {
         // Clearing takes time in proportion to the capacity, which an earlier and larger search may have left.

@@ -29,7 +29,7 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
     public ModelTransitions(Model<TState, TInput, TOutput> model, bool isExact)
     {
         _model = model;
-        _values = new(isExact);
+        _values = new(isExact) { IsVerified = true };
         Comparer = isExact || model.StateComparer is ValueComparer<TState> ? new ValueComparer<TState>(_values) : model.StateComparer;
         _states = new(Comparer);
         _calls = new(isExact ? new ValueComparer<(TInput, TOutput?, bool)>(_values) : null);
@@ -60,8 +60,19 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
     }
 
     /// <summary>The id of a call. Equal calls with equal outputs share an id.</summary>
-    public int CallId(in Operation<TInput, TOutput> operation, bool isKnown) =>
-        _calls.Id((operation.Input, isKnown ? operation.Output : default, isKnown));
+    public int CallId(in Operation<TInput, TOutput> operation, bool isKnown)
+    {
+        var call = (operation.Input, isKnown ? operation.Output : default, isKnown);
+        try
+        {
+            return _calls.Id(call);
+        }
+        catch (NotSupportedException)
+        {
+            // The runtime does not hash an inline array. Equal calls share an id only to save steps.
+            return _calls.AddUnshared(call);
+        }
+    }
 
     public string Describe(int state) =>
         _model.Step is null

@@ -18,7 +18,8 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
     /// <exception cref="ArgumentException">An operation returns before it is invoked.</exception>
     public static List<Partition> Split<TInput, TOutput>(
         IReadOnlyList<Operation<TInput, TOutput>> history,
-        Func<int, (object?, object?)> keyOf
+        Func<int, (object?, object?)> keyOf,
+        Budget budget
     )
     {
         var values = new Structure();
@@ -31,6 +32,7 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
         var last = default(Partition);
         for (var at = 0; at < history.Count; at++)
         {
+            budget.Poll(at);
             var operation = history[at];
             var hasFailed = operation.Outcome == CallOutcome.Failed;
             if (!hasFailed && operation.End < operation.Invoked)

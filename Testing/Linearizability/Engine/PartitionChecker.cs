@@ -36,7 +36,7 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
     {
         try
         {
-            var previous = keepsClientOrder ? ClientOrder.Previous(operations) : null;
+            var previous = keepsClientOrder ? ClientOrder.Previous(operations, budget) : null;
             Order.Clear();
             var verdict = Monitor?.Check(operations, Order, budget);
             var isProved =
@@ -159,6 +159,6 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
             Monitor?.Prune(operations, calls, budget);
         }
 
-        _schedule.Load(invoked, returned, calls, reads, resets, keepsClientOrder ? ClientOrder.Previous(operations) : null, budget);
+        _schedule.Load(invoked, returned, calls, reads, resets, keepsClientOrder ? ClientOrder.Previous(operations, budget) : null, budget);
     }
 }

@@ -37,7 +37,16 @@ internal static class Witness
         TState[] states = [model.Initial];
         foreach (var at in order)
         {
-            budget.Require();
+            // A user's step may take any time, but a built-in one takes less than a look at the clock.
+            if (model.IsBuiltIn)
+            {
+                budget.Poll(at);
+            }
+            else
+            {
+                budget.Require();
+            }
+
             var operation = history[at];
             if (model.Step is { } step)
             {

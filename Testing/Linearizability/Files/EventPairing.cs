@@ -91,9 +91,9 @@ internal sealed class EventPairing
     }
 
     /// <summary>Does what needs all events.</summary>
-    public void End()
+    public void End(Budget budget)
     {
-        foreach (var (before, at) in HasIntervals ? ClientOrder.Pairs(Operations) : [])
+        foreach (var (before, at) in HasIntervals ? ClientOrder.Pairs(Operations, budget) : [])
         {
             if (Operations[at].Invoked < Operations[before].Returned)
             {
@@ -110,7 +110,9 @@ internal sealed class EventPairing
         if (hasTimes || _stamps.TrueForAll(stamp => stamp.Index is { } index && indexes.Add(index)))
         {
             var times = _stamps.ConvertAll(stamp => hasTimes ? stamp.Time!.Value : stamp.Index!.Value);
+            budget.Require();
             var sorted = times.Order().ToList();
+            budget.Require();
             Clock = [.. times.Select(time => sorted.BinarySearch(time))];
             LineOutOfTime = _stamps
                 .Where((_, at) => at > 0 && times[at] < times[at - 1])

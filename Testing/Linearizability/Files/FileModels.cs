@@ -254,6 +254,7 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
         var (history, lines, keys) = (new Operation<TInput, TOutput>[calls.Length], new int[calls.Length], new object?[calls.Length]);
         for (var i = 0; i < history.Length; i++)
         {
+            budget.Poll(i);
             var (input, output) = translate(calls[i]);
             history[i] = calls[i].With(input, output);
             (lines[i], keys[i]) = (calls[i].Input.Line, keyed ? calls[i].Input.Key : null);

@@ -115,6 +115,18 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
 
     private CheckResult CheckAs(HistoryOptions meaning, Budget limit)
     {
+        try
+        {
+            return TranslateAndCheck(meaning, limit);
+        }
+        catch (BudgetException)
+        {
+            return CheckResult.OutOfTime(events.Operations, limit);
+        }
+    }
+
+    private CheckResult TranslateAndCheck(HistoryOptions meaning, Budget limit)
+    {
         var isByTime = meaning.IsOrderedByTime == true && !events.HasIntervals;
         var calls = !isByTime
             ? [.. events.Operations]
@@ -124,8 +136,10 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
                     "an order by time needs a 'time' in each event, and none may be before the previous one of its process"
                 );
         var (hasKeys, values) = (meaning.HasIndependentKeys ?? events.Operations.Exists(ShowsKey), new Structure());
-        foreach (ref var one in calls.AsSpan())
+        for (var at = 0; at < calls.Length; at++)
         {
+            limit.Poll(at);
+            ref var one = ref calls[at];
             if ((meaning.FailedSwapIsMismatch ?? events.IsTextLog) && IsFailedSwap(one))
             {
                 one = one with { Outcome = CallOutcome.Known, Input = one.Input with { Result = false } };

@@ -31,11 +31,13 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         _numberIds.Clear();
         _numberIds.TrimExcess(Math.Max(64, 2 * history.Length));
         _spans.Clear();
+        _spans.EnsureCapacity(history.Count(static one => one.Input.Verb != Verb.Dequeue));
         _empties.Clear();
         _openDequeues.Clear();
-        foreach (var (at, operation) in history.Index())
+        for (var at = 0; at < history.Length; at++)
         {
             budget.Poll(at);
+            ref readonly var operation = ref history[at];
             if (operation.Input.Verb != Verb.Dequeue)
             {
                 if (operation.Input is not { Verb: Verb.Enqueue, Value: { } value } || !TryAdd(value))
@@ -47,9 +49,10 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
             }
         }
 
-        foreach (var (at, operation) in history.Index())
+        for (var at = 0; at < history.Length; at++)
         {
             budget.Poll(at);
+            ref readonly var operation = ref history[at];
             if (operation.Input.Verb == Verb.Dequeue && !Dequeue(operation, at))
             {
                 return Verdict.NotLinearizable;
@@ -57,12 +60,15 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         }
 
         var spans = Tighten();
-        if ((isOrdered && !InOrder(spans)) || !EmptiesFit(spans))
+        budget.Require();
+        var byIn = StableSort.Positions(Array.ConvertAll(spans, static span => span.In));
+        if ((isOrdered && !InOrder(spans, byIn)) || !EmptiesFit(spans))
         {
             return Verdict.NotLinearizable;
         }
 
-        Arrange(spans, order);
+        budget.Require();
+        Arrange(spans, byIn, order);
         return Verdict.Linearizable;
     }
 
@@ -192,25 +198,21 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
             );
         }
 
-        var spans = kept.ToArray();
-        Array.Sort(Array.ConvertAll(spans, span => span.InEnd), spans);
-        return spans;
+        return Array.ConvertAll(StableSort.Positions([.. kept.Select(static span => span.InEnd)]), at => kept[at]);
     }
 
     // Of the values that were certainly enqueued before y, none may be dequeued certainly after y.
-    private static bool InOrder(Span[] byInEnd)
+    private static bool InOrder(Span[] byInEnd, int[] byIn)
     {
-        var (ins, outEnds) = (Array.ConvertAll(byInEnd, static span => span.In), Array.ConvertAll(byInEnd, static span => span.OutEnd));
-        Array.Sort(ins, outEnds);
         var (next, latestOut) = (0, long.MinValue);
-        for (var i = 0; i < ins.Length; i++)
+        foreach (var i in byIn)
         {
-            for (; next < byInEnd.Length && byInEnd[next].InEnd < ins[i]; next++)
+            for (; next < byInEnd.Length && byInEnd[next].InEnd < byInEnd[i].In; next++)
             {
                 latestOut = Math.Max(latestOut, byInEnd[next].Out);
             }
 
-            if (outEnds[i] < latestOut)
+            if (byInEnd[i].OutEnd < latestOut)
             {
                 return false;
             }
@@ -248,11 +250,10 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
     /// Gives each call its earliest moment. Of the values that may be enqueued next, the one that can leave first goes first, and a value
     /// that cannot leave before an empty dequeue enters after it.
     /// </summary>
-    private void Arrange(Span[] byInEnd, List<int> order)
+    private void Arrange(Span[] byInEnd, int[] byIn, List<int> order)
     {
-        var moments = new List<(long Time, int At)>((2 * byInEnd.Length) + _empties.Count);
-        var byIn = Enumerable.Range(0, byInEnd.Length).ToArray();
-        Array.Sort(Array.ConvertAll(byInEnd, static span => span.In), byIn);
+        var size = (2 * byInEnd.Length) + _empties.Count;
+        var (times, calls, count) = (new long[size], new int[size], 0);
         var (ready, isPlaced) = (new PriorityQueue<int, long>(), new bool[byInEnd.Length]);
         var (arrived, empties, entered, left) = (0, 0, long.MinValue, long.MinValue);
         for (var due = 0; due < byInEnd.Length; due++)
@@ -268,21 +269,34 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
                 var span = byInEnd[next];
                 isPlaced[next] = true;
                 PlaceEmptiesBefore(span.Out);
-                moments.Add((Math.Max(entered, span.In), span.Enqueue));
-                entered = isOrdered ? moments[^1].Time : entered;
+                Place(Math.Max(entered, span.In), span.Enqueue);
+                entered = isOrdered ? times[count - 1] : entered;
                 left = Math.Max(left, Math.Max(entered, span.Out));
-                moments.Add((left, span.Dequeue));
+                Place(left, span.Dequeue);
             }
         }
 
         PlaceEmptiesBefore(Schedule.Never);
-        order.AddRange(moments.OrderBy(static moment => moment.Time).Select(static moment => moment.At).Where(static at => at >= 0));
+        order.EnsureCapacity(count);
+        foreach (var moment in StableSort.Positions(times))
+        {
+            if (moment < count && calls[moment] >= 0)
+            {
+                order.Add(calls[moment]);
+            }
+        }
+
+        void Place(long time, int at)
+        {
+            times[count] = time;
+            calls[count++] = at;
+        }
 
         void PlaceEmptiesBefore(long time)
         {
             for (; empties < _empties.Count && _empties[empties].Invoked < time; empties++)
             {
-                moments.Add((_empties[empties].Invoked, _empties[empties].At));
+                Place(_empties[empties].Invoked, _empties[empties].At);
                 entered = Math.Max(entered, _empties[empties].Invoked);
             }
         }

@@ -103,6 +103,11 @@ internal sealed class Fingerprints
             return shape.ItemsOf(value);
         }
 
+        if (shape.IsInlineArray)
+        {
+            return shape.ValuesOf(value);
+        }
+
         // A collection creates its views, such as Keys, when they are first read.
         return isOpaque
             ? []

@@ -16,6 +16,7 @@ internal sealed class Shape
     private readonly MethodInfo? _toArray;
     private readonly PropertyInfo? _markup;
     private readonly PropertyInfo? _isDefault;
+    private readonly Func<object, object?[]>? _inlineItems;
     private readonly MemberInfo[] _members = [];
 
     public Shape(Type type)
@@ -51,13 +52,18 @@ internal sealed class Shape
                 field.DeclaringType!.Name is "ReadOnlySet`1" or "ReadOnlyDictionary`2" && field.FieldType.IsInterface
             );
             _members = [.. type.GetMembers(Public).Where(IsContent)];
+            ExtendsCollection = !IsPlainCollection && Lineage(type).Any(IsLibraryCollection);
+            ExtraFields =
+                ExtendsCollection || Lineage(type).Any(CanShowMore)
+                    ? Array.FindAll(Fields, static field => IsUsers(field.DeclaringType!))
+                    : [];
         }
         else
         {
             Equality = type.IsValueType ? Equality.Fields : Equality.Identity;
         }
 
-        HasHiddenItems = type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute));
+        _inlineItems = InlineArrays.Is(type) ? InlineArrays.ReaderOf(type, Fields[0].FieldType) : null;
     }
 
     public Equality Equality { get; }
@@ -74,8 +80,13 @@ internal sealed class Shape
 
     public bool HasOwnHash { get; }
 
-    /// <summary>An inline array or a fixed buffer, of which reflection sees only the first item.</summary>
-    public bool HasHiddenItems { get; }
+    public bool IsInlineArray => _inlineItems is not null;
+
+    /// <summary>Whether it derives from a collection of the base library, which holds its items.</summary>
+    public bool ExtendsCollection { get; }
+
+    /// <summary>The fields of a collection that may hold state which neither its items nor its public members show.</summary>
+    public FieldInfo[] ExtraFields { get; } = [];
 
     public static bool IsScalar(Type type) =>
         (Nullable.GetUnderlyingType(type) ?? type) is var plain
@@ -113,10 +124,16 @@ internal sealed class Shape
 
     public string TextOf(object document) => (_markup?.GetValue(document) ?? document).ToString() ?? "";
 
+    /// <summary>Whether it is an immutable array that was never created, and throws where an empty one works.</summary>
+    public bool IsDefault(object value) => _isDefault?.GetValue(value) is true;
+
+    /// <summary>The values of its fields, or the items of an inline array.</summary>
+    public IEnumerable<object?> ValuesOf(object value) => _inlineItems?.Invoke(value) ?? Fields.Select(field => field.GetValue(value));
+
     public IEnumerable<object?> ItemsOf(object value) =>
         value switch
         {
-            _ when _isDefault?.GetValue(value) is true => [],
+            _ when IsDefault(value) => [],
             NameValueCollection pairs => pairs.AllKeys.Select(key => (object?)(key, pairs.GetValues(key))),
             _ => ((IEnumerable)(_toArray?.Invoke(value, null) ?? value)).Cast<object?>(),
         };
@@ -155,6 +172,48 @@ internal sealed class Shape
         || IsIn(type, "System.Linq")
         || IsIn(type, "Microsoft.FSharp.Collections")
         || type.Name.StartsWith('<');
+
+    private static bool IsUsers(Type type) => !IsLibraryCollection(type) && !IsIn(type, "System") && !IsIn(type, "Microsoft");
+
+    /// <summary>Whether other code can ask a collection for more than its items and its public members.</summary>
+    private bool CanShowMore(Type level) =>
+        IsUsers(level)
+        && level
+            .GetMembers(Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+            .Any(member =>
+                member switch
+                {
+                    FieldInfo field => field.IsAssembly || (field.IsPublic && !IsContent(field)),
+                    PropertyInfo { GetMethod: { } getter } property => IsQuery(getter) && !IsContent(property),
+                    MethodInfo method => !method.IsSpecialName && method.ReturnType != level && IsQuery(method),
+                    _ => false,
+                }
+            );
+
+    /// <summary>Whether other code can get a result from a method that collections do not usually have. An explicit implementation is virtual.</summary>
+    private static bool IsQuery(MethodInfo method) =>
+        (!method.IsPrivate || method.IsVirtual)
+        && (method.ReturnType != typeof(void) || Array.Exists(method.GetParameters(), static one => one.IsOut))
+        && !method.Name.StartsWith("System.", StringComparison.Ordinal)
+        && method.Name
+            is not (
+                "GetEnumerator"
+                or "get_Item"
+                or "get_Capacity"
+                or "get_SyncRoot"
+                or "Contains"
+                or "ContainsKey"
+                or "IndexOf"
+                or "TryGetValue"
+                or "Add"
+                or "Remove"
+                or "Peek"
+                or "Pop"
+                or "Dequeue"
+                or "ToArray"
+                or "ToList"
+                or "ToString"
+            );
 
     /// <summary>Whether the type's equality is that of its fields, which would compare the collections among them by reference.</summary>
     private static bool IsComposite(Type type) =>

@@ -117,6 +117,13 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
             return RuntimeHelpers.Box(ref Unsafe.As<StrongBox<byte>>(value).Value, layout.Target.TypeHandle)!;
         }
 
+        if (InlineArrays.Is(layout.Target))
+        {
+            throw new NotSupportedException(
+                $"the inline array {layout.Target.Name} holds references, so it cannot be copied for the rewritten code; use an array"
+            );
+        }
+
         var copy = _copies[value] = RuntimeHelpers.GetUninitializedObject(layout.Target);
         GC.SuppressFinalize(copy);
         if (layout.HasIdentity && !Shape.IsIn(layout.Target, "System"))
