@@ -65,6 +65,8 @@ public sealed class MachineCore
     /// <summary>When the next timer is due, in Unix milliseconds; 0 if there is none. The first entry from then on fires it.</summary>
     public ulong NextDue => _effects.NextDue;
 
+    internal int TimerCount => _effects.TimerCount;
+
     /// <summary>The published messages that no <see cref="MachineRequestKind.Published"/> has confirmed, the oldest first.</summary>
     public IReadOnlyCollection<PublishedMessage> Unpublished => _effects.Messages;
 

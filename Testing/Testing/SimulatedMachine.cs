@@ -21,6 +21,9 @@ public sealed record SimulatedMachine<TInput, TOutput>(
     /// <summary>The version at which the group starts. It then switches to the later ones in turn. By default, the latest.</summary>
     public int? FirstVersion { get; init; }
 
-    /// <summary>Whether all timers must end when commands do. By default, one may repeat for ever, every 10 ms or more slowly.</summary>
-    public bool TimersMustEnd { get; init; }
+    /// <summary>
+    /// Whether all timers must end when commands do. If false, they may repeat for ever, every 10 ms or more slowly. By default, those that
+    /// do so without an effect fail if commands have left more than two, or any that a model with timers does not have.
+    /// </summary>
+    public bool? TimersMustEnd { get; init; }
 }

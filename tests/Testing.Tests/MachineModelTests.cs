@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using FsCheck.Fluent;
+using Wetware.Linearizability;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Tests;
@@ -40,7 +41,9 @@ public sealed class MachineModelTests(ITestOutputHelper output)
     [Long]
     public void Each_bug_is_named(LeaseBug bug, SimulationProblem problem, string text)
     {
-        var failure = Assert.Throws<SimulationException>(() => Run(bug, Small, timersMustEnd: bug == LeaseBug.RepeatingTimer));
+        var failure = Assert.Throws<SimulationException>(() =>
+            Run(bug, Small, timersMustEnd: bug == LeaseBug.RepeatingTimer ? true : null)
+        );
         output.WriteLine(failure.Message);
         Assert.Equal(problem, failure.Problem);
         Assert.Contains(text, failure.Message, StringComparison.Ordinal);
@@ -48,7 +51,33 @@ public sealed class MachineModelTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_periodic_timer_is_no_bug() => Assert.Null(Run(LeaseBug.RepeatingTimer, Small).Unchecked);
+    public void A_periodic_timer_can_be_allowed() => Assert.Null(Run(LeaseBug.RepeatingTimer, Small, timersMustEnd: false).Unchecked);
+
+    [Fact]
+    [Long]
+    public void A_slow_timer_must_not_outlive_those_of_the_model() =>
+        Assert.Contains(
+            "the model has none",
+            Assert.Throws<SimulationException>(() => Run(LeaseBug.RepeatingTimer, Small)).Message,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    [Long]
+    public void Without_timers_in_the_model_one_for_each_key_is_a_leak_and_a_periodic_job_is_none()
+    {
+        var model = Model.Create(0, (int state, string _) => (state, 0));
+        var machine = new SimulatedMachine<string, int>(
+            new("leases", () => new LeaseMachine(LeaseBug.RepeatingTimer)),
+            Encoding.UTF8.GetBytes,
+            (_, _) => 0
+        );
+        model.Simulate(Gen.Constant("sweep").ToArbitrary(), machine, Small);
+        var failure = Assert.Throws<SimulationException>(() =>
+            model.Simulate(Gen.Elements("a", "b", "c", "d").ToArbitrary(), machine, Small with { Scenarios = 30 })
+        );
+        Assert.Equal((SimulationProblem.EndlessTimer, 3), (failure.Problem, failure.Calls));
+    }
 
     [Fact]
     [Long]
@@ -92,7 +121,7 @@ public sealed class MachineModelTests(ITestOutputHelper output)
         return (held, held.Count);
     }
 
-    private static SimulationSummary Run(LeaseBug bug, SimulatorOptions options, bool timersMustEnd = false)
+    private static SimulationSummary Run(LeaseBug bug, SimulatorOptions options, bool? timersMustEnd = null)
     {
         var machine = new SimulatedMachine<string, int>(new("leases", () => new LeaseMachine(bug)), Encoding.UTF8.GetBytes, (_, reply) =>
             reply[0]

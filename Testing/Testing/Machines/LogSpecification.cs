@@ -43,6 +43,13 @@ internal sealed class LogSpecification<TState, TInput, TOutput>(MachineModel<TSt
             }
         }
 
+        // The machine's own timers may have used up the ticks of the journal.
+        for (var left = core.TimerCount; left > 0 && journal.IsNear(core.NextDue); left--)
+        {
+            _ = Apply(LogEntry.Tick(core, core.NextDue), core);
+        }
+
+        journal.HasModelEnded = model.OnTimer is not null && core.TimerCount == 0;
         return null;
     }
 

@@ -57,7 +57,8 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
         {
             defect = processes.FindDefect(workload.Journal, workload)
                 ?? defect
-                ?? TimerCheck.FindDefect(workload.Journal, machine.TimersMustEnd);
+                ?? TimerCheck.FindDefect(workload.Journal, machine.TimersMustEnd == true)
+                ?? (machine.TimersMustEnd is null ? TimerLeaks.FindDefect(workload.Journal) : null);
         }
 
         if (defect is not null)

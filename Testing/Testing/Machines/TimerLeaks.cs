@@ -1,0 +1,53 @@
+using Wetware.Queue.Applications;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>
+/// Finds timers that commands have set, and that repeat for ever without an effect, however slowly. The clock doubles its steps, so a
+/// timer that polls for a distant deadline gets there.
+/// </summary>
+internal static class TimerLeaks
+{
+    /// <summary>Idle timers that may be periodic jobs, if the model does not know timers. More are taken for one for each key.</summary>
+    private const int JobsMax = 2;
+
+    /// <summary>The last ticks, which span decades, in which a timer that is needed changes the state or publishes.</summary>
+    private const int IdleTicksMin = 4;
+
+    public static Defect? FindDefect(Journal journal)
+    {
+        var allowed = journal.HasModelEnded ? 0 : JobsMax;
+        if (journal.Reference.TimerCount <= allowed)
+        {
+            return null;
+        }
+
+        allowed += journal.Rebuild(0).TimerCount;
+        var (core, idle) = (journal.Rebuild(journal.Steps.Count - 1), 0);
+        var state = MachineCapture.StateOf(core);
+        for (var step = 1000UL; core.TimerCount > allowed && journal.IsNear(core.NextDue + step); step *= 2)
+        {
+            var (before, counts) = (state, (core.Unpublished.Count, core.TimerCount));
+            try
+            {
+                LogEntry.Tick(core, Math.Max(core.NextDue, core.Clock) + step).ApplyTo(core);
+            }
+            catch (MachineStoppedException)
+            {
+                // A machine need not bear a pause of years. TimerCheck reports what fails at the usual pace.
+                return null;
+            }
+
+            state = MachineCapture.StateOf(core);
+            idle = counts == (core.Unpublished.Count, core.TimerCount) && state.AsSpan().SequenceEqual(before) ? idle + 1 : 0;
+        }
+
+        return core.TimerCount > allowed && idle >= IdleTicksMin
+            ? Defect.Of(
+                SimulationProblem.EndlessTimer,
+                $"a timer never stops: decades after the last command, {core.TimerCount} still repeat without changing the state or publishing"
+                    + $"{(journal.HasModelEnded ? ", and the model has none" : "")}; if they are periodic jobs, set TimersMustEnd to false"
+            )
+            : null;
+    }
+}
