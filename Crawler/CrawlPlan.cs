@@ -60,6 +60,9 @@ internal sealed record CrawlPlan(
     public bool OnlyChecks(UrlTask task) =>
         Request.CheckLinks && task.Depth > 0 && Scope.Judge(task.Target, task.Depth, task.Target.Authority) != LinkVerdict.Follow;
 
+    /// <summary>Whether a URL is in the frontier only because a page needs it as an asset.</summary>
+    public bool IsOnlyRequisite(UrlTask task) => Request.PageRequisites && !Scope.Permits(task.Url, task.Depth);
+
     /// <summary>The milliseconds between a response of a host and the next request.</summary>
     /// <param name="rules">The robots.txt of the host.</param>
     /// <param name="elapsed">The milliseconds that the response took.</param>

@@ -72,6 +72,9 @@ internal sealed class CrawlScope
         : depth > _request.DepthMax ? LinkVerdict.TooDeep
         : LinkVerdict.Follow;
 
+    /// <summary>Whether to fetch an asset that a page needs. It gets the rules of a start URL: only hosts and exclusions count.</summary>
+    public LinkVerdict JudgeRequisite(CanonicalUrl url, string site) => Judge(url, depth: 0, site);
+
     /// <summary>Applies all rules but those for hosts.</summary>
     public bool Permits(CanonicalUrl url, uint depth) => depth <= _request.DepthMax && !IsFiltered(url, depth);
 

@@ -44,7 +44,13 @@ internal sealed class CrawlStep(CrawlPlan plan)
         // A start page in another language leads to those in the right one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
         var follows = !page.NoFollow && (refusal is null || leased.Task.Depth == 0);
-        var (links, skipped) = Sort(leased.Task, visit.FinalUrl, follows ? found : [], page.Skipped);
+        var (links, skipped) = Sort(
+            leased.Task,
+            visit.FinalUrl,
+            follows ? found : [],
+            RequisitesOf(leased.Task, visit, page),
+            page.Skipped
+        );
         var batches = Batch(leased, links, pace);
         var item = PageReport.Describe(
             leased.Task,
@@ -144,6 +150,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
             Url = name,
             FinalUrl = name,
             Outcome = PageOutcome.Failed,
+            Depth = task?.Depth ?? 0,
+            Referrer = task?.Referrer ?? "",
             Attempts = lease.Attempts,
             Error = error,
         };
@@ -218,11 +226,18 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return item with { Targets = targets, LinksCut = item.LinksCut + (uint)(links.Count - targets.Length) };
     }
 
+    /// <summary>An error page in place of an image has none, because its relative references could lead on for ever.</summary>
+    private IReadOnlySet<CanonicalUrl>? RequisitesOf(UrlTask task, Visit visit, PageLinks page) =>
+        plan.Request is { PageRequisites: true, CheckLinks: false } && !(plan.IsOnlyRequisite(task) && ContentType.IsHtml(visit.MediaType))
+            ? page.Assets
+            : null;
+
     /// <summary>Returns the links to follow, and counts the others. A link check requests all that are not excluded.</summary>
     private (List<ScoredLink> Links, SkippedLinks Skipped) Sort(
         UrlTask task,
         CanonicalUrl page,
         IEnumerable<ScoredLink> found,
+        IReadOnlySet<CanonicalUrl>? requisites,
         SkippedLinks skipped
     )
     {
@@ -235,7 +250,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
             }
 
             switch (
-                !plan.Request.CheckLinks ? plan.Scope.Judge(link.Url, task.Depth + 1, page.Authority)
+                requisites?.Contains(link.Url) == true ? plan.Scope.JudgeRequisite(link.Url, page.Authority)
+                : !plan.Request.CheckLinks ? plan.Scope.Judge(link.Url, task.Depth + 1, page.Authority)
                 : plan.Scope.Excludes(link.Url) ? LinkVerdict.Filtered
                 : LinkVerdict.Follow
             )

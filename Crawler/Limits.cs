@@ -60,6 +60,9 @@ public static class Limits
     /// <summary>Characters of all resolved links of a page, which are in memory together. Later links count as cut.</summary>
     internal const int LinkCharactersPerPageMax = 16 << 20;
 
+    /// <summary>References of a page whose links are cached. Further ones are resolved each time.</summary>
+    internal const int ResolvedReferencesMax = 1024;
+
     /// <summary>
     /// Bytes of a body that a crawl can ask for. Each fetch holds its body in memory. A crawl that asks for more is refused.
     /// </summary>

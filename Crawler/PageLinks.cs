@@ -30,6 +30,9 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <summary>The URL that a browser loads within seconds, because the page has a refresh; null for none.</summary>
     internal CanonicalUrl? Refresh { get; init; }
 
+    /// <summary>The links that a browser loads with the page; null for none.</summary>
+    internal IReadOnlySet<CanonicalUrl>? Assets { get; init; }
+
     /// <summary>Whether the links are sitemaps: those of a robots.txt or of an index.</summary>
     internal bool ListsSitemaps { get; init; }
 

@@ -219,6 +219,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     private bool MayFollow(CanonicalUrl next) =>
         Progress.IsSitemap
         || (plan.Request.CheckLinks && Progress.Referrer.Length > 0)
+        || (plan.IsOnlyRequisite(Progress) && plan.Scope.JudgeRequisite(next, next.Authority) == LinkVerdict.Follow)
         || plan.Scope.Judge(next, Progress.Depth, next.Authority) == LinkVerdict.Follow;
 
     /// <summary>With normalization, a URL can redirect to another spelling of itself.</summary>

@@ -4,6 +4,7 @@ using Wetware.Cli.Configuration;
 using Wetware.Cli.Connections;
 using Wetware.Cli.Parsing;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
@@ -152,6 +153,11 @@ internal sealed class CrawlCommand
             Gaps = job.Gaps,
             Output = files.Output is { IsAtomic: false } ? Console.Error : Console.Out,
         };
+        if (parsed.GetValue(_sources.Recrawl) is { } earlier && plan is { HasRows: true, Request.Extract.Names.Count: 0 })
+        {
+            await watch.ReadAsync<PageItem>(earlier, static all => all.ResultsAsync, files.Earlier.Add, stop).ConfigureAwait(false);
+        }
+
         var code = await job.RunAsync(watch, id, stop).ConfigureAwait(false);
         marker?.Finish();
         return code;

@@ -25,6 +25,8 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
     public MissingRows Missing { get; } = new(plan.Request);
 
+    public EarlierPages Earlier { get; } = new();
+
     public bool HasLostPages => _lostToOutages + _lostToLogin > 0;
 
     public static string ListOf(string output) => output + ".missing";
@@ -51,16 +53,17 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
-    /// <summary>Takes the final result of a URL.</summary>
-    public void Take(PageItem item)
+    /// <summary>Takes the final result of a URL, and whether a <see cref="LoginCheck"/> blames the login for it.</summary>
+    public void Take(PageItem item, bool isLoginLost)
     {
-        Output?.Write(plan.Format == ResultFormat.Warc ? "" : _rows.Of(_results++, item));
+        Output?.Write(plan.Format == ResultFormat.Warc ? "" : _rows.Of(_results++, Earlier.Mark(item)));
         _retry?.Add(item);
         if (Missing.Judge(item) is not { } entry)
         {
             return;
         }
 
+        entry = isLoginLost ? entry with { Kind = MissingRows.Kind.Login } : entry;
         _missing++;
         _isWorthRetry |= entry.Kind != MissingRows.Kind.Skipped;
         _lostToOutages += entry.Kind == MissingRows.Kind.Outage ? 1u : 0;
@@ -147,7 +150,12 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
         notes.AddRange(_lostToOutages > 0 ? [$"incomplete: lost {Urls(_lostToOutages)} to outages (--host-wait, --accept-status)"] : []);
         notes.AddRange(
-            _lostToLogin > 0 ? [$"incomplete: lost {Urls(_lostToLogin)}, because the site did not accept the login; sign in again"] : []
+            _lostToLogin > 0
+                ?
+                [
+                    $"incomplete: lost {Urls(_lostToLogin)}, because the site did not accept the login; sign in again (--accept-status, if they are forbidden)",
+                ]
+                : []
         );
         notes.AddRange(
             keepsEarlier ? [$"{plan.File} is unchanged{(status.Pages > 0 ? $"; this run is in {Output!.Target}{Partial}" : "")}"] : []

@@ -15,6 +15,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     private readonly RetrySet? _retries = isResumed || plan.IsRetry ? new() : null;
     private readonly Mirror? _mirror = plan.Mirror is null ? null : new(plan.Mirror, plan.Request.Fetch.Normalize);
     private readonly LinkReport? _report = plan.Request.CheckLinks ? new(plan.Request) : null;
+    private readonly LoginCheck _login = new(plan.Request);
     private readonly Dictionary<PageOutcome, ulong> _outcomes = [];
 
     public CrawlGaps Gaps { get; } = new();
@@ -71,6 +72,12 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         CancellationToken stop
     )
     {
+        var isLoginLost = !IsBrokenOff(status) && await _login.IsLostAsync(watch, stop).ConfigureAwait(false);
+        foreach (var item in _login.Denied)
+        {
+            files.Take(item, isLoginLost);
+        }
+
         if (plan.NeedsResponses)
         {
             await WriteArchivesAsync(watch, ids, stop).ConfigureAwait(false);
@@ -119,7 +126,9 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
     /// <summary>A link check asks again for each broken target, which may have been repaired.</summary>
     private bool WasLostBefore(PageItem item) =>
-        isResumed && item.FetchedAt < _began && (_report?.IsBroken(item) ?? files.Missing.Judge(item) is { IsLost: true });
+        isResumed
+        && item.FetchedAt < _began
+        && (_report?.IsBroken(item) ?? (_login.IsDenied(item) || files.Missing.Judge(item) is { IsLost: true }));
 
     private void Take(PageItem item, bool isRetried)
     {
@@ -139,7 +148,11 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
             return;
         }
 
-        files.Take(item);
+        if (!_login.Holds(item))
+        {
+            files.Take(item, isLoginLost: false);
+        }
+
         _mirror?.Take(item);
     }
 
@@ -189,11 +202,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         }
 
         Gaps.Add(_mirror?.Incomplete ?? 0, "files are not in the mirror, because they are cut or cannot be decoded", "--max-body");
-        Gaps.Add(
-            _mirror?.RemoteAssets ?? 0,
-            "references to styles, scripts and images lead out of the mirror",
-            "--include, --host, --depth"
-        );
+        Gaps.Add(_mirror?.RemoteAssets ?? 0, "references to styles, scripts and images lead out of the mirror", "--host, --exclude");
 
         async ValueTask<(ulong, ArchivedResponse)> SaveAsync((ulong, ArchivedResponse Response) one, CancellationToken token)
         {

@@ -64,6 +64,7 @@ internal sealed class CrawlOutput
         request = request with
         {
             CheckLinks = checks,
+            PageRequisites = mirror is not null,
             CheckFragments = parsed.GetValue(_fragments),
             Fetch = request.Fetch with { Follow = follow, Archive = request.Fetch.Archive || isWarc || mirror is not null },
         };
@@ -110,7 +111,9 @@ internal sealed class CrawlOutput
         /// <summary>Whether the output is made of the archived responses too.</summary>
         public bool NeedsResponses => Format == ResultFormat.Warc || Mirror is not null;
 
-        /// <summary>Whether a page that is only known to be unchanged would be missing from the output.</summary>
-        public bool NeedsBodies => Mirror is not null || (File is not null && (Request.Extract.Names.Count > 0 || !Request.Rom.IsEmpty));
+        public bool HasRows => Format is ResultFormat.Csv or ResultFormat.Jsonl;
+
+        /// <summary>Whether the output needs the content and the links of unchanged pages. An archive has revisit records for them.</summary>
+        public bool NeedsBodies => Mirror is not null || HasRows;
     }
 }

@@ -27,7 +27,8 @@ internal sealed class CrawlSources
     public Option<ulong?> Recrawl { get; } =
         new("--recrawl")
         {
-            Description = "Also visit every URL of this earlier crawl, and fetch only the pages that have changed.",
+            Description =
+                "Also visit every URL of this earlier crawl, and fetch only the pages that have changed. Rows and mirrors are fetched in full.",
             HelpName = "crawl",
         };
 
@@ -106,7 +107,7 @@ internal sealed class CrawlSources
             }
 
             // Pages that are fetched in full give their links again, so a URL that has lost its links gets no row.
-            var findsLinks = needsBodies && (request.Seeds.Count > 0 || parsed.GetValue(_list) is not null);
+            var hasOwnStart = request.Seeds.Count > 0 || parsed.GetValue(_list) is not null;
 
             // They come first, because the first mention of a URL counts. Traps stay out.
             seeds = RequestTimeout
@@ -120,7 +121,7 @@ internal sealed class CrawlSources
                         ? result.Item.ToSeed()
                         : throw new CommandException("a link check has the URLs of other sites, so it cannot be recrawled")
                 )
-                .Where(seed => !findsLinks || seed.Referrer.Length == 0)
+                .Where(seed => !needsBodies || (!hasOwnStart && seed.Referrer.Length == 0))
                 .Select(seed => needsBodies ? seed with { Validators = "" } : seed)
                 .Concat(seeds);
         }

@@ -24,13 +24,23 @@ internal sealed class CrawlWatch(Connector connector, WetwareClient client, uint
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var following = ViewOf(id).FollowAsync(stop.Token);
-        var reading = take is null ? Task.CompletedTask : ReadAsync(id, crawls => crawls.ResultsAsync, take, stop.Token);
+        var taken = 0UL;
+        var reading = take is null ? Task.CompletedTask : ReadAsync<PageItem>(id, crawls => crawls.ResultsAsync, Count, stop.Token);
         var first = await Task.WhenAny(following, reading).ConfigureAwait(false);
         await (first.IsCompletedSuccessfully ? Task.CompletedTask : stop.CancelAsync()).ConfigureAwait(false);
         await Task.WhenAll(following, reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await first.ConfigureAwait(false);
         await reading.ConfigureAwait(false);
-        return await following.ConfigureAwait(false);
+        var status = await following.ConfigureAwait(false);
+        return take is not null && status.State == CrawlState.Done && taken < status.Results
+            ? throw new CommandException($"crawl {id} has {status.Results} results, but only {taken} could be read; crawl again")
+            : status;
+
+        void Count(PageItem item)
+        {
+            taken++;
+            take(item);
+        }
     }
 
     /// <summary>Reads the results or the archive of a crawl, from its start to its end.</summary>

@@ -1,4 +1,5 @@
 using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
 using Wetware.Crawler.Pages;
 using Wetware.Protocol.Crawls;
 
@@ -37,7 +38,8 @@ internal sealed class MissingRows(CrawlRequest request)
         return !_hasFields || item.Items.Count > 0 ? null
             : CanonicalUrl.TryParse(item.FinalUrl, out var url) && !_scope.Extracts(url)
                 ? new(Kind.Skipped, "it does not match --extract-on")
-            : item.ExtractError.StartsWith(Crawler.Fetch.SelectorProcessor.TooSlow, StringComparison.Ordinal)
+            : item.ExtractError.StartsWith(SelectorProcessor.TooSlow, StringComparison.Ordinal)
+            || item.ExtractError == SelectorProcessor.OutOfMemory
                 ? new(Kind.Outage, item.ExtractError)
             : item.ExtractError.Length > 0 ? new(Kind.Answered, item.ExtractError)
             : !ContentType.IsHtml(item.ContentType) ? new(Kind.Answered, $"it is {item.ContentType}, not HTML")

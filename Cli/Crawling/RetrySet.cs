@@ -27,7 +27,7 @@ internal sealed class RetrySet
             _done.Remove(item.FinalUrl);
         }
 
-        return _open.Values.Select(SeedOf).Concat(request.DepthMax > 0 || request.CheckLinks ? _done.Values : []);
+        return _open.Values.Select(SeedOf).Concat(request.DepthMax > 0 || request.CheckLinks || request.PageRequisites ? _done.Values : []);
     }
 
     /// <summary>Whether a response belongs to a failure that has a later result.</summary>

@@ -8,6 +8,8 @@ internal static class FetchProblems
         var problem = (failure as HttpRequestException)?.HttpRequestError switch
         {
             _ when failure.GetBaseException() is FetchException known => known.Problem,
+            // A load balancer without a working server accepts the connection and closes it, which is an outage.
+            HttpRequestError.SecureConnectionError when failure.InnerException is IOException => FetchProblem.ProtocolBroken,
             HttpRequestError.SecureConnectionError => FetchProblem.TlsFailed,
             HttpRequestError.ConnectionError => FetchProblem.ConnectFailed,
             HttpRequestError.ProxyTunnelError => FetchProblem.ProxyFailed,

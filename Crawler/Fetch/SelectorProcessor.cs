@@ -12,6 +12,9 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
     /// <summary>The start of the error of a page that may succeed on a machine with less load.</summary>
     public const string TooSlow = "extraction took longer than";
 
+    /// <summary>The error of a page that may succeed with more free memory.</summary>
+    public const string OutOfMemory = "extraction ran out of memory";
+
     /// <summary>Each page holds a thread and its tree, so the others wait.</summary>
     private readonly SemaphoreSlim _slots = new(Environment.ProcessorCount);
     private readonly ArrayPool<char> _texts = ArrayPool<char>.Create(Limits.SmallBodyBytesMax, Environment.ProcessorCount);
@@ -42,8 +45,8 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         {
             return new ItemExtract(
                 "",
-                failure is OperationCanceledException
-                    ? string.Create(CultureInfo.InvariantCulture, $"{TooSlow} {timeout.TotalSeconds} s")
+                failure is OperationCanceledException ? string.Create(CultureInfo.InvariantCulture, $"{TooSlow} {timeout.TotalSeconds} s")
+                    : failure is OutOfMemoryException ? OutOfMemory
                     : $"the page cannot be parsed: {failure.Message}"
             );
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Wetware.Core;
 
@@ -7,9 +8,11 @@ namespace Wetware.Crawler.Pages;
 /// <summary>A tag in a page's text. An attribute is decoded only when it is asked for.</summary>
 internal readonly ref struct HtmlTag
 {
-    private static readonly SearchValues<char> NameEnd = SearchValues.Create(HtmlText.White + "/>");
-    private static readonly SearchValues<char> AttributeNameEnd = SearchValues.Create(HtmlText.White + "/>=");
-    private static readonly SearchValues<char> UnquotedEnd = SearchValues.Create(HtmlText.White + ">");
+    // Sets of characters below 64, as bits. Names are too short for a vectorized search to pay.
+    private const ulong White = (1UL << ' ') | (1UL << '\t') | (1UL << '\n') | (1UL << '\f') | (1UL << '\r');
+    private const ulong UnquotedEnd = White | (1UL << '>');
+    private const ulong NameEnd = UnquotedEnd | (1UL << '/');
+    private const ulong AttributeNameEnd = NameEnd | (1UL << '=');
 
     private readonly ReadOnlySpan<char> _attributes;
 
@@ -116,10 +119,20 @@ internal readonly ref struct HtmlTag
         return true;
     }
 
-    private static int Find(ReadOnlySpan<char> text, int from, SearchValues<char> ends) =>
-        text[from..].IndexOfAny(ends) is >= 0 and var length ? from + length : text.Length;
+    private static int Find(ReadOnlySpan<char> text, int at, ulong ends)
+    {
+        while (at < text.Length && !IsIn(ends, text[at]))
+        {
+            at++;
+        }
 
-    private static bool IsWhite(char character) => character is ' ' or '\t' or '\n' or '\f' or '\r';
+        return at;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsIn(ulong set, char character) => character < 64 && ((set >> character) & 1) != 0;
+
+    private static bool IsWhite(char character) => IsIn(White, character);
 
     private static int SkipWhite(ReadOnlySpan<char> text, int at)
     {

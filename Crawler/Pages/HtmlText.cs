@@ -22,7 +22,8 @@ internal static class HtmlText
         text is null ? [] : TextCut.At(text, Limits.WordCharactersMax).Split([.. separators], StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>The words of a rel attribute. Search engines also accept commas between them.</summary>
-    public static string[] Relations(string? text) => Array.ConvertAll(Words(text, White + ","), word => word.ToLowerInvariant());
+    public static string[] Relations(string? text) =>
+        text is null ? [] : Array.ConvertAll(Words(text, White + ","), word => word.ToLowerInvariant());
 
     public static string Decode(ReadOnlySpan<char> text, bool isAttribute)
     {

@@ -14,6 +14,10 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private readonly List<CanonicalUrl> _links = [];
     private readonly HashSet<CanonicalUrl> _known = [];
     private readonly HashSet<CanonicalUrl> _signOuts = [];
+
+    /// <summary>The links for references with a fragment, by their text up to it. A manual or an index has hundreds to each target.</summary>
+    private readonly Dictionary<string, CanonicalUrl> _resolved = new(StringComparer.Ordinal);
+    private HashSet<CanonicalUrl>? _assets;
     private int _room = Limits.LinkCharactersPerPageMax;
     private int _cut;
     private uint _invalid;
@@ -29,9 +33,25 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     public bool HasLogin { get; } = Login.IsGiven(settings);
 
     /// <summary>The URL against which the next references are resolved.</summary>
-    public WebUrl Base { get; set; } = url.Parts;
+    public WebUrl Base
+    {
+        get;
+        set
+        {
+            field = value;
+            _resolved.Clear();
+        }
+    } = url.Parts;
 
-    public WebEncoding? Encoding { get; set; }
+    public WebEncoding? Encoding
+    {
+        get;
+        set
+        {
+            field = value;
+            _resolved.Clear();
+        }
+    }
 
     public string? Title { get; set; }
 
@@ -62,19 +82,23 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
         // Every reference is charged, so that short references to a long base cannot multiply the page's cost. Nor can a long
         // URL of the page, which is stored with each link.
-        var parsed = _room > 0 ? Resolve(reference) : null;
-        var link = CanonicalUrl.Of(parsed);
-        var isInvalid = _room > 0 && link is null && (parsed is null ? !IsData(reference) : parsed.Value.Scheme is "http" or "https");
-        _invalid += isInvalid ? 1u : 0;
+        var link = _room > 0 ? LinkOf(reference) : null;
         var cost = link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0));
         _room = Math.Max(_room - Math.Max(cost, url.Text.Length), 0);
         if (_room == 0 || (link is not null && _links.Count == settings.LinksMax && !_known.Contains(link)))
         {
             _cut++;
+            return;
         }
-        else if (link is not null && _known.Add(link))
+
+        if (link is not null && _known.Add(link))
         {
             _links.Add(link);
+        }
+
+        if (link is not null && kind == LinkKinds.Assets)
+        {
+            (_assets ??= []).Add(link);
         }
     }
 
@@ -154,6 +178,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         return new PageLinks(_noFollow ? [] : _links, title, _noIndex, _noFollow)
         {
             ListsSitemaps = ListsSitemaps,
+            Assets = _assets,
             Refresh = _refresh,
             NoArchive = _noArchive,
             LinksCut = _noFollow ? 0 : _cut,
@@ -167,6 +192,29 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             Language = TextCut.At(Language?.Trim().ToLowerInvariant() ?? "", Limits.TextCharactersMax),
             Charset = Encoding?.Name ?? "",
         };
+    }
+
+    /// <summary>Resolves a reference, and counts it if it is invalid.</summary>
+    private CanonicalUrl? LinkOf(string reference)
+    {
+        var stem = reference.AsSpan(0, reference.Length <= Limits.ReferenceCharactersMax ? reference.AsSpan().IndexOf('#') + 1 : 0);
+        if (!stem.IsEmpty && _resolved.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(stem, out var known))
+        {
+            return known;
+        }
+
+        var parsed = Resolve(reference);
+        var link = CanonicalUrl.Of(parsed);
+        if (link is null)
+        {
+            _invalid += (parsed is null ? !IsData(reference) : parsed.Value.Scheme is "http" or "https") ? 1u : 0;
+        }
+        else if (!stem.IsEmpty && _resolved.Count < Limits.ResolvedReferencesMax)
+        {
+            _resolved[stem.ToString()] = link;
+        }
+
+        return link;
     }
 
     /// <summary>Such a reference is often too long for a URL, but leads nowhere.</summary>

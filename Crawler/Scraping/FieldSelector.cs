@@ -11,11 +11,14 @@ internal sealed class FieldSelector
     private readonly Choice[] _choices;
 
     /// <exception cref="FormatException">The selector is invalid.</exception>
-    public FieldSelector(string text) =>
+    public FieldSelector(string text)
+    {
         _choices =
             text.Length > ScrapeLimits.SelectorCharactersMax
                 ? throw new FormatException($"a selector has at most {ScrapeLimits.SelectorCharactersMax} characters")
                 : [.. SelectorText.Split(text, ",").Select(static one => Parse(one.Text.Trim()))];
+        Names = new(text);
+    }
 
     private enum Take
     {
@@ -25,6 +28,8 @@ internal sealed class FieldSelector
         Url,
         Text,
     }
+
+    public RequiredNames Names { get; }
 
     /// <summary>Whether it selects only elements, and names nothing to take of them.</summary>
     public bool IsPlain => Array.TrueForAll(_choices, static one => one.Take == Take.Words);

@@ -32,7 +32,14 @@ internal sealed class MainContent
         var root = isArticle && !IsProduct() ? Widen(Narrow(frame), frame) : frame;
         root = frame > 0 && _weights[frame].Shown - _weights[root].Shown < FlowCharactersMin ? frame : root;
         var title = Shown(root).Any(IsTitle) ? [] : Shown(frame).Where(i => IsTitle(i) && tree[i].End <= root).TakeLast(1);
-        Roots = [.. title.Append(root).Concat(NotesAfter(root, frame)).Select(i => tree[i].Element)];
+        Roots =
+        [
+            .. title
+                .SelectMany(i => SectionsAfter(i, root).Prepend(i))
+                .Append(root)
+                .Concat(NotesAfter(root, frame))
+                .Select(i => tree[i].Element),
+        ];
 
         bool IsTitle(int index) => tree[index].Element.LocalName == "h1";
     }
@@ -164,6 +171,22 @@ internal sealed class MainContent
             one.LocalName == other.LocalName
             && one.ClassName == other.ClassName
             && (one.LocalName is "section" or "article" || one.ClassName is not (null or "row" or "container"));
+    }
+
+    /// <summary>The text with a heading of its own between the title and the article, such as an abstract or the NAME of a manual page.</summary>
+    private List<int> SectionsAfter(int title, int root)
+    {
+        var parts = _tree
+            .ChildrenOf(_tree[title].Parent)
+            .Where(i => i > title && _tree[i].End <= root && _weights[i].Shown > 0 && !Omits(_tree[i].Element))
+            .SkipWhile(i => !StartsWithHeading(i))
+            .Where(i => 2 * _weights[i].Linked < _weights[i].Shown)
+            .ToList();
+        return parts[..(parts.FindLastIndex(i => !IsHeading(_tree[i].Element)) + 1)];
+
+        bool StartsWithHeading(int index) => IsHeading(_tree[index].Element) || IsHeading(_tree[index].Element.FirstElementChild);
+
+        static bool IsHeading(IElement? element) => element?.LocalName is ['h', >= '2' and <= '6'];
     }
 
     private IEnumerable<int> NotesAfter(int root, int frame)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using AngleSharp.Dom;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Scraping;
@@ -48,11 +49,7 @@ internal sealed class Scraper
     {
         try
         {
-            using var document = new PageParser(html, stop)
-            {
-                Attributes = _attributes,
-                IsEnough = _takesFirstMatches ? start => HasAllFields(new PageTree(start, url, stop)) : null,
-            }.Parse();
+            using var document = new PageParser(html, stop) { Attributes = _attributes, IsEnough = TestOfStart(html, url, stop) }.Parse();
             var tree = new PageTree(document, url, stop);
             var (parts, broken) = ReadParts(tree);
             var items = new ItemList();
@@ -83,7 +80,19 @@ internal sealed class Scraper
         name.Length is > 0 and <= ScrapeLimits.NameCharactersMax
         && name.All(static one => char.IsLetterOrDigit(one) || one is '_' or '-' or '.' or ' ');
 
-    private bool HasAllFields(PageTree start) => Array.TrueForAll(_fields, one => one.Selector.HasFirstValue(start));
+    /// <summary>Returns the test whether a start of the page decides its items; null if only the whole page does.</summary>
+    private Func<IDocument, bool>? TestOfStart(ReadOnlyMemory<char> html, CanonicalUrl url, CancellationToken stop)
+    {
+        if (_parts == PageParts.None && _each?.Names.AreAbsentFrom(html, stop) == true)
+        {
+            return static _ => true;
+        }
+
+        var sought = _takesFirstMatches ? Array.FindAll(_fields, one => !one.Selector.Names.AreAbsentFrom(html, stop)) : null;
+        return sought is null
+            ? null
+            : start => new PageTree(start, url, stop) is var tree && Array.TrueForAll(sought, one => one.Selector.HasFirstValue(tree));
+    }
 
     private (List<(string Name, JsonNode Value)> Parts, int Broken) ReadParts(PageTree tree)
     {

@@ -45,10 +45,8 @@ internal static class ScrapeBench
         };
         var pages = new CountOption("--pages", 100_000, "The most pages of the folder to serve.", 1);
         var list = new Option<bool>("--list") { Description = "Fetch a list of all pages, and follow no link." };
-        var whole = new Option<bool>("--whole")
-        {
-            Description = "Add a field that no page has, so that Wetware cannot stop parsing early.",
-        };
+        var whole = new Option<bool>("--whole") { Description = "Add a field for which Wetware must parse all of each page." };
+        var absent = new Option<bool>("--absent") { Description = "Add a field whose class no page has." };
         var ww = new Option<string>("--ww") { Description = "The program.", DefaultValueFactory = _ => WwProgram.Built };
         var command = new Command("scrape", "Pages per second with three selectors, beside the Scrapy on the PATH.")
         {
@@ -56,6 +54,7 @@ internal static class ScrapeBench
             pages,
             list,
             whole,
+            absent,
             ww,
         };
         command.SetAction(
@@ -63,7 +62,9 @@ internal static class ScrapeBench
                 CompareAsync(
                     parsed.GetValue(ww)!,
                     Load(parsed.GetValue(source)!, parsed.GetValue(pages)),
-                    parsed.GetValue(whole) ? [.. s_fields, "price=p.price::text"] : s_fields,
+                    parsed.GetValue(whole) ? [.. s_fields, "price=p > data::text"]
+                        : parsed.GetValue(absent) ? [.. s_fields, "price=p.price::text"]
+                        : s_fields,
                     follows: !parsed.GetValue(list),
                     stop
                 )

@@ -48,6 +48,16 @@ public class ContentTests
         Assert.Equal($"Title\n\n{Read(s_prose, PageParts.Text)}\n\nmake\n\nNote", text);
     }
 
+    [Theory]
+    [InlineData("<h2>NAME</h2><div><p>tea - brew</div>", "NAME\n\ntea - brew\n\n")]
+    [InlineData("<div><h2>Abstract</h2><p>Tea.</div>", "Abstract\n\nTea.\n\n")]
+    [InlineData("<h2>Contents</h2><ul><li><a href=#a>Kettle</a></ul>", "")]
+    public void A_section_between_the_title_and_the_article_stays(string html, string text) =>
+        Assert.Equal(
+            $"Title\n\n{text}{Read(s_prose, PageParts.Text)}",
+            Read($"<div id=header><h1>Title</h1>{html}</div><div id=content>{s_prose}</div>", PageParts.Text)
+        );
+
     [Fact]
     public void A_product_keeps_its_price() =>
         Assert.StartsWith(

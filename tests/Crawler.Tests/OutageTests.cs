@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol;
 using Wetware.Protocol.Crawls;
 
@@ -8,6 +11,18 @@ public class OutageTests
 {
     private const int Pages = 12;
     private static readonly CrawlRequest s_rules = new([]) { Level = ClusterLevel.Fourth, HostWait = TimeSpan.FromDays(1) };
+
+    [Fact]
+    public async Task A_connection_that_closes_during_the_TLS_handshake_may_work_later()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var url = Samples.Url($"https://{listener.LocalEndpoint}/");
+        using var fetcher = LoopbackNetwork.Fetcher(new() { Settings = FetchSettings.Default.AllowingLoopbackOf([url.Text]) });
+        var response = fetcher.FetchAsync(new(url), TestContext.Current.CancellationToken).AsTask();
+        (await listener.AcceptSocketAsync(TestContext.Current.CancellationToken)).Dispose();
+        Assert.Equal(FetchProblem.ProtocolBroken, (await response).Problem);
+    }
 
     [Fact]
     public async Task No_page_is_lost_wherever_an_outage_begins()

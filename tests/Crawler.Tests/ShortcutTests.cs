@@ -6,7 +6,7 @@ using Wetware.Testing;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>Stopping the parser early and leaving out attributes change no value.</summary>
+/// <summary>Stopping the parser early, leaving out attributes and caching references change no value.</summary>
 public class ShortcutTests
 {
     private static readonly string[] s_pieces = (
@@ -37,6 +37,42 @@ public class ShortcutTests
     [Fact]
     public void A_first_match_is_that_of_the_whole_page() =>
         Property.Check(Gen.Choose(0, s_pieces.Length - 1), Compare, cases: 40, steps: 120);
+
+    [Theory]
+    [InlineData("p.price", "class=price", "1")]
+    [InlineData("p.price", "class=cost", null)]
+    [InlineData("p.price, #cost", "id=cost", "1")]
+    [InlineData("p:not(.price)", "", "1")]
+    [InlineData("p.price", "class=&#0112rice", "1")]
+    [InlineData(".a-b", "class=a&#X2d;b", "1")]
+    [InlineData(".a_b", "class=a&lowbar;b", "1")]
+    [InlineData(@".pr\69 ce", "class=price", "1")]
+    public void A_late_match_is_found_however_its_name_is_spelled(string selector, string attribute, string? value)
+    {
+        var html = string.Concat(Enumerable.Repeat("<br>x", 100)) + $"<p {attribute}>1";
+        Assert.Equal(value, (string?)Read(html, [new("first", selector)])[0]);
+        var each = new Scraper(new() { Each = selector, Fields = [new("own", "::text")] });
+        Assert.Equal(
+            value is null ? 0 : 1,
+            each.Read(html.AsMemory(), Samples.Url("http://site.example/"), CancellationToken.None).Items!.Count
+        );
+    }
+
+    [Fact]
+    public void A_cached_reference_is_resolved_again_under_another_base()
+    {
+        var visit = new Visit
+        {
+            FinalUrl = Samples.Url("http://site.example/"),
+            Status = 200,
+            ContentType = "text/html",
+            Body = "<a href=a#1><iframe srcdoc='<base href=/in/><a href=a#2><a href=b#1>'></iframe><a href=b#2><a href=b#3>"u8.ToArray(),
+        };
+        Assert.Equal(
+            ["/a", "/in/a", "/in/b", "/b"],
+            PageReader.Read(visit, FetchSettings.Default).Links.Select(static url => url.Path.ToString())
+        );
+    }
 
     private static void Compare(int[] pieces)
     {

@@ -103,6 +103,12 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// </summary>
     public bool CheckFragments { get; init; }
 
+    /// <summary>
+    /// Whether <see cref="Include"/> and <see cref="DepthMax"/> spare the assets of pages, if the crawl follows
+    /// <see cref="LinkKinds.Assets"/>. Below cluster level 5, they apply to assets too.
+    /// </summary>
+    public bool PageRequisites { get; init; }
+
     /// <summary>Error statuses that are final answers, so that they cause no retry and no wait. Needs cluster level 4.</summary>
     public IReadOnlyList<ushort> AcceptedStatuses { get; init; } = [];
 

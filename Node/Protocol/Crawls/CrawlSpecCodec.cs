@@ -65,6 +65,7 @@ internal static class CrawlSpecCodec
 
         wire.HostWaitMilliseconds = request.HostWait is { } wait ? (long)Math.Max(wait.TotalMilliseconds, 0) : -1;
         wire.CheckFragments = request.CheckFragments;
+        wire.PageRequisites = request.PageRequisites;
         wire.Partitions = request.Partitions;
         wire.Account = request.Account;
         wire.CheckLinks = request.CheckLinks;
@@ -101,6 +102,7 @@ internal static class CrawlSpecCodec
             Account = wire.Account,
             CheckLinks = wire.CheckLinks,
             CheckFragments = wire.CheckFragments,
+            PageRequisites = wire.PageRequisites,
             AcceptedStatuses = [.. wire.AcceptedStatuses],
             HostWait = wire.HostWaitMilliseconds < 0 ? null : TimeSpan.FromMilliseconds(Math.Min(wire.HostWaitMilliseconds, uint.MaxValue)),
             Level = wire.Level,

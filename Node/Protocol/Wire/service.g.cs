@@ -3176,6 +3176,9 @@ public static class CrawlSpec
         /// <summary>These three need cluster level 4.</summary>
         public bool CheckFragments => _raw.GetBool(134);
 
+        /// <summary>Assets need not be included or within the depth. The service clears it below cluster level 5.</summary>
+        public bool PageRequisites => _raw.GetBool(135);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3586,6 +3589,13 @@ public static class CrawlSpec
         {
             get => _raw.GetBool(134);
             set => _raw.SetBool(134, value);
+        }
+
+        /// <summary>Assets need not be included or within the depth. The service clears it below cluster level 5.</summary>
+        public bool PageRequisites
+        {
+            get => _raw.GetBool(135);
+            set => _raw.SetBool(135, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -141,6 +141,9 @@ struct CrawlSpec {
   acceptedStatuses @31 :List(UInt16);
   checkFragments @32 :Bool;
   # These three need cluster level 4.
+
+  pageRequisites @33 :Bool;
+  # Assets need not be included or within the depth. The service clears it below cluster level 5.
 }
 
 struct CrawlStatus {

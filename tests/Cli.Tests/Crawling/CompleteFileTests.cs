@@ -133,6 +133,92 @@ public sealed class CompleteFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_recrawl_without_fields_has_the_URLs_and_titles_of_a_fresh_run(bool hasStart)
+    {
+        var link = "old";
+        await using var site = await StartAsync(
+            (path, _) =>
+                path == "/"
+                    ? Links("same", Volatile.Read(ref link))
+                    : Results.Bytes("<title>t</title>"u8.ToArray(), "text/html", entityTag: new("\"1\""))
+        );
+        string[] command = ["crawl", "--out", Csv, "--data", _folder.File("data"), "--allow-network", "loopback"];
+        (await Ww.RunAsync([.. command, "--", site.Root, .. hasStart ? [site.Root + "/dropped"] : Array.Empty<string>()])).Succeeded();
+        Volatile.Write(ref link, "new");
+
+        (await Ww.RunAsync([.. command, "--recrawl", "1", .. hasStart ? [site.Root] : Array.Empty<string>()])).Succeeded();
+
+        var rows = Rows(Csv, site).Select(static row => string.Join(' ', row.Split(',')[2..7])).Order(StringComparer.Ordinal);
+        Assert.Equal(["/ Page 200 0 ", "/new Page 200 1 t", "/same Unchanged 200 1 t"], rows);
+    }
+
+    [Theory]
+    [InlineData(403, 0, "login")]
+    [InlineData(403, 3, "login")]
+    [InlineData(401, 3, "login")]
+    [InlineData(403, 100, "answered")]
+    public async Task A_lost_login_is_told_from_a_forbidden_page(int status, int lifetime, string kind)
+    {
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/robots.txt" => null,
+                    "/" => Links("p/1", "p/2", "p/3", "p/4"),
+                    _ when context.Request.Cookies["sid"] == "new" => "<h1>x</h1>",
+                    _ => Interlocked.Decrement(ref lifetime) < 0 || path == "/p/4" ? Results.StatusCode(status) : "<h1>x</h1>",
+                }
+        );
+        var command = Scrape(site.Root, "--host-requests", "1");
+
+        var ended = await Ww.RunAsync([.. command, "--cookie", "sid=old"]);
+
+        Assert.True(ended.Code == (kind == "login" ? ExitCode.Incomplete : ExitCode.Success), ended.ToString());
+        Assert.Equal($"/p/4,{status},{kind},status {status},/", Rows(Csv + ".missing", site).Last());
+        (await Ww.RunAsync([.. command, "--cookie", "sid=new", "--retry"])).Succeeded();
+        Assert.Equal(5, Rows(Csv, site).Count());
+    }
+
+    [Theory]
+    [InlineData("--out=-")]
+    [InlineData("--check-links")]
+    public async Task A_retry_without_a_file_to_complete_is_refused(string option) =>
+        (await Ww.RunAsync("crawl", "http://127.0.0.1:1/", option, "--retry")).Refused(2, "repeat the command");
+
+    [Theory]
+    [InlineData("--include=/docs/")]
+    [InlineData("--depth=0")]
+    public async Task A_mirror_has_the_assets_of_its_pages_outside_its_scope(string scope)
+    {
+        await using var site = await StartAsync(
+            (path, _) =>
+                path switch
+                {
+                    "/docs/" => Links("/blog") + "<link rel=stylesheet href=/a.css><img src=/ad.gif><img src=/gone.png>",
+                    "/a.css" => Results.Text("p { background: url(old.png) }", "text/css"),
+                    "/old.png" => Results.Redirect("/new.png"),
+                    "/new.png" => Results.Text("png", "image/png"),
+                    _ => "<img src=deeper/gone.png>",
+                }
+        );
+        var mirror = _folder.File("site");
+
+        (
+            await Ww.RunAsync("crawl", site.Root + "/docs/", scope, "--exclude=*.gif", "--mirror", mirror, "--data", _folder.File("data"))
+        ).Succeeded();
+
+        Assert.Equal(
+            ["/a.css", "/docs/", "/gone.png", "/new.png", "/old.png", "/robots.txt"],
+            site.Requested.Order(StringComparer.Ordinal)
+        );
+        var host = Assert.Single(Directory.GetDirectories(mirror));
+        Assert.Contains("../a.css", await File.ReadAllTextAsync(Path.Join(host, "docs", "index.html")), StringComparison.Ordinal);
+        Assert.Matches(@"url\(.?new.png", await File.ReadAllTextAsync(Path.Join(host, "a.css")));
+    }
+
+    [Theory]
     [InlineData("--out", "site.warc")]
     [InlineData("--mirror", "site")]
     public async Task A_retry_completes_an_archive_or_a_mirror(string option, string name)

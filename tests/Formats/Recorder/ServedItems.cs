@@ -94,6 +94,8 @@ internal static class ServedItems
                 items.Add(Line($"  result {offset} {item.Url} {item.Status} '{item.Title}' {item.FetchedAt} {Show(item.ContentHash)}"));
                 items.AddRange(item.Items.Select(one => Line($"    item {one} filtered {item.Skipped.Filtered}")));
                 items.AddRange(item.Targets.Select(static one => $"    target {one}"));
+                items.AddRange((item.Anchors ?? []).Select(one => Line($"    anchor {one} sign-outs {item.Skipped.SignOut}")));
+                items.AddRange(item.FragmentTargets.Select(static one => $"    fragment {one}"));
             }
 
             await foreach (var (offset, response) in session.Crawls.ArchiveAsync(crawl.Id, cancellationToken: limit))

@@ -31,6 +31,7 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         await WriteGroupsAsync();
         await WriteCrawlsAsync();
         await WriteScrapesAsync();
+        await WriteRetriedCrawlAsync();
         var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
         await session.Blobs.PinAsync(blob, 1, limit);
         await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
@@ -207,6 +208,55 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
                 Seeds = [FixtureSite.Url + "robots.txt"],
                 Delay = TimeSpan.FromHours(1),
             },
+            limit
+        );
+        await UntilAsync(async () => (await session.Crawls.StatusAsync(paused, limit)).Results == 1);
+        await session.Crawls.PauseAsync(paused, limit);
+    }
+
+    /// <summary>Anchors, fragments and a sign-out link, and a paused crawl with the options of levels 4 and 5 and a URL that is done.</summary>
+    private async Task WriteRetriedCrawlAsync()
+    {
+        var request = new CrawlRequest([])
+        {
+            IgnoreRobots = true,
+            AcceptedStatuses = [404],
+            HostWait = TimeSpan.FromMinutes(1),
+            Fetch = new()
+            {
+                AllowedNetworks = ["loopback"],
+                Archive = true,
+                GivenCookies = [new("127.0.0.1", "id", prefix)],
+            },
+        };
+        var done = await session.Crawls.StartAsync(
+            request with
+            {
+                Seeds = [FixtureSite.Url + "parts"],
+                CheckLinks = true,
+                CheckFragments = true,
+            },
+            limit
+        );
+        await UntilAsync(async () => await session.Crawls.StatusAsync(done, limit) is { HasEnded: true });
+        CrawlSeed[] seeds =
+        [
+            new(FixtureSite.Url),
+            new(FixtureSite.Url + "a")
+            {
+                IsDone = true,
+                Depth = 1,
+                Referrer = FixtureSite.Url,
+            },
+        ];
+        var paused = await session.Crawls.StartWithAsync(
+            request with
+            {
+                PageRequisites = true,
+                Delay = TimeSpan.FromHours(1),
+                Extract = new() { Fields = [new("title", "title")], Pages = ["/b"] },
+            },
+            seeds.ToAsyncEnumerable(),
             limit
         );
         await UntilAsync(async () => (await session.Crawls.StatusAsync(paused, limit)).Results == 1);

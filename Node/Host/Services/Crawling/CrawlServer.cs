@@ -177,6 +177,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             : request with
             {
                 Level = level >= Protocol.ClusterLevel.Second ? level : 0,
+                PageRequisites = request.PageRequisites && level >= Protocol.ClusterLevel.Fifth,
             };
     }
 

@@ -84,7 +84,11 @@ internal sealed class CrawlStarter(CrawlBook book)
             .Where(task =>
                 task.Referrer.Length == 0
                 || task.IsSitemap
-                || (plan.Request.CheckLinks ? !plan.Scope.Excludes(task.Url) : plan.Scope.Permits(task.Url, task.Depth))
+                || (
+                    plan.Request.CheckLinks || plan.Request.PageRequisites
+                        ? !plan.Scope.Excludes(task.Url)
+                        : plan.Scope.Permits(task.Url, task.Depth)
+                )
             )
             .ToArray();
         // A sitemap or a checked link on another host does not bring that host into the scope.

@@ -37,6 +37,7 @@ internal sealed class FixtureSite : IDisposable
             {
                 string[] links = path == "/" ? ["a", "b", "c", "missing", "late1", "late2"] : ["", "a", isLate ? "last" : "b"];
                 var body = $"<title>page {path}</title>" + string.Concat(links.Select(static link => $"<a href='/{link}'>x</a>"));
+                body += path == "/parts" ? "<a id=one href='/a#two'>x</a><a href='/logout'>x</a>" : "";
                 context.Response.StatusCode = path is "/missing" or "/robots.txt" ? 404 : 200;
                 context.Response.ContentType = "text/html";
                 context.Response.Close(ItemText.Utf8(body), willBlock: false);

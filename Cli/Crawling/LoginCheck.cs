@@ -1,0 +1,95 @@
+using Wetware.Crawler;
+using Wetware.Crawler.Pages;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>
+/// Tells forbidden pages from a lost login, which many sites answer with the same status. Counting cannot: a session may end before the
+/// last page, and a whole section may be forbidden. So some pages that the crawl has got are requested again.
+/// </summary>
+internal sealed class LoginCheck(CrawlRequest request)
+{
+    /// <summary>Pages among which the probes are chosen. Later ones are only counted.</summary>
+    private const int CandidatesMax = 100_000;
+
+    /// <summary>Probes from the whole crawl, and denied URLs whose two closest pages are probes. One page alone may be public.</summary>
+    private const int SampleMax = 4;
+
+    private readonly bool _hasLogin = Login.IsGiven(request.Fetch);
+    private readonly List<string> _candidates = [];
+    private readonly List<PageItem> _denied = [];
+    private long _pages;
+
+    /// <summary>The results whose meaning depends on the check.</summary>
+    public IReadOnlyList<PageItem> Denied => _denied;
+
+    /// <summary>Whether a result may show a lost login. Laravel answers an expired session with 419, and IIS with 440.</summary>
+    public bool IsDenied(PageItem item) =>
+        _hasLogin
+        && item is { Outcome: PageOutcome.Failed, Status: 403 or 419 or 440 }
+        && PageReport.ProblemOf(item) == FetchProblem.None
+        && !request.AcceptedStatuses.Contains((ushort)item.Status);
+
+    /// <summary>Takes a final result, and returns whether it must wait for the check.</summary>
+    public bool Holds(PageItem item)
+    {
+        if (IsDenied(item))
+        {
+            _denied.Add(item);
+            return true;
+        }
+
+        if (_hasLogin && item.Outcome is PageOutcome.Page or PageOutcome.Unchanged && ++_pages <= CandidatesMax)
+        {
+            _candidates.Add(item.FinalUrl);
+        }
+
+        return false;
+    }
+
+    public async Task<bool> IsLostAsync(CrawlWatch watch, CancellationToken stop)
+    {
+        if (_denied.Count == 0)
+        {
+            return false;
+        }
+
+        // A login that has never worked gets only public pages, which would pass as probes.
+        if (_denied.Count > _pages)
+        {
+            return true;
+        }
+
+        var results = await ProbeAsync(watch, stop).ConfigureAwait(false);
+        return !results.Exists(static one => one.Outcome == PageOutcome.Page)
+            || results.Exists(one => IsDenied(one) || one.Status == 401 || PageReport.ProblemOf(one) == FetchProblem.SignIn);
+    }
+
+    /// <summary>The first item, the last, and some at equal distances between them.</summary>
+    private static IEnumerable<T> Sample<T>(List<T> all) =>
+        Enumerable.Range(0, SampleMax).Select(i => all[(int)(i * (all.Count - 1L) / (SampleMax - 1))]);
+
+    private async Task<List<PageItem>> ProbeAsync(CrawlWatch watch, CancellationToken stop)
+    {
+        var probes = Sample(_denied)
+            .SelectMany(denied => _candidates.OrderBy(url => url.AsSpan().CommonPrefixLength(denied.FinalUrl)).TakeLast(2))
+            .Concat(Sample(_candidates));
+        var plain = request with
+        {
+            Seeds = [.. probes.Distinct(StringComparer.Ordinal)],
+            DepthMax = 0,
+            Extract = new(),
+            Rom = default,
+            ItemFilters = [],
+            ItemSchema = "",
+            Fetch = request.Fetch with { Archive = false, Sitemaps = false, Follow = LinkKinds.Pages },
+        };
+        await Console.Error.WriteLineAsync($"pages to request again, to check the login: {plain.Seeds.Count}").ConfigureAwait(false);
+        var results = new List<PageItem>();
+        var id = await watch.Crawls.StartAsync(plain, stop).ConfigureAwait(false);
+        await watch.FollowAsync(id, results.Add, stop).ConfigureAwait(false);
+        await watch.Crawls.DeleteAsync(id, stop).ConfigureAwait(false);
+        return results;
+    }
+}
