@@ -57,7 +57,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public QueuePhase Phase;
 
-    /// <summary>Whether it was in a transaction with keys of clients. Older snapshots lack this, so the digest does too.</summary>
+    /// <summary>Whether it was in a transaction with keys of clients, or leases of another queue. Not in the digest.</summary>
     public bool IsUsedWithKeys;
 
     public ulong NextOffset;
@@ -80,9 +80,10 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Bytes of the payloads and headers of all messages.</summary>
     public ulong Bytes;
 
-    /// <summary>The transaction that the two counts below belong to. Not replicated.</summary>
+    /// <summary>The transaction that the counts below belong to. Not replicated.</summary>
     public ulong PendingStamp;
     public ulong PendingAdded;
+    public ulong PendingAccepted;
     public ulong PendingRemoved;
     public ulong PendingBytesAdded;
     public ulong PendingBytesRemoved;
@@ -100,6 +101,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     private ulong _hash;
 
     public bool IsServing => Phase == QueuePhase.Serving;
+
+    public bool IsOfClients => Lanes is null && !Name.AsSpan().StartsWith(QueueLimits.ReservedNames);
 
     /// <summary>About how many bytes of memory its lanes and its backlog take.</summary>
     public long PackedBytes => IsRemoved ? 0 : ((long)(Lanes?.All.Count ?? 0) * Limits.LaneBytes) + (Backlog?.BytesHeld ?? 0);

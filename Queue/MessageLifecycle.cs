@@ -233,6 +233,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         _messages.Unseal(slot);
         if (state == MessageState.Delayed)
         {
+            if (_messages.TriesOf(slot) == DeliveryCount.Dated)
+            {
+                _messages.SetTries(slot, default);
+            }
+
             Schedule(queue, slot, delay: 0);
             return;
         }
@@ -259,6 +264,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         {
             _messages.SetExpiry(slot, added.TimeToLive == 0 ? 0 : owner.Clock + added.TimeToLive);
             _messages.SetGroup(slot, added.Group);
+        }
+
+        if (added is { IsDated: true, Delay: > 0 } && owner.Level >= Protocol.ClusterLevel.Fifth)
+        {
+            _messages.SetTries(slot, DeliveryCount.Dated);
         }
 
         Admit(queue, slot, added.Delay);
@@ -362,7 +372,7 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         var offset = _messages.OffsetOf(slot);
         var record = owner.IsBounded
-            ? new DeadLetterRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, DeadLetterRecord.Shorten(error), owner.Clock)
+            ? new DeadLetterRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, DeadLetterRecord.Shorten(error), owner.Date)
             : null;
         if (
             queue.DeadLetters.Length > 0

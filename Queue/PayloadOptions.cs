@@ -35,4 +35,10 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 
     /// <summary>Bytes of payloads up to which a snapshot contains a copy of each. Beyond it, a snapshot refers to their files.</summary>
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
+
+    /// <summary>
+    /// Whether the fields of a snapshot are read although their part of the file fails its checksum. They have one of their own, so the
+    /// damage can be in a neighbouring payload.
+    /// </summary>
+    internal bool IsLastCopy { get; init; }
 }

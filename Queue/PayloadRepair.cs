@@ -1,4 +1,5 @@
 using Wetware.Protocol;
+using Wetware.Protocol.Queues;
 using Wetware.Queue.Repair;
 using Wetware.Queue.Storage;
 
@@ -129,6 +130,26 @@ public sealed class PayloadRepair
 
         owner.Move(remains, isLost: true);
         return true;
+    }
+
+    /// <summary>Marks a message whose bytes come from a damaged entry of the log. Only for the last copy of a state.</summary>
+    /// <returns>False if it is in a block, from which it cannot be told apart.</returns>
+    internal bool TryCondemn(QueueId id, ulong offset)
+    {
+        if (_state.Queues.Find(id) is not { } queue)
+        {
+            return true;
+        }
+
+        if (queue.Backlog is null && PayloadOwner.Find(_state, queue.Number, offset, []) is { } owner)
+        {
+            var slot = queue.Index.Find(offset);
+            var zeros = new byte[owner.Place.Length];
+            owner.Move(zeros, isLost: false);
+            PayloadOwner.InheritDamage(_state, slot, ~(uint)StateHash.Of(zeros));
+        }
+
+        return queue.Backlog is null;
     }
 
     internal DamagedPayload Describe(DamagedRecord record) => PayloadOwner.Of(_state, record).Describe(record.Health);

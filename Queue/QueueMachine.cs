@@ -52,6 +52,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The replicated clock in Unix milliseconds.</summary>
     public ulong Clock => _state.Clock;
 
+    /// <inheritdoc cref="ClockState"/>
+    internal ClockState Dates => _state.Dates;
+
     /// <summary>The <see cref="Protocol.ClusterLevel"/> of the state. An empty machine has level 1.</summary>
     public int Level => _state.Level;
 
@@ -138,6 +141,11 @@ public sealed class QueueMachine : IDisposable
         Applied = index;
         if (TryOpen(command, out var reader) && time <= QueueLimits.TimeMillisecondsMax)
         {
+            if (ClockChanges.IsAllowed(_state, reader))
+            {
+                ClockChanges.SetDate(_state, time, reader);
+            }
+
             var step = TimerProcessor.Advance(_state, time, isTick: reader.Kind == CommandKind.Tick);
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
@@ -270,6 +278,19 @@ public sealed class QueueMachine : IDisposable
         _state.Keys.RestoreRevision(revision);
     }
 
+    /// <summary>Lets later queues have numbers that are so much higher. Only for the first replica of a recovered group.</summary>
+    internal void SkipQueueNumbers(int count) => _state.Queues.RestoreLastNumber(_state.Queues.LastNumber + count);
+
+    /// <summary>Lets later messages of a queue have offsets that are so much higher. Only for the first replica of a recovered group.</summary>
+    internal void SkipOffsets(QueueId id, ulong count)
+    {
+        var queue = _state.Queues.Find(id)!;
+        queue.NextOffset += count;
+        queue.Dropped += count;
+        _state.Dirty.Add(queue);
+        _state.Seal();
+    }
+
     /// <summary>Writes the replicated state as a snapshot.</summary>
     public void Snapshot(IBufferWriter<byte> output)
     {
@@ -296,7 +317,8 @@ public sealed class QueueMachine : IDisposable
         try
         {
             state.Payloads.Attach(snapshot);
-            var (applied, digest) = new SnapshotLoader(snapshot, state, sessions, _payloads.CacheBytes).Load();
+            var fields = _payloads.IsLastCopy ? new UnverifiedBytes(snapshot) : snapshot;
+            var (applied, digest) = new SnapshotLoader(fields, state, sessions, _payloads.CacheBytes).Load();
             if (digest is { } expected && StateHash.Mix(state.Digest, sessions.Digest) != expected)
             {
                 throw new QueueSnapshotException("the snapshot's digest does not match its content");

@@ -71,6 +71,12 @@ internal sealed class QueueState : IDisposable
     /// <summary>The replicated clock in Unix milliseconds: the latest time of any command.</summary>
     public ulong Clock { get; private set; }
 
+    /// <summary>Only <see cref="ClockChanges"/> and a snapshot set it.</summary>
+    public ClockState Dates { get; set; }
+
+    /// <summary>What the members' clocks showed at the last command.</summary>
+    public ulong Date => Clock - Dates.Offset;
+
     /// <summary>The cluster level, which decides what commands do. Invariant: it never falls.</summary>
     public int Level { get; set; } = ClusterLevel.First;
 
@@ -86,7 +92,11 @@ internal sealed class QueueState : IDisposable
             // The numbers of deleted queues are state too: they decide the number of the next queue.
             var queues = Dirty.HashSum + Letters.HashSum + (ulong)(Queues.LastNumber - Queues.All.Count);
             var level = (ulong)(Level - ClusterLevel.First);
-            return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum) + (level << 48);
+            return StateHash.Mix(Clock, Messages.HashSum)
+                + queues
+                + StateHash.Mix(Keys.Revision, Keys.HashSum)
+                + (level << 48)
+                + Dates.Hash;
         }
     }
 

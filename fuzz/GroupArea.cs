@@ -25,6 +25,7 @@ internal static class GroupArea
     {
         Console.WriteLine($"fuzz groups --seed {seed} --runs {runs}");
         var (moves, splits, messages) = (0L, 0L, 0L);
+        var recoveries = 0;
         for (var run = 0UL; run < runs; run++)
         {
             var world = new PlacedWorld(seed + run);
@@ -36,10 +37,13 @@ internal static class GroupArea
                 return 1;
             }
 
+            recoveries += world.Recovered;
             (moves, splits, messages) = (moves + world.Moves, splits + world.Splits.Completed, messages + world.Messages);
         }
 
-        Console.WriteLine($"{moves} moves; {splits} splits; {messages} messages across groups, each once and in order");
+        Console.WriteLine(
+            $"{moves} moves; {splits} splits; {recoveries} recoveries; {messages} messages across groups, each once and in order"
+        );
         return 0;
     }
 }

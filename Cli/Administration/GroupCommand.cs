@@ -16,13 +16,15 @@ internal static class GroupCommand
     public static Command Create() =>
         new(
             "group",
-            "Show, add, split and move placement groups. Each replicates its queues and keys on some nodes, and has its own leader."
+            "Show, add, split, move and recover placement groups. Each replicates its queues and keys on some nodes, and has its own leader."
         )
         {
             List(),
             Grow(),
             Split(),
             Move(),
+            GroupRecoveryCommands.Recover(),
+            GroupRecoveryCommands.Drop(),
         };
 
     /// <summary>A group as an object for JSON.</summary>
@@ -62,7 +64,8 @@ internal static class GroupCommand
             {
                 throw new WetwareException(
                     FailureReason.Unavailable,
-                    $"group {unled.Id} has no leader; it elects one within seconds if a majority of its voters is running"
+                    $"group {unled.Id} has no leader; it elects one within seconds if a majority of its voters is running. "
+                        + "If they are lost, see 'ww group recover --help'"
                 );
             }
         });

@@ -27,6 +27,7 @@ internal static class BackupCommand
             Description = "Writes the rest of an interrupted backup to standard output: its id, and the bytes that have arrived.",
             HelpName = "id:bytes",
         };
+        var partial = new Option<bool>("--partial") { Description = "Leave out the placement groups that do not answer, and name them." };
         resume.Validators.Add(given =>
         {
             if (
@@ -45,6 +46,7 @@ internal static class BackupCommand
         {
             file,
             resume,
+            partial,
         };
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
@@ -60,7 +62,8 @@ internal static class BackupCommand
             {
                 var (name, (id, bytes)) = (parsed.GetValue(file)!, PipeTarget.ParseResume(parsed.GetValue(resume)) ?? default);
                 using IBackupTarget target = name == "-" ? new PipeTarget(id, bytes) : new FileTarget(name);
-                var (index, size) = await RunAsync(target, connect.Read(parsed), cancellationToken).ConfigureAwait(false);
+                var (index, size) = await RunAsync(target, parsed.GetValue(partial), connect.Read(parsed), cancellationToken)
+                    .ConfigureAwait(false);
                 result.Print(
                     parsed,
                     new
@@ -79,6 +82,7 @@ internal static class BackupCommand
 
     private static async Task<(ulong Index, long Bytes)> RunAsync(
         IBackupTarget target,
+        bool isPartial,
         Connector connector,
         CancellationToken cancellationToken
     )
@@ -89,7 +93,7 @@ internal static class BackupCommand
             var (closed, isBegun) = (client.Closed, false);
             try
             {
-                using var backup = await ResumeAsync(client, target, cancellationToken).ConfigureAwait(false);
+                using var backup = await ResumeAsync(client, target, isPartial, cancellationToken).ConfigureAwait(false);
                 isBegun = true;
                 await CopyAsync(backup, target, connector.Timeout, cancellationToken).ConfigureAwait(false);
                 foreach (var warning in backup.Warnings)
@@ -134,11 +138,16 @@ internal static class BackupCommand
         return !client.Closed.IsCompleted;
     }
 
-    private static async Task<RemoteBackup> ResumeAsync(WetwareClient client, IBackupTarget target, CancellationToken cancellationToken)
+    private static async Task<RemoteBackup> ResumeAsync(
+        WetwareClient client,
+        IBackupTarget target,
+        bool isPartial,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return await OpenAsync(client, target.Id, cancellationToken).ConfigureAwait(false);
+            return await OpenAsync(client, target.Id, isPartial, cancellationToken).ConfigureAwait(false);
         }
         catch (WetwareException gone) when (target.Id != 0 && gone.Reason == FailureReason.NotFound)
         {
@@ -148,14 +157,18 @@ internal static class BackupCommand
             }
 
             Console.Error.WriteLine($"starting again: {gone.Message}");
-            return await OpenAsync(client, 0, cancellationToken).ConfigureAwait(false);
+            return await OpenAsync(client, 0, isPartial, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private static Task<RemoteBackup> OpenAsync(WetwareClient client, ulong id, CancellationToken cancellationToken) =>
+    private static Task<RemoteBackup> OpenAsync(WetwareClient client, ulong id, bool isPartial, CancellationToken cancellationToken) =>
         RequestTimeout.WithinAsync(
             s_storing,
-            limit => client.KeepRunningAsync(() => client.Session.OpenBackupAsync(id, limit), limit),
+            limit =>
+                client.KeepRunningAsync(
+                    () => isPartial && id == 0 ? client.Session.OpenPartialBackupAsync(limit) : client.Session.OpenBackupAsync(id, limit),
+                    limit
+                ),
             cancellationToken
         );
 

@@ -124,6 +124,13 @@ internal static class RecoverCommand
             output.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
         }
 
+        foreach (var (group, index) in recovery.DoubtfulEntries)
+        {
+            output.WriteLine(
+                $"Entry {index} of group {group} is damaged. Its messages and values will be lost; the rest is applied as it reads."
+            );
+        }
+
         if (recovery.Damaged > 0)
         {
             output.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");

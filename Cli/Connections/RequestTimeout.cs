@@ -79,7 +79,8 @@ internal static class RequestTimeout
         cancellationToken.ThrowIfCancellationRequested();
         return new WetwareException(
             FailureReason.OutcomeUnknown,
-            $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status')",
+            $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status'), "
+                + "or of the placement group that was asked (see 'ww group ls')",
             failure
         );
     }

@@ -36,23 +36,40 @@ internal static class HealthCommand
                 var retry = new Retry(s_pause) { Timeout = connector.Timeout };
                 while (true)
                 {
+                    List<string> warnings = [];
                     var (code, text) = await (
-                        parsed.GetValue(url) is { } port ? AskAsync(port, connector.Timeout, stop) : AskAsync(connector, stop)
+                        parsed.GetValue(url) is { } port
+                            ? AskAsync(port, connector.Timeout, warnings, stop)
+                            : AskAsync(connector, warnings, stop)
                     );
                     var isReady = code == ExitCode.Success;
                     if (isReady || !parsed.GetValue(wait) || !await retry.TryAgainAsync(stop))
                     {
-                        Console.WriteLine(
-                            parsed.GetValue(json)
-                                ? new JsonObject { ["ready"] = isReady, ["state"] = text }.ToJsonString()
-                                : AnsiColors.Verdict(isReady, Printable.Of(text))
-                        );
+                        Print(isReady, text, warnings, parsed.GetValue(json));
                         return code;
                     }
                 }
             }
         );
         return command;
+    }
+
+    private static void Print(bool isReady, string text, List<string> warnings, bool isJson)
+    {
+        if (!isJson)
+        {
+            Console.WriteLine(AnsiColors.Verdict(isReady, Printable.Of(text)));
+            warnings.ForEach(static warning => Console.Error.WriteLine($"ww: {Printable.Of(warning)}"));
+            return;
+        }
+
+        var result = new JsonObject { ["ready"] = isReady, ["state"] = text };
+        if (warnings.Count > 0)
+        {
+            result["warnings"] = new JsonArray([.. warnings.Select(static warning => JsonValue.Create(warning))]);
+        }
+
+        Console.WriteLine(result.ToJsonString());
     }
 
     private static (int, string) Verdict(HealthState state, string? problem) =>
@@ -63,13 +80,14 @@ internal static class HealthCommand
             _ => (state == HealthState.NoLeader ? ExitCode.NoQuorum : ExitCode.Failure, problem ?? "not ready"),
         };
 
-    private static async Task<(int, string)> AskAsync(Connector connector, CancellationToken stop)
+    private static async Task<(int, string)> AskAsync(Connector connector, List<string> warnings, CancellationToken stop)
     {
         try
         {
             await using var client = await connector.ConnectAsync(stop);
             var groups = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
             var report = RemoteHealth.Of(groups);
+            warnings.AddRange(report.Notices.Select(one => ConditionText.Reason(one, [])));
             return Verdict(report.State, report.Problem);
         }
         catch (ConnectException failure)
@@ -78,7 +96,7 @@ internal static class HealthCommand
         }
     }
 
-    private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, CancellationToken stop)
+    private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, List<string> warnings, CancellationToken stop)
     {
         url =
             AddressText.TrySplit(url, out var host, out var port) && port is not null
@@ -107,6 +125,11 @@ internal static class HealthCommand
                 && Enum.TryParse<HealthState>(values.First(), out var sent)
                     ? sent
                     : RemoteHealth.StateOf(isOk, body);
+            warnings.AddRange(
+                response.Headers.TryGetValues(HealthReport.NoticeHeader, out var kinds)
+                    ? kinds.Select(static kind => $"{kind}; see 'ww status'")
+                    : []
+            );
             return Verdict(state, lines.ElementAtOrDefault(isOk ? 1 : 0));
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })

@@ -52,7 +52,7 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
     {
         try
         {
-            var batch = queues.Transaction();
+            var batch = queues.Transaction().AsPlainPublish();
             Array.ForEach(lines, line => batch.Publish(partition, line.Bytes, OptionsOf(line.Bytes)));
             var results = await batch.CommitAsync(stop).ConfigureAwait(false);
             Interlocked.Add(ref _duplicates, results.Count(static result => result.Outcome == PublishOutcome.Duplicate));

@@ -132,36 +132,45 @@ internal static class QueuesCommand
         var command = new Command("ls", "List the queues with their numbers of messages.") { json };
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
-            var all = await RequestTimeout.WithinAsync(timeout, queues.ListAsync, stop).ConfigureAwait(false);
-            if (parsed.GetValue(json))
+            var listing = await RequestTimeout.WithinAsync(timeout, queues.ListAvailableAsync, stop).ConfigureAwait(false);
+            Print(listing.Queues, parsed.GetValue(json));
+            if (listing.Gap is { } gap)
             {
-                foreach (var queue in all)
-                {
-                    Console.WriteLine(QueueText.Json(queue));
-                }
-
-                return;
+                throw new WetwareException(FailureReason.Unavailable, Printable.Of(gap));
             }
-
-            var hasGroups = all.Any(static queue => queue.Id.Group.Value > 1);
-            var hasWaiting = all.Any(static queue => queue.Stats.Waiting > 0);
-            Console.WriteLine(
-                $"{"READY", 9}{Waiting("WAITING")} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}"
-                    + $"{(hasGroups ? "  GROUP" : "")}  QUEUE"
-            );
-            // The partitions of a queue are listed together, in the order of their numbers.
-            var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
-            foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
-            {
-                var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
-                Console.WriteLine(
-                    $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
-                        + $"{AgeDisplay.Oldest(stats), 9}  {name}"
-                );
-            }
-
-            string Waiting(string text) => hasWaiting ? $" {text, 9}" : "";
         });
+    }
+
+    private static void Print(IReadOnlyList<Protocol.Queues.QueueInfo> all, bool isJson)
+    {
+        if (isJson)
+        {
+            foreach (var queue in all)
+            {
+                Console.WriteLine(QueueText.Json(queue));
+            }
+
+            return;
+        }
+
+        var hasGroups = all.Any(static queue => queue.Id.Group.Value > 1);
+        var hasWaiting = all.Any(static queue => queue.Stats.Waiting > 0);
+        Console.WriteLine(
+            $"{"READY", 9}{Waiting("WAITING")} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}"
+                + $"{(hasGroups ? "  GROUP" : "")}  QUEUE"
+        );
+        // The partitions of a queue are listed together, in the order of their numbers.
+        var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
+        foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
+        {
+            var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
+            Console.WriteLine(
+                $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
+                    + $"{AgeDisplay.Oldest(stats), 9}  {name}"
+            );
+        }
+
+        string Waiting(string text) => hasWaiting ? $" {text, 9}" : "";
     }
 
     private static Command Info()

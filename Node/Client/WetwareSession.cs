@@ -251,6 +251,25 @@ public sealed class WetwareSession
             cancellationToken
         );
 
+    /// <summary>
+    /// Opens a copy without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/> name. They are empty after
+    /// a restore.
+    /// </summary>
+    /// <exception cref="WetwareException">The node refused the call or was lost, or the first group has no quorum.</exception>
+    public Task<RemoteBackup> OpenPartialBackupAsync(CancellationToken cancellationToken = default) =>
+        RpcFailures.TranslateAsync(
+            async () =>
+            {
+                using var answer = _source.Current.Members.PartialBackup(cancellationToken);
+                var results = await answer.ConfigureAwait(false);
+                return new RemoteBackup(results.Backup.AddRef(), results.Id, results.Index, (long)results.Size)
+                {
+                    Warnings = Protocol.TextList.Read(results.Warnings),
+                };
+            },
+            cancellationToken
+        );
+
     /// <summary>Adds some of the capabilities to a message.</summary>
     /// <param name="wire">The session in the message.</param>
     /// <param name="services">Their names.</param>

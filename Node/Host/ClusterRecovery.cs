@@ -68,6 +68,9 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The keys whose values are damaged. The new cluster will not have these keys.</summary>
     public IEnumerable<(GroupId Group, string Key)> LostKeys => _groups.LostKeys;
 
+    /// <summary>The damaged entries that take effect without their messages and values, although the rest may be damaged too.</summary>
+    public IEnumerable<(GroupId Group, LogIndex Index)> DoubtfulEntries => _groups.Unproven;
+
     /// <summary>Reads a data folder completely. Changes nothing.</summary>
     /// <param name="dataFolder">The data folder of a stopped node.</param>
     /// <param name="identityFile">The file of the node's key; null for the one in the data folder.</param>

@@ -222,7 +222,7 @@ internal sealed class ConsensusStack : IDisposable
         var machines = new QueueReplicas(
             payloads,
             config => Tune(options, config),
-            () => NewSettings(options, loop, heap, zoneOf),
+            () => NewSettings(options, loop, level, heap, zoneOf),
             new StateMemory(options.Budget),
             heap
         )
@@ -232,7 +232,16 @@ internal sealed class ConsensusStack : IDisposable
         var machine = machines.First;
         var node = new RawNode(Tune(options, ConsensusStore.Configure(stored, self.Node, seed: 0)) with { WaitsAlone = !isFresh });
         var election = options.RaftTick * options.ElectionTicks;
-        var group = new RaftGroup(QueueGroup, node, machine, directory, queues, writer, NewSettings(options, loop, heap, zoneOf), logger);
+        var group = new RaftGroup(
+            QueueGroup,
+            node,
+            machine,
+            directory,
+            queues,
+            writer,
+            NewSettings(options, loop, level, heap, zoneOf),
+            logger
+        );
         var founding = new GroupFounding(QueueGroup, node, machine, writer, level.Release.LevelMax);
         if (stored.LatestSnapshot is { } snapshot)
         {
@@ -272,7 +281,13 @@ internal sealed class ConsensusStack : IDisposable
             HeartbeatTicks = options.HeartbeatTicks,
         };
 
-    private static GroupSettings NewSettings(WetwareOptions options, RaftLoop loop, Heap heap, Func<PeerId, string> zoneOf) =>
+    private static GroupSettings NewSettings(
+        WetwareOptions options,
+        RaftLoop loop,
+        FolderLevel folder,
+        Heap heap,
+        Func<PeerId, string> zoneOf
+    ) =>
         new(
             options.SnapshotEntries,
             ReadRetryMilliseconds: (long)(options.RaftTick * options.ElectionTicks).TotalMilliseconds,
@@ -281,6 +296,7 @@ internal sealed class ConsensusStack : IDisposable
         {
             Heap = heap,
             TimeAtZero = loop.TimeAtZero,
+            Dates = options.KeepsDates ? new(() => loop.SystemZero, () => folder.Level, options.ClockGrace) : null,
             Members = new MemberPolicy(
                 DeadTicks: (int)Math.Min(int.MaxValue, options.ReplaceDeadAfter / options.RaftTick),
                 GoneTicks: 4 * options.ElectionTicks,

@@ -54,7 +54,6 @@ internal sealed class GroupStack : IAsyncDisposable
         _directory = new GroupDirectory(keys, KeysOf(GroupDirectory.Service, isLinear: false));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
-        Admission = new CommandAdmission(options.Budget, consensus.Queues.Memory, () => first.Alarms);
         Homes = new QueueDirectory(keys, Router, FindLedAsync);
         Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
@@ -66,6 +65,11 @@ internal sealed class GroupStack : IAsyncDisposable
         _machines = new(() => new MachineStack(options, consensus, this, _directory, sites, logger));
         Router.Machines = new(() => Machines.Replicas);
         Surveyor = new GroupSurveyor(first, _directory, peers, sites, () => Machines.FindEligibleAsync());
+        Monitor = new ClusterMonitor(first, Surveyor, loop.Jobs);
+        Admission = new CommandAdmission(options.Budget, consensus.Queues.Memory, Monitor.AlarmsOf);
+        Recovery = new GroupRecovery(_directory, Surveyor, Router, RestartMachineAsync);
+        consensus.Health.Reported = () => Monitor.Conditions;
+        consensus.Health.Add(() => Router.Replicas.SelectMany(static replica => replica.Conditions));
         Handover = new VoteHandover(loop, first, Surveyor, options.LeaveOnStop, logger);
         Readiness = new ReadinessMonitor(options.Machines, consensus, this);
         consensus.Health.Add(Readiness.ReadConditions);
@@ -119,6 +123,10 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public GroupAdmin Admin { get; }
 
+    public GroupRecovery Recovery { get; }
+
+    public ClusterMonitor Monitor { get; }
+
     public ClusterBackups Backups { get; }
 
     public MachineStack Machines => _machines.Value;
@@ -134,6 +142,8 @@ internal sealed class GroupStack : IAsyncDisposable
     public ClusterUpgrade Upgrade { get; }
 
     public DigestExchange Digests { get; }
+
+    private bool IsDiskFull => _consensus.Loop.DiskFault == Consensus.Alarms.DiskFault.Full;
 
     /// <summary>The groups after the first.</summary>
     public async Task<IEnumerable<GroupId>> ListAsync() =>
@@ -151,6 +161,7 @@ internal sealed class GroupStack : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Readiness.DisposeAsync().ConfigureAwait(false);
+        await Monitor.DisposeAsync().ConfigureAwait(false);
         await _following.DisposeAsync().ConfigureAwait(false);
         await Machines.DisposeAsync().ConfigureAwait(false);
         await _levels.DisposeAsync().ConfigureAwait(false);
@@ -216,16 +227,36 @@ internal sealed class GroupStack : IAsyncDisposable
         return [.. from one in all.Skip(1) where one.Leader != NodeId.None && !machines.ContainsKey(one.Id) select one.Id];
     }
 
+    private async Task<QueueOperation[]> RestartMachineAsync(GroupId group)
+    {
+        var machines = new Services.Machines.MachineDirectory(KeysOf(Client.ServiceNames.Machines));
+        return (await machines.ListAsync().ConfigureAwait(false)).Find(one => one.Group == group) is { } record
+            ? machines.Put(record with { Switched = 0 })
+            : [];
+    }
+
     private async Task<bool> FollowAsync(CancellationToken stop)
     {
-        var first = _consensus.Group;
-        var isReady = first.Status.IsReady;
-        var places = await _directory.ReadAsync(isLinear: isReady).WaitAsync(stop).ConfigureAwait(false);
-        if (!isReady)
+        var isReady = _consensus.Group.Status.IsReady;
+
+        // Neither a removed member nor one with a full disk gets the changes of the directory.
+        if ((!isReady || IsDiskFull) && _consensus.Loop.Groups.All.Length > 1)
         {
-            places = _consensus.Loop.Groups.All.Length > 1 ? await _former.Value.FindLeftAsync(stop).ConfigureAwait(false) : [];
+            await FollowAsync(await _former.Value.FindLeftAsync(stop).ConfigureAwait(false)).ConfigureAwait(false);
         }
 
+        var places = await _directory.ReadAsync(isLinear: isReady).WaitAsync(stop).ConfigureAwait(false);
+        if (isReady)
+        {
+            await FollowAsync(places).ConfigureAwait(false);
+        }
+
+        return !isReady;
+    }
+
+    private async Task FollowAsync(List<Placement.GroupPlace> places)
+    {
+        var first = _consensus.Group;
         if (
             await _consensus
                 .Loop.CallAsync(first.Id, () => places.Count(place => !_consensus.Replicas.Follow(place, first.Directory)))
@@ -234,8 +265,6 @@ internal sealed class GroupStack : IAsyncDisposable
         {
             _following.Wake();
         }
-
-        return !isReady;
     }
 
     private async Task<bool> PlaceAsync(CancellationToken stop)
@@ -247,7 +276,7 @@ internal sealed class GroupStack : IAsyncDisposable
         {
             _placing.Wake();
         }
-        else if (!_consensus.Group.Status.IsReady)
+        else if (!_consensus.Group.Status.IsReady || IsDiskFull)
         {
             _following.Wake();
         }

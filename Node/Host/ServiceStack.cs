@@ -158,7 +158,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             _logger
         )
         {
-            Alarms = () => consensus.Group.Alarms,
+            Alarms = groups.Monitor.AlarmsOf,
         };
         Policies = new PolicyBook(queues, groups.ReadAsync);
         Security = new SecurityBook(SecurityRecord.Of(_options), queues, groups.ReadAsync, _logger);
@@ -215,7 +215,17 @@ internal sealed class ServiceStack : IAsyncDisposable
         }
 
         var admin = new Lazy<MemberAdminServer>(() =>
-            new(handler, consensus.Loop, groups.Backups, groups.Admin, groups.Surveyor, groups.Upgrade, Security, Revocations)
+            new(
+                handler,
+                consensus.Loop,
+                groups.Backups,
+                groups.Admin,
+                groups.Recovery,
+                groups.Surveyor,
+                groups.Upgrade,
+                Security,
+                Revocations
+            )
         );
         return
         [

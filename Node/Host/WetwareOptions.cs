@@ -45,6 +45,9 @@ public sealed record WetwareOptions
     /// <summary>The system's clock, from which the time of the cluster starts. Tests play other dates with it.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
+    /// <summary>False where a test moves the replicated clock, which then is the date.</summary>
+    internal bool KeepsDates { get; init; } = true;
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";
@@ -255,6 +258,17 @@ public sealed record WetwareOptions
     /// </summary>
     [Setting("Pause between two passes of the scrubber, which verifies the data folder. 0 turns it off.", Min = "0s", Max = "30d")]
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// After all nodes were stopped for six hours or more, retention and expiry do not count that time for this long. It may come from a wrong
+    /// clock, which can be corrected meanwhile. Zero lets it count at once.
+    /// </summary>
+    [Setting(
+        "For how long a stop of over six hours deletes nothing, in case the clock is wrong. 0 turns that off.",
+        Min = "0s",
+        Max = "7d"
+    )]
+    public TimeSpan ClockGrace { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>The rate at which the scrubber reads, in bytes per second. The default takes a day and a half for a terabyte.</summary>
     [Setting("Rate at which the scrubber reads, in bytes per second.", Min = "64KiB", Max = "1TiB")]

@@ -96,7 +96,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             var (wire, change) = (list[i], found[i]);
             wire.SetKey(log.Read(change.Key));
             wire.SetValue(log.Read(change.Value));
-            (wire.Revision, wire.Expires, wire.IsDeleted) = (change.Revision, change.Expires, change.IsDeleted);
+            (wire.Revision, wire.Expires, wire.IsDeleted) = (change.Revision, state.Dates.DateOf(change.Expires), change.IsDeleted);
         }
     }
 
@@ -150,6 +150,9 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     {
         wire.SetKey(entry.Key);
         wire.SetValue(state.Keys.ValueOf(entry));
-        (wire.Revision, wire.Expires) = (entry.Revision, entry.Record.Expires);
+        wire.Revision = entry.Revision;
+
+        // The cluster compares the times of its own keys with the clock of the answer.
+        wire.Expires = entry.Key.StartsWith(QueueLimits.ReservedNames) ? entry.Record.Expires : state.Dates.DateOf(entry.Record.Expires);
     }
 }

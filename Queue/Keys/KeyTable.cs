@@ -151,6 +151,24 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         }
     }
 
+    /// <summary>Changes the expiry of the keys that have one, up to a revision. They keep their revisions.</summary>
+    public void ShiftExpiries(ulong revision, Func<ulong, ulong> shift)
+    {
+        for (var entry = NextDue == 0 ? default : From([]); entry.Exists; entry = Next())
+        {
+            if (entry.Record is { Expires: > 0 } record && record.Revision <= revision)
+            {
+                var (key, small) = (entry.Key.ToArray(), entry.Small.ToArray());
+                var shifted = record with { Expires = shift(record.Expires) };
+                HashSum += HashOf(key, shifted) - HashOf(key, record);
+
+                // A large value belongs to the key already.
+                _ = _tree.Put(key, shifted, small);
+                _ = From(key);
+            }
+        }
+    }
+
     /// <summary>Must be called at the end of each command.</summary>
     public void EndChange() => _isChanging = false;
 

@@ -94,6 +94,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         switch (command.Kind)
         {
             case CommandKind.Tick:
+            case CommandKind.SetDate when ClockChanges.IsAllowed(state, command):
                 reply.Status(QueueStatus.Ok, 0, state.Clock);
                 break;
             case CommandKind.OpenSession:

@@ -142,7 +142,13 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             }
 
             var priority = state.Messages.Read(slot).Priority;
-            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.DeliveryOf(slot), content, priority, isLarge: !isInline);
+            var delivery = state.Messages.DeliveryOf(slot);
+            if (state.Dates.Offset > 0 && state.Queues.Find(new QueueId((uint)state.Messages.QueueOf(slot)))!.IsOfClients)
+            {
+                delivery = delivery with { At = state.Dates.DateOf(delivery.At) };
+            }
+
+            reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline);
         }
 
         reply.Finish();

@@ -25,8 +25,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     public ulong Milliseconds =>
         raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
 
-    /// <summary>The message of an enqueue at a time of the replicated clock.</summary>
-    public NewMessage MessageAt(ulong clock)
+    /// <summary>The message of an enqueue at a date.</summary>
+    public NewMessage MessageAt(ulong date)
     {
         var wire = raw.Enqueue;
         var delay = wire.Delay | ((ulong)wire.DelayHigh << 32);
@@ -36,13 +36,18 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
             Headers = wire.Headers.Span,
             Priority = wire.Priority,
             Group = wire.Group,
-            Delay = wire.IsScheduled ? delay - Math.Min(delay, clock) : delay,
+            Delay = wire.IsScheduled ? delay - Math.Min(delay, date) : delay,
+            IsDated = wire.IsScheduled,
             TimeToLive = wire.TimeToLive,
             IsHeld = wire.IsHeld,
         };
     }
 
     public Wire.Pace.Reader Pace => raw.Pace;
+
+    public bool IsRequired => raw.IsRequired;
+
+    public bool IsTied => raw.IsTied;
 
     public bool GivesBack => raw.Nack.GivesBack;
 

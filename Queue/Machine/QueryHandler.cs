@@ -74,7 +74,7 @@ internal sealed class QueryHandler : IDisposable
         return _output.Bytes;
     }
 
-    private static void Fill(Wire.Answer.QueueInfo.Builder wire, LiveQueue queue)
+    private static void Fill(Wire.Answer.QueueInfo.Builder wire, QueueState state, LiveQueue queue)
     {
         wire.Id = (uint)queue.Number;
         wire.SetName(queue.Name);
@@ -89,10 +89,10 @@ internal sealed class QueryHandler : IDisposable
             RetentionCodec.Write(wire.InitRetention(), queue.Options);
         }
 
-        Fill(wire.InitStats(), queue.Stats);
+        Fill(wire.InitStats(), state, queue.Stats);
     }
 
-    private static void Fill(Wire.Stats.Builder wire, in QueueStats stats)
+    private static void Fill(Wire.Stats.Builder wire, QueueState state, in QueueStats stats)
     {
         wire.Ready = stats.Ready;
         wire.Delayed = stats.Delayed;
@@ -106,7 +106,7 @@ internal sealed class QueryHandler : IDisposable
         wire.Expired = stats.Expired;
         wire.Nacked = stats.Nacked;
         wire.Bytes = stats.Bytes;
-        wire.Oldest = stats.Oldest;
+        wire.Oldest = state.Dates.DateOf(stats.Oldest);
         wire.Waiting = stats.Waiting;
     }
 
@@ -132,7 +132,7 @@ internal sealed class QueryHandler : IDisposable
             return;
         }
 
-        Fill(Begin(state).InitQueue(), queue);
+        Fill(Begin(state).InitQueue(), state, queue);
         _output.Finish();
     }
 
@@ -144,7 +144,7 @@ internal sealed class QueryHandler : IDisposable
             return;
         }
 
-        Fill(Begin(state).InitStats(), queue.Stats);
+        Fill(Begin(state).InitStats(), state, queue.Stats);
         _output.Finish();
     }
 
@@ -159,7 +159,7 @@ internal sealed class QueryHandler : IDisposable
         var wire = Begin(state).InitLanes();
         wire.Accepted = queue.Counted;
         wire.IsKnown = !query.Key.Span.IsEmpty && queue.Knows(KeySet.Fingerprint(query.Key.Span));
-        Fill(wire.InitStats(), queue.Stats);
+        Fill(wire.InitStats(), state, queue.Stats);
         LaneQueries.Fill(wire, lanes, query.Count);
         _output.Finish();
     }
@@ -175,7 +175,7 @@ internal sealed class QueryHandler : IDisposable
         var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
-            Fill(list[i], state.Queues.All[i]);
+            Fill(list[i], state, state.Queues.All[i]);
         }
 
         _output.Finish();
@@ -263,7 +263,10 @@ internal sealed class QueryHandler : IDisposable
         var (countMax, bytesMax) = LimitsOf(scan);
         var count = 0;
         var bytes = 0;
-        next = scan.Since == 0 ? scan.From : Math.Max(scan.From, queue.Timeline.FindFrom(scan.Since, queue.NextOffset));
+        next =
+            scan.Since == 0
+                ? scan.From
+                : Math.Max(scan.From, queue.Timeline.FindFrom(Math.Max(scan.Since, scan.Since + state.Dates.Offset), queue.NextOffset));
         next = Math.Max(next, Retention.FirstVisible(state, queue));
         for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
         {

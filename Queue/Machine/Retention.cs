@@ -35,8 +35,8 @@ internal static class Retention
             state,
             state.Queues.Retaining,
             step,
-            static (state, queue) => HasOld(queue, state.Clock),
-            static (state, queue, most) => state.Lifecycle.Purge(queue, FirstKept(queue, state.Clock), most)
+            static (state, queue) => HasOld(state, queue),
+            static (state, queue, most) => state.Lifecycle.Purge(queue, FirstKept(state, queue), most)
         );
 
     /// <summary>Whether a queue has messages that it does not keep.</summary>
@@ -53,7 +53,7 @@ internal static class Retention
 
     /// <summary>The offset below which nobody may receive messages, because they are too old and their removal is overdue.</summary>
     public static ulong FirstVisible(QueueState state, LiveQueue queue) =>
-        state.IsBounded && HasOld(queue, state.Clock) ? FirstKept(queue, state.Clock) : 0;
+        state.IsBounded && HasOld(state, queue) ? FirstKept(state, queue) : 0;
 
     /// <summary>Forgets the keys of queues that remember them for a time only. Before a command, so that it finds no older ones.</summary>
     public static void ForgetKeys(QueueState state)
@@ -70,13 +70,13 @@ internal static class Retention
     /// <summary>When the next message or dedupe key expires or changes its state, in Unix milliseconds; 0 if there is none.</summary>
     public static ulong NextDue(QueueState state)
     {
-        var due = state.NextDue;
+        var due = Times.Earliest(state.NextDue, state.Dates.GraceEnd);
         foreach (var queue in state.Queues.Retaining)
         {
             if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })
             {
                 // What the last command had no room for is due at once.
-                due = Times.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
+                due = Times.Earliest(due, Math.Max(FirstDue(state, queue), state.Clock));
             }
 
             if (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue))
@@ -96,7 +96,7 @@ internal static class Retention
 
     private static int Remove(QueueState state, LiveQueue queue, int most)
     {
-        var count = state.Lifecycle.Purge(queue, FirstKept(queue, state.Clock), most);
+        var count = state.Lifecycle.Purge(queue, FirstKept(state, queue), most);
         while (count < most && queue.Options.DropsOldest && IsOver(queue))
         {
             count += state.Lifecycle.Purge(queue, queue.NextOffset, 1);
@@ -106,16 +106,27 @@ internal static class Retention
     }
 
     private static bool HasExcess(QueueState state, LiveQueue queue) =>
-        HasOld(queue, state.Clock) || (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue));
+        HasOld(state, queue) || (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue));
 
-    private static bool HasOld(LiveQueue queue, ulong clock) =>
-        queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 }
-        && queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds <= clock;
+    private static bool HasOld(QueueState state, LiveQueue queue) =>
+        queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 } && FirstDue(state, queue) <= state.Clock;
+
+    /// <summary>During its grace period, a gap does not count towards the age of the messages from before it.</summary>
+    private static ulong FirstDue(QueueState state, LiveQueue queue) =>
+        queue.Timeline.FirstEnd
+        + queue.Options.RetentionMilliseconds
+        + (queue.Timeline.FirstEnd < state.Dates.GapEnd ? state.Dates.Gap : 0);
 
     private static bool IsOver(LiveQueue queue) => queue.Live > queue.MessagesMax || queue.Bytes > queue.BytesMax;
 
-    private static ulong FirstKept(LiveQueue queue, ulong clock) =>
-        queue.Options.RetentionMilliseconds == 0 || clock < queue.Options.RetentionMilliseconds
-            ? 0
-            : queue.Timeline.FindFrom(clock - queue.Options.RetentionMilliseconds + 1, queue.NextOffset);
+    private static ulong FirstKept(QueueState state, LiveQueue queue)
+    {
+        if (queue.Options.RetentionMilliseconds == 0 || state.Clock < queue.Options.RetentionMilliseconds)
+        {
+            return 0;
+        }
+
+        var kept = state.Clock - queue.Options.RetentionMilliseconds + 1;
+        return queue.Timeline.FindFrom(kept < state.Dates.GapEnd ? kept - Math.Min(kept, state.Dates.Gap) : kept, queue.NextOffset);
+    }
 }

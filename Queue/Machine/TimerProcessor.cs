@@ -25,6 +25,11 @@ internal static class TimerProcessor
         // Clients do not wait for a backlog that an earlier command has left.
         var step = !isTick && HasBacklog(state) ? Limits.BacklogStepItemsMax : Limits.StepItemsMax;
         state.SetClock(Math.Max(state.Clock, time));
+        if (Times.HasPassed(state.Dates.GraceEnd, state.Clock))
+        {
+            ClockChanges.EndGrace(state);
+        }
+
         state.AdvanceLanes(step / Limits.TreeItemCost);
         RunTimers(state, step);
         state.Keys.Expire(state.Clock, step / Limits.TreeItemCost);

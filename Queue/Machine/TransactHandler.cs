@@ -42,7 +42,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             var operation = new OperationReader(operations[i]);
             var outcome = Perform(operation, out var offset);
             reply.Outcome(i, outcome, offset);
-            if (_hasKeys)
+            if (_hasKeys || (operation.IsTied && state.Level >= ClusterLevel.Fifth))
             {
                 state.Queues.Find(operation.Queue)?.IsUsedWithKeys = true;
             }
@@ -61,14 +61,24 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
 
         incoming.ResetBudget();
         _transaction.Begin();
+        int? refused = null;
+        var isWhole = false;
         try
         {
             for (; failed < operations.Count; failed++)
             {
-                var status = Check(new(operations[failed]));
+                var operation = new OperationReader(operations[failed]);
+                var status = Check(operation);
                 if (status != QueueStatus.Ok)
                 {
                     return status;
+                }
+
+                isWhole |= operation.Kind == OperationKind.Ack;
+                if (operation.Kind == OperationKind.Enqueue && _transaction.IsBeyondAccepted)
+                {
+                    refused ??= failed;
+                    isWhole |= operation.IsRequired;
                 }
             }
         }
@@ -79,6 +89,12 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         finally
         {
             _transaction.EndChecks();
+        }
+
+        if (refused is { } first && (isWhole || _hasKeys))
+        {
+            failed = first;
+            return QueueStatus.QueueAcceptedFull;
         }
 
         failed = 0;
@@ -92,7 +108,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 operation.Queue,
                 operation.HasKey,
                 operation.Key,
-                operation.MessageAt(state.Clock)
+                operation.MessageAt(state.Date)
             ),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
             OperationKind.Nack => CheckNack(operation),
@@ -151,7 +167,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         switch (operation.Kind)
         {
             case OperationKind.Enqueue:
-                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Clock), out offset);
+                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Date), out offset);
             case OperationKind.Put:
                 return _keys.Put(operation.Key, operation.Value, operation.TimeToLive, out offset);
             case OperationKind.Delete:

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
 using Wetware.Queue.Messages;
@@ -15,6 +16,7 @@ internal sealed class Transaction(QueueState state)
 {
     private readonly List<LiveQueue> _touched = [];
     private readonly List<int> _claimed = [];
+    private readonly HashSet<(int Queue, UInt128 Key)> _counted = [];
     private UInt128[] _keys = new UInt128[64];
     private int _keyCount;
     private int _keyNext;
@@ -24,8 +26,12 @@ internal sealed class Transaction(QueueState state)
     private long _bytesAdded;
     private long _bytesRemoved;
 
+    /// <summary>Whether the last checked message exceeds what a queue of clients accepts in its life. False below level 5.</summary>
+    public bool IsBeyondAccepted { get; private set; }
+
     public void Begin()
     {
+        _counted.Clear();
         _stamp++;
         _touched.Clear();
         _keyCount = 0;
@@ -84,6 +90,7 @@ internal sealed class Transaction(QueueState state)
         TimerProcessor.CatchUp(state, queue, 1);
         var known = hasKey && queue.Knows(Remember(KeySet.Fingerprint(key)));
         Touch(queue);
+        IsBeyondAccepted = !known && !TryCount(queue, hasKey);
         if (!known && !LimitReached(queue, hasKey, message.Group))
         {
             queue.PendingAdded++;
@@ -191,6 +198,22 @@ internal sealed class Transaction(QueueState state)
             : QueueStatus.Ok;
     }
 
+    /// <summary>Counts a new message towards the limit of its queue. A key counts once in a transaction.</summary>
+    private bool TryCount(LiveQueue queue, bool hasKey)
+    {
+        if (queue.Options.AcceptedMax == 0 || state.Level < ClusterLevel.Fifth || !queue.IsOfClients)
+        {
+            return true;
+        }
+
+        if (!hasKey || _counted.Add((queue.Number, _keys[_keyCount - 1])))
+        {
+            queue.PendingAccepted++;
+        }
+
+        return queue.Counted + queue.PendingAccepted <= queue.Options.AcceptedMax;
+    }
+
     private bool IsReserved(QueueId id) => state.Queues.Find(id)?.Name.AsSpan().StartsWith(QueueLimits.ReservedNames) == true;
 
     private QueueStatus CheckLease(QueueId id, LeaseToken token, bool leaves)
@@ -240,6 +263,7 @@ internal sealed class Transaction(QueueState state)
         if (queue.PendingStamp != _stamp)
         {
             queue.PendingStamp = _stamp;
+            queue.PendingAccepted = 0;
             (queue.PendingAdded, queue.PendingRemoved) = (0, 0);
             (queue.PendingBytesAdded, queue.PendingBytesRemoved) = (0, 0);
             _touched.Add(queue);

@@ -16,6 +16,9 @@ internal readonly ref struct NewMessage
     /// <summary>Milliseconds until it is ready; 0 if it has a group.</summary>
     public ulong Delay { get; init; }
 
+    /// <summary>Whether the delay stands for a date.</summary>
+    public bool IsDated { get; init; }
+
     /// <summary>Milliseconds until it is removed, unless it is leased or dead then; 0 for never.</summary>
     public ulong TimeToLive { get; init; }
 

@@ -84,6 +84,24 @@ internal sealed class Timeline
         }
     }
 
+    /// <summary>Returns a copy in which the spans before a time are later. They must stay before it.</summary>
+    public Timeline Postpone(ulong before, ulong milliseconds)
+    {
+        var copy = new Timeline();
+        foreach (var span in _spans)
+        {
+            // A queue that a split has brought can have messages from within the gap.
+            if (span.First < before && span.Last + milliseconds >= before)
+            {
+                return this;
+            }
+
+            copy.Append(span.Last < before ? new(span.First + milliseconds, span.Last + milliseconds, span.Offset) : span);
+        }
+
+        return copy;
+    }
+
     /// <summary>Whether the time of a message is known.</summary>
     public bool Covers(ulong offset) => _spans.Count > 0 && _spans[0].Offset <= offset;
 

@@ -19,6 +19,9 @@ internal sealed class TimerHeap(MessageStore messages)
     /// <summary>The time of that message; 0 if there is none.</summary>
     public ulong NextDue { get; private set; }
 
+    /// <summary>The slots, in an order that differs between replicas.</summary>
+    public int[] ToArray() => [.. Enumerable.Range(0, Count).Select(place => _slots[place])];
+
     public void Clear() => (_slots, NextDue) = (new(), 0);
 
     /// <summary>Adds a message, whose time is set.</summary>

@@ -7,6 +7,7 @@ namespace Wetware.Queue.Snapshots;
 /// <summary>A copy of the queues, messages and keys that any thread can read until it is released.</summary>
 /// <param name="Level">The cluster level.</param>
 /// <param name="Clock">The replicated clock.</param>
+/// <param name="Dates">How it relates to the calendar.</param>
 /// <param name="LastNumber">The last number that a queue got.</param>
 /// <param name="Queues">The queues in the order of their numbers.</param>
 /// <param name="Messages">The pages of messages in memory, by their numbers.</param>
@@ -19,6 +20,7 @@ namespace Wetware.Queue.Snapshots;
 internal sealed record FrozenState(
     int Level,
     ulong Clock,
+    ClockState Dates,
     int LastNumber,
     FrozenQueue[] Queues,
     PagedArray<MessagePage?> Messages,
@@ -47,6 +49,7 @@ internal sealed record FrozenState(
         return new(
             state.Level,
             state.Clock,
+            state.Dates,
             state.Queues.LastNumber,
             [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],
             pages,

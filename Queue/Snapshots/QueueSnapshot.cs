@@ -59,6 +59,15 @@ internal static class QueueSnapshot
         }
 
         writer.UInt64(state.Clock);
+        if (state.Level >= ClusterLevel.Fifth)
+        {
+            writer.UInt64(state.Dates.Offset);
+            writer.UInt64(state.Dates.Gap);
+            writer.UInt64(state.Dates.GapEnd);
+            writer.UInt64(state.Dates.GapRevision);
+            writer.UInt64(state.Dates.GraceEnd);
+        }
+
         writer.UInt32((uint)state.LastNumber);
         writer.UInt32((uint)state.Queues.Length);
         foreach (var queue in state.Queues)

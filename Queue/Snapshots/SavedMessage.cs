@@ -56,7 +56,7 @@ internal readonly record struct SavedMessage(
 
     /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
     public bool IsConsistent(LiveQueue queue, ulong clock, bool canBeOverdue) =>
-        (Lease > 0 || Attempts == 0)
+        (Lease > 0 || Attempts == 0 || (State == MessageState.Delayed && Tries == DeliveryCount.Dated))
         && Expires <= clock + QueueLimits.TimeToLiveMillisecondsMax
         && State switch
         {

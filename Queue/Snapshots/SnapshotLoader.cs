@@ -61,6 +61,15 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var clock = _reader.UInt64();
         SnapshotReader.Require(clock <= QueueLimits.TimeMillisecondsMax, "the snapshot's clock is out of range");
         state.SetClock(clock);
+        if (state.Level >= ClusterLevel.Fifth)
+        {
+            var dates = state.Dates = new(_reader.UInt64(), _reader.UInt64(), _reader.UInt64(), _reader.UInt64(), _reader.UInt64());
+            SnapshotReader.Require(
+                dates.Offset <= clock && dates.Gap <= dates.GapEnd && dates.GapEnd <= clock,
+                "the snapshot's clock is out of range"
+            );
+        }
+
         var isFirst = _format == 1;
         var lastNumber = isFirst ? QueueLimits.QueuesMax : _reader.UInt32();
         SnapshotReader.Require(lastNumber <= int.MaxValue, "the snapshot's queue numbers are out of range");

@@ -229,6 +229,12 @@ public sealed class GroupLog : IRaftStorage
             ? entry
             : null;
 
+    /// <summary>Reads what is left of a damaged entry; null if it is not damaged, or its record cannot be recognized.</summary>
+    public DamagedEntry? ReadDamaged(LogIndex index) =>
+        index > _entries.Offset && index <= StoredLast && _entries[index] is { State: EntryState.Damaged, Offset: not 0 } position
+            ? SegmentRecords.ReadDamaged(_log.SegmentOf(position), Id, index, position)
+            : null;
+
     /// <summary>
     /// Repairs a damaged entry with a copy of its payload, if that matches the checksum of its record. It can be read after the log is
     /// opened again.

@@ -45,6 +45,29 @@ public sealed class LogRoom
     /// <summary>The room on the disk at the last <see cref="Look"/>. Any thread can read it.</summary>
     public long FreeBytes => _tail.FreeBytes;
 
+    /// <summary>
+    /// Whether the log can go on in its next segment without more room: what is needed of the others fits in there, and then they are freed.
+    /// </summary>
+    public bool CanRecycle =>
+        _tail.HasNext && _tail.Active.Bytes == _segmentBytes && _segments.All.Sum(static segment => segment.LiveBytes) < _segmentBytes / 4;
+
+    /// <summary>The room that a snapshot of a group frees in the log, if the entries of the other groups are few enough to move.</summary>
+    public long FreedBy(GroupLog group) =>
+        _groups.Where(other => other != group).Sum(static other => other.Bytes) < ReserveBytes / 4
+            ? _segments.All.Sum(static segment => (long)segment.Bytes) - _tail.Active.Bytes
+            : 0;
+
+    /// <summary>
+    /// Gives the room of the next segment to another file, until <see cref="EndLoan"/>. That file must free as much, because a start needs
+    /// this room.
+    /// </summary>
+    /// <returns>False if there is no such segment.</returns>
+    /// <exception cref="LogFailedException">The disk failed.</exception>
+    public bool TryLend() => _tail.TryLend();
+
+    /// <summary>Lets the next <see cref="Look"/> make the segment again.</summary>
+    public void EndLoan() => _tail.EndLoan();
+
     /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public void Look() => _tail.LookForRoom();

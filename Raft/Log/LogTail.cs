@@ -23,6 +23,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     private ulong _nextSegment;
     private ulong _flushingThrough;
 
+    // Whether the active segment follows one that was a reserve.
+    private bool _beganShort;
+    private bool _isLending;
+
     private (ulong Segment, long Position) _lookedAt;
 
     /// <summary>The segment that receives the batches.</summary>
@@ -47,7 +51,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// Whether there is room for the next segment, and for one after it: a log that is opened again on a full disk needs the next one.
     /// </summary>
     public LogSpace Space =>
-        !IsPastBeginning || (!maker.IsShort && FreeBytes >= options.SegmentBytes) ? LogSpace.Enough
+        (!IsPastBeginning && !_beganShort) || (!maker.IsShort && FreeBytes >= options.SegmentBytes) ? LogSpace.Enough
         : _position < Active.Bytes / 2 ? LogSpace.Short
         : LogSpace.Full;
 
@@ -63,6 +67,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     /// <summary>As of the last look.</summary>
     public long FreeBytes { get; private set; } = long.MaxValue;
+
+    public bool HasNext => maker.IsReady;
 
     private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
@@ -176,6 +182,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         if (isFresh)
         {
             var bytes = sizes.After(Active.Bytes, FreeBytes);
+            _beganShort = FreeBytes < options.SegmentBytes;
             Roll(payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full);
         }
 
@@ -207,6 +214,28 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         _lookedAt = (_nextSegment, _position);
         PrepareNext();
     }
+
+    /// <inheritdoc cref="LogRoom.TryLend"/>
+    public bool TryLend()
+    {
+        if (!HasNext)
+        {
+            return false;
+        }
+
+        try
+        {
+            maker.Discard();
+        }
+        catch (IOException failure)
+        {
+            throw health.Fail(failure);
+        }
+
+        return _isLending = true;
+    }
+
+    public void EndLoan() => _isLending = false;
 
     private void Seal(Segment segment)
     {
@@ -241,7 +270,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
 
         var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
-        if ((IsPastBeginning || isScarce) && !maker.IsBusy)
+        if ((IsPastBeginning || isScarce) && !maker.IsBusy && !_isLending)
         {
             maker.Start(
                 _nextSegment,

@@ -30,6 +30,18 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>Whether there was no room for the last requested segment.</summary>
     public bool IsShort { get; private set; }
 
+    /// <summary>Whether a segment is ready.</summary>
+    public bool IsReady => _work is { IsDone: true } && _made is not null;
+
+    /// <summary>Deletes the segment that is ready.</summary>
+    public void Discard()
+    {
+        Invariant.Check(IsReady);
+        Stop();
+        IsShort = true;
+        files.Delete(FileNames.Segment(_number));
+    }
+
     /// <summary>Checks whether the preparation failed because there was no room. If so, it can be requested again.</summary>
     public void Look()
     {

@@ -27,6 +27,31 @@ internal static class SegmentRecords
         }
     }
 
+    /// <summary>Reads a record that fails its checksum; null if its header is not that of the entry, or cannot be read.</summary>
+    public static DamagedEntry? ReadDamaged(Segment segment, GroupId group, LogIndex index, in EntryPosition position)
+    {
+        var bytes = new byte[RecordHeader.Bytes + position.Length];
+        try
+        {
+            if (segment.File.ReadAt(bytes, position.Offset) < bytes.Length)
+            {
+                return null;
+            }
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+
+        var header = RecordHeader.Read(bytes);
+        return header.Group == group && header.Index == index && header.Term == position.Term && header.Length == position.Length
+            ? new(
+                new(header.Term, index, position.Type, bytes.AsMemory(RecordHeader.Bytes)),
+                header.Checksum ^ Crc32C.Append(segment.Salt, bytes.AsSpan(sizeof(uint)))
+            )
+            : null;
+    }
+
     /// <summary>Overwrites the payload of a record in the file, if the record is intact with it. Returns whether it has.</summary>
     public static bool TryRestore(Segment segment, in EntryPosition position, ReadOnlySpan<byte> payload)
     {

@@ -234,7 +234,12 @@ public sealed class TestCluster : IAsyncDisposable
     private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)
     {
         // Ports are reused, so only a name of its own keeps the clusters of parallel tests apart.
-        var common = WetwareOptions.Default with { Namespace = $"test-{Guid.NewGuid():N}", FoundAfter = TimeSpan.Zero };
+        var common = WetwareOptions.Default with
+        {
+            Namespace = $"test-{Guid.NewGuid():N}",
+            FoundAfter = TimeSpan.Zero,
+            KeepsDates = false,
+        };
         for (var i = 0; i < count; i++)
         {
             // Others dial the node before its start returns.

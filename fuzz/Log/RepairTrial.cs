@@ -39,6 +39,16 @@ internal sealed class RepairTrial(ulong seed)
                 TrialFailure.Unless(log.Recovery.DamagedRecords == victims.Length && group.StoredLast.Value == Last);
                 TrialFailure.Unless(group.LastIndex.Value == victims[0] - 1 && group.Term(new(victims[0]), out _) == LogRead.Unavailable);
                 TrialFailure.Unless(log.Recovery.LostBatches == 0);
+                for (var index = 0UL; index <= Last + 1; index++)
+                {
+                    var damaged = group.ReadDamaged(new(index));
+                    TrialFailure.Unless(damaged.HasValue == victims.Contains(index));
+                    TrialFailure.Unless(
+                        damaged is not { } found
+                            || found.Syndrome == (Crc32C.Of(found.Remains.Data.Span) ^ Crc32C.Of(Logs.Payload(1, index, Bytes)))
+                    );
+                }
+
                 Repair(log, group, victims);
                 first = group.FirstIndex;
                 log.Commit();

@@ -22,6 +22,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
     private Prng _prng = new(seed);
     private ulong _now = 1;
     private ulong _index;
+    private ulong _offset;
 
     /// <summary>A third of the runs start at a lower level, which some raise later.</summary>
     private int FirstLevel => seed % 3 == 0 ? 1 + (int)(seed / 3 % (ulong)(Protocol.ClusterLevel.Max - 1)) : Protocol.ClusterLevel.Max;
@@ -58,6 +59,11 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
             : step <= Queues ? CreateQueue(step - 1)
             : Next();
         var bytes = Encode(command, out var isDamaged);
+        if (step > Queues && _prng.Chance(0.01))
+        {
+            (bytes, isDamaged) = (SetClocks(), true);
+        }
+
         var index = new LogIndex(++_index);
         for (var i = 0; i < _replicas.Length; i++)
         {
@@ -164,6 +170,18 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
             _ => QueueCommand.Transact([.. Enumerable.Range(0, _prng.Between(0, 6)).Select(_ => Operation())]),
         };
 
+    /// <summary>The cluster restarts after a gap, or its members' clocks are set.</summary>
+    private byte[] SetClocks()
+    {
+        const ulong Day = 24 * 60 * 60 * 1000;
+        _now += _prng.Chance(0.3) ? Day : 0;
+        _offset = Math.Min(_now - 1, _prng.Chance(0.5) ? _offset + (_prng.Below(2) * Day) : _prng.Below(2) * _prng.Below(2 * Day));
+        using var builder = new Wetware.Capnp.MessageBuilder();
+        var wire = builder.InitRoot<Protocol.Queues.Generated.Command.Builder>().InitSetDate();
+        (wire.Date, wire.Started, wire.Grace) = (_now - _offset, _now, _prng.Below(60_000));
+        return builder.ToArray();
+    }
+
     private QueueId AnyQueue() => _prng.Chance(0.02) ? new((uint)_prng.Below(100)) : _queues[(int)_prng.Below(Queues)];
 
     private QueueOperation Operation()
@@ -177,12 +195,15 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
         {
             var queue = AnyQueue();
             var payload = new byte[_prng.Chance(0.01) ? _prng.Between(0, QueueLimits.InlineBytesMax * 5 / 4) : _prng.Between(0, 300)];
+            var isDated = _prng.Chance(0.1);
+            var delay = isDated ? _now - _offset + _prng.Below(20_000) : _prng.Below(3) * 100;
             var operation =
                 queue == _queues[1] || queue == _queues[2]
-                    ? QueueOperation.Enqueue(queue, BitConverter.GetBytes(_prng.Below(400)), payload, (uint)_prng.Below(3) * 100)
-                    : QueueOperation.Enqueue(queue, payload, (uint)_prng.Below(3) * 100);
+                    ? QueueOperation.Enqueue(queue, BitConverter.GetBytes(_prng.Below(400)), payload, delay)
+                    : QueueOperation.Enqueue(queue, payload, delay);
             return operation with
             {
+                IsScheduled = isDated,
                 Priority = (byte)(_prng.Chance(0.2) ? _prng.Below(9) : 0),
                 TimeToLiveMilliseconds = _prng.Chance(0.2) ? _prng.Below(1000) : 0,
                 Headers = new byte[_prng.Chance(0.2) ? _prng.Between(0, 50) : 0],

@@ -315,6 +315,17 @@ internal class Model
         var before = _queues.ConvertAll(t => t.Copy());
         var keysBefore = Keys;
         var results = operations.Select(operation => Perform(operation, keysBefore.Revision + 1)).ToList();
+        var refused = results.FindIndex(result => result.Outcome == OperationOutcome.LimitReached);
+        if (
+            _level >= 5
+            && refused >= 0
+            && operations.Any(one => one.Kind is OperationKind.Ack or OperationKind.Expect or OperationKind.Put or OperationKind.Delete)
+        )
+        {
+            (_queues, Keys) = (before, keysBefore);
+            return Status(QueueStatus.QueueAcceptedFull, refused);
+        }
+
         var touched = operations.Select(operation => _queues.Find(t => t.Number == (int)operation.Queue.Value)).OfType<ModelQueue>();
         var full = touched.Select(queue => queue.Room).FirstOrDefault(room => room != QueueStatus.Ok);
         if (full != QueueStatus.Ok)

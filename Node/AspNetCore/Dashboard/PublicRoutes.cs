@@ -42,6 +42,10 @@ internal static class PublicRoutes
     {
         var report = served?.Node.CheckHealth() ?? new([new(ConditionKind.NotRunning, default, "the node starts or stops")]);
         request.HttpContext.Response.Headers[HealthReport.Header] = report.State.ToString();
+        request.HttpContext.Response.Headers[HealthReport.NoticeHeader] = report
+            .Notices.Select(static one => $"{one.Kind}")
+            .Distinct()
+            .ToArray();
         if (findFaults(report).FirstOrDefault(static fault => !HealthReport.RefusesWrites(fault)) is { } cause)
         {
             return Results.Text(ConditionText.PublicReason(cause) + "\n", statusCode: StatusCodes.Status503ServiceUnavailable);

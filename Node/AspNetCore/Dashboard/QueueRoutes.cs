@@ -17,8 +17,15 @@ internal static class QueueRoutes
         api.View("/api/queues", async (call, stop) =>
         {
             var prefix = call.Text("prefix", "");
-            var all = (await call.Session.Queues.ListAsync(stop)).Where(queue => queue.Name.StartsWith(prefix, StringComparison.Ordinal));
-            return Rows.Of(all.OrderBy(static queue => queue.Name, StringComparer.Ordinal).Select(queue => Describe(call, queue)));
+            var listing = await call.Session.Queues.ListAvailableAsync(stop);
+            var all = listing.Queues.Where(queue => queue.Name.StartsWith(prefix, StringComparison.Ordinal));
+            var rows = Rows.Of(all.OrderBy(static queue => queue.Name, StringComparer.Ordinal).Select(queue => Describe(call, queue)));
+            return new
+            {
+                rows.Items,
+                rows.More,
+                missing = listing.Gap,
+            };
         });
         api.View("/api/queue", async (call, stop) =>
         {

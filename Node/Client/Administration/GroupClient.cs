@@ -159,6 +159,40 @@ public sealed class GroupClient
             .ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Continues a group that has lost its majority for good, from its best remaining replica, while the other groups serve. Writes that this
+    /// replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs cluster level 5.
+    /// </summary>
+    /// <param name="group">Any group except the first one.</param>
+    /// <param name="timeout">The longest time to wait.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The member that has continued it.</returns>
+    public Task<NodeId> RecoverAsync(GroupId group, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        ContinueAsync(group, drops: false, isDry: false, timeout, cancellationToken);
+
+    /// <summary>Gives up all queues, keys and machine state of a group that has lost its majority. It continues empty.</summary>
+    /// <inheritdoc cref="RecoverAsync" path="/param|/returns"/>
+    public Task<NodeId> DropAsync(GroupId group, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        ContinueAsync(group, drops: true, isDry: false, timeout, cancellationToken);
+
+    internal async Task<NodeId> ContinueAsync(GroupId group, bool drops, bool isDry, TimeSpan timeout, CancellationToken stop)
+    {
+        var founder = await AskAsync(
+                async admin =>
+                {
+                    using var answer = admin.Recover(group.Value, drops, isDry, stop);
+                    return new NodeId((await answer.ConfigureAwait(false)).Founder);
+                },
+                stop
+            )
+            .ConfigureAwait(false);
+
+        // It gets further members only once it serves.
+        await WaitAsync(one => !isDry && one.Id == group && one is { IsMoving: true, Wanted.Length: 1 } ? 1 : 0, timeout, stop)
+            .ConfigureAwait(false);
+        return founder;
+    }
+
     private static GroupInfo Read(Group.Reader wire) =>
         new()
         {

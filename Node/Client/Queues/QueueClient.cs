@@ -193,24 +193,13 @@ public sealed class QueueClient
     public Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
         Commands.RetryAsync(commands => ListInAsync(commands, cancellationToken));
 
-    private static async Task<IReadOnlyList<QueueInfo>> ListInAsync(PinnedCommands commands, CancellationToken cancellationToken)
-    {
-        var homes = (await commands.LocateAsync("", cancellationToken).ConfigureAwait(false))
-            .Select(static home => (home.Name, home.Id.Group))
-            .ToHashSet();
-        var groups = homes.Select(static home => home.Group).Append(GroupInfo.First).Distinct().Order();
-        var answers = await Task.WhenAll(groups.Select(group => commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
-            .ConfigureAwait(false);
-        var placed = homes.Select(static home => home.Name).ToHashSet(StringComparer.Ordinal);
-        return
-        [
-            .. answers
-                .SelectMany(static answer => answer.Queues)
-                .Where(queue =>
-                    queue.Id.Group == GroupInfo.First ? !placed.Contains(queue.Name) : homes.Contains((queue.Name, queue.Id.Group))
-                ),
-        ];
-    }
+    /// <summary>Like <see cref="ListAsync"/>, but waits only two seconds for a placement group, and then names its queues as missing.</summary>
+    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    public Task<QueueListing> ListAvailableAsync(CancellationToken cancellationToken = default) =>
+        Commands.RetryAsync(commands => QueueLister.ListAsync(commands, isPartial: true, cancellationToken));
+
+    private static async Task<IReadOnlyList<QueueInfo>> ListInAsync(PinnedCommands commands, CancellationToken cancellationToken) =>
+        (await QueueLister.ListAsync(commands, isPartial: false, cancellationToken).ConfigureAwait(false)).Queues;
 
     /// <summary>
     /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is another one.

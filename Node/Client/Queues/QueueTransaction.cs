@@ -22,6 +22,7 @@ public sealed class QueueTransaction
     private QueueBinding? _keysQueue;
     private LockConditions? _locks;
     private bool _isCommitted;
+    private bool _isPlainPublish;
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
@@ -31,7 +32,7 @@ public sealed class QueueTransaction
     {
         ArgumentNullException.ThrowIfNull(queue);
         var binding = queue.Binding;
-        return Add(QueueFailures.Publish(binding, payload, options), binding);
+        return Add(QueueFailures.Publish(binding, payload, options) with { IsRequired = !_isPlainPublish }, binding);
     }
 
     /// <summary>Publishes a value.</summary>
@@ -141,6 +142,11 @@ public sealed class QueueTransaction
         var revision = 0UL;
         for (var i = 0; i < outcomes.Count; i++)
         {
+            if (_operations[i].IsRequired && outcomes[i].Outcome == OperationOutcome.LimitReached)
+            {
+                throw QueueFailures.LeftOut(_queues[i]!.Queue.Name);
+            }
+
             if (_operations[i].Kind == OperationKind.Enqueue)
             {
                 results.Add(
@@ -160,6 +166,13 @@ public sealed class QueueTransaction
     /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
         (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Offset;
+
+    /// <summary>Lets further messages end as <see cref="PublishOutcome.LimitReached"/>, each by itself.</summary>
+    internal QueueTransaction AsPlainPublish()
+    {
+        _isPlainPublish = true;
+        return this;
+    }
 
     /// <summary>Lets the keys of further operations follow a queue to its group.</summary>
     internal QueueTransaction KeysBeside(QueueBinding queue)
@@ -191,6 +204,7 @@ public sealed class QueueTransaction
             return new();
         }
 
+        TieLeases();
         _leases.ForEach(static lease => lease.RequireHeld());
         _leases.ForEach(static lease => lease.BeginSettling());
         var reply = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
@@ -202,6 +216,17 @@ public sealed class QueueTransaction
 
         Invariant.Check(reply.Outcomes.Count == _operations.Count);
         return reply;
+    }
+
+    private void TieLeases()
+    {
+        if (_leases.Count > 1 && _leases.Exists(lease => lease.Binding.Id != _leases[0].Binding.Id))
+        {
+            for (var i = 0; i < _operations.Count; i++)
+            {
+                _operations[i] = _operations[i] with { IsTied = true };
+            }
+        }
     }
 
     private void Throw(QueueStatus status, int failed)
@@ -264,6 +289,7 @@ public sealed class QueueTransaction
             try
             {
                 await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
+                await RequireFitAsync(commands, cancellationToken).ConfigureAwait(false);
                 var reply = await commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
                 if (_locks is null || !await _locks.TryUpdateAsync(reply, _operations, cancellationToken).ConfigureAwait(false))
                 {
@@ -296,6 +322,25 @@ public sealed class QueueTransaction
             }
 
             _queues[i]?.Commands.Session.RequireValidIn(session);
+        }
+    }
+
+    /// <summary>An outbox would take a message that is larger than its whole queue, and then wait with it.</summary>
+    private async ValueTask RequireFitAsync(PinnedCommands commands, CancellationToken cancellationToken)
+    {
+        for (var i = 0; i < _queues.Count; i++)
+        {
+            var (payload, headers) = (_operations[i].Payload.Length, _operations[i].Headers.Length);
+            var bytes = (ulong)(payload + (headers == 0 ? 0 : sizeof(int) + headers));
+            if (
+                _queues[i]?.Queue is { Options.BytesMax: > 0 } queue
+                && bytes > queue.Options.BytesMax
+                && (await commands.DescribeAsync(queue.Name, cancellationToken).ConfigureAwait(false)).Options is { BytesMax: > 0 } now
+                && bytes > now.BytesMax
+            )
+            {
+                throw QueueFailures.Explain(QueueStatus.QueueBytesFull, queue.Name, now);
+            }
         }
     }
 

@@ -48,10 +48,11 @@ public sealed class ReplicatedLog
         PeerText.Require("a transaction's number of operations", first + entries.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
         var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
         List<QueueOperation> operations = expectedOffset is { } offset ? [QueueOperation.ExpectOffset(binding.Id, offset)] : [];
-        operations.AddRange(entries.Select(entry => QueueFailures.Publish(binding, entry, default)));
+        operations.AddRange(entries.Select(entry => QueueFailures.Publish(binding, entry, default) with { IsRequired = true }));
         var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false);
         return reply.Status switch
         {
+            QueueStatus.Ok when reply.Outcomes[^1].Outcome == OperationOutcome.LimitReached => throw QueueFailures.LeftOut(Queue.Name),
             QueueStatus.Ok => reply.Outcomes[first].Offset,
             QueueStatus.OffsetDiffers => throw new WetwareException(
                 FailureReason.Conflict,

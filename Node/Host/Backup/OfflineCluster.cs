@@ -32,6 +32,9 @@ internal sealed class OfflineCluster : IDisposable
     public IEnumerable<(GroupId Group, string Key)> LostKeys =>
         _groups.SelectMany(static group => group.Value.LostKeys.Select(key => (group.Key, key)));
 
+    public IEnumerable<(GroupId Group, LogIndex Index)> Unproven =>
+        _groups.SelectMany(static group => group.Value.Unproven.Select(index => (group.Key, index)));
+
     public int Count => _groups.Count + Missing.Count;
 
     public OfflineGroup First => _groups[GroupInfo.First];
@@ -226,7 +229,9 @@ internal sealed class OfflineCluster : IDisposable
         var replicas = Places.ToDictionary(static place => place.Id, static place => place.Replicas);
         foreach (var (id, group) in _groups.Skip(1))
         {
-            var place = new GroupPlace(id, replicas.GetValueOrDefault(id, 3), [self]).SettleAt(group.Last);
+            var place = new GroupPlace(id, replicas.GetValueOrDefault(id, 3), [self]) { Epoch = GroupEpoch.Of(group.Last) }.SettleAt(
+                group.Last
+            );
             Change(First, QueueOperation.Put(Encoding.UTF8.GetBytes(PlaceKeys + id), place.Encode()));
         }
 

@@ -18,6 +18,9 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 {
     private const ulong PageBytes = 1 << 20;
 
+    /// <summary>The values that damaged entries have set.</summary>
+    private readonly List<(byte[] Key, ulong Revision)> _doubted = [];
+
     public QueueStateMachine Machine { get; } = new(payloads);
 
     public MemberDirectory Members { get; } = new();
@@ -38,10 +41,20 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     public Term Term { get; private set; }
 
+    /// <summary>The damaged entries that were applied although more than their payloads may be damaged.</summary>
+    public List<LogIndex> Unproven { get; } = [];
+
+    /// <summary>The keys that still have a value from a damaged entry.</summary>
+    public IEnumerable<byte[]> DoubtedKeys =>
+        _doubted.Where(one => Machine.Current.RevisionOf(one.Key) == one.Revision).Select(static one => one.Key);
+
     public static OfflineGroup Load(SnapshotReader snapshot, PayloadOptions payloads)
     {
         var group = new OfflineGroup(payloads) { Last = snapshot.Metadata.Index, Term = snapshot.Metadata.Term };
-        group.Members.Load(MemberDirectory.Cut(new StoredState(snapshot, NullLogger.Instance), out var state));
+        var bytes = new StoredState(snapshot, NullLogger.Instance);
+        var members = MemberDirectory.Cut(payloads.IsLastCopy ? new Queue.Storage.UnverifiedBytes(bytes) : bytes, out _);
+        group.Members.Load(members);
+        var state = new StoredTail(bytes, members.Length);
         var place = state.Length == 0 ? state.Dispose : group.Machine.Load(state);
         place();
         return group;
@@ -50,7 +63,13 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>Replays a log, and removes everything that is damaged.</summary>
     public static OfflineGroup Load(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
     {
-        var group = Replay(log, stored, payloads, keepsMissing: false);
+        var group = Replay(log, stored, payloads, DamageTolerance.Transactions);
+        foreach (var key in group.DoubtedKeys)
+        {
+            group.LostKeys.Add(System.Text.Encoding.UTF8.GetString(key));
+            group.Execute(QueueCommand.Transact(QueueOperation.Delete(key)));
+        }
+
         var rest = group.Machine.Current.DropDamaged(replay: static () => { }, group.LostKeys);
         group.Lost = group
             .Lost.Concat(rest)
@@ -63,25 +82,29 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// Loads the snapshot of a log, and applies all readable entries, also those that are not known to be committed. If one needs a damaged
     /// block, the queues with such blocks are emptied just before it, and are in <see cref="Lost"/>.
     /// </summary>
-    /// <exception cref="IOException">An entry needs a block in a missing file, and <paramref name="keepsMissing"/> is set.</exception>
-    public static OfflineGroup Replay(WriteAheadLog log, GroupLog stored, PayloadOptions payloads, bool keepsMissing)
+    /// <exception cref="IOException">An entry needs a block in a missing file, and no operator has agreed to lose it.</exception>
+    public static OfflineGroup Replay(WriteAheadLog log, GroupLog stored, PayloadOptions payloads, DamageTolerance tolerance)
     {
+        var end = stored.StoredLast;
         Invariant.Check(stored.LatestSnapshot is not null);
         for (var stuck = LogIndex.Zero; ; )
         {
-            var (group, members) = (
-                Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads),
-                MemberDirectory.TrackChanges(stored.LatestSnapshot.Metadata)
-            );
+            var (group, members) = (LoadLastCopy(log, stored, payloads), MemberDirectory.TrackChanges(stored.LatestSnapshot.Metadata));
             try
             {
                 if (stuck != LogIndex.Zero)
                 {
-                    group.ApplyThrough(stuck.Previous, stored, members);
-                    group.Lost = group.Machine.Current.DropDamagedBlocks(keepsMissing);
+                    group.ApplyThrough(stuck.Previous, stored, members, tolerance);
+                    group.Lost = group.Machine.Current.DropDamagedBlocks(keepsMissing: tolerance == DamageTolerance.Payloads);
                 }
 
-                group.ApplyThrough(stored.LastIndex, stored, members);
+                if (!group.ApplyThrough(end, stored, members, tolerance))
+                {
+                    end = group.Last;
+                    group.Dispose();
+                    continue;
+                }
+
                 group.Configuration = members.ConfState;
                 return group;
             }
@@ -125,15 +148,55 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     public void Dispose() => Machine.Dispose();
 
-    private void ApplyThrough(LogIndex end, GroupLog stored, RawNode members)
+    /// <summary>A chunk of a snapshot can have payloads beside its first or last fields. Their damage must not cost the state.</summary>
+    private static OfflineGroup LoadLastCopy(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
+    {
+        try
+        {
+            return Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot!), payloads);
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException)
+        {
+            return TryLoadUnverified(log, stored, payloads) ?? throw new InvalidDataException(failure.Message, failure);
+        }
+    }
+
+    /// <summary>The members have no checksum of their own. They count as sound if they are complete, and payloads explain the damage.</summary>
+    private static OfflineGroup? TryLoadUnverified(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
+    {
+        try
+        {
+            var group = Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot!), payloads with { IsLastCopy = true });
+            group.Machine.Current.Repair.SearchAll();
+            if (
+                group.Machine.Current.Repair.Count > 0
+                && stored.ConfState.Voters.All(voter => group.Members.Find(voter) is { } member && MemberInfo.IsOf(voter, member.Peer))
+            )
+            {
+                return group;
+            }
+
+            group.Dispose();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    /// <returns>False if the entry after <see cref="Last"/> has spoilt the state.</returns>
+    private bool ApplyThrough(LogIndex end, GroupLog stored, RawNode members, DamageTolerance tolerance)
     {
         var (entries, reply) = (new EntryBuffer(), new ArrayBufferWriter<byte>());
         while (Last < end)
         {
-            entries.Clear();
-            if (stored.Entries(Last.Next, end.Next, PageBytes, entries) != LogRead.Ok || entries.Count == 0)
+            if (
+                !TryReadNext(stored, end, entries, out var damage)
+                || (damage is { IsProven: false } && tolerance == DamageTolerance.Payloads)
+            )
             {
-                return;
+                break;
             }
 
             foreach (ref readonly var entry in entries.Span)
@@ -145,12 +208,70 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                 else if (EntryHeader.TryRead(entry.Data.Span, out _))
                 {
                     reply.ResetWrittenCount();
-                    Machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
+                    var time = damage is { IsProven: false } ? Machine.Clock : EntryHeader.TimeOf(entry.Data.Span);
+                    Machine.Apply(entry.Index, time, entry.Data.Span[EntryHeader.Bytes..], reply);
+                }
+
+                if (damage is not null && !TryCondemn(damage, QueueCodec.DecodeReply(reply.WrittenMemory)))
+                {
+                    return false;
                 }
 
                 Members.Terms = entry.Term == Term ? Members.Terms : Members.Terms.With(entry.Index, entry.Term);
                 (Last, Term) = (entry.Index, entry.Term);
             }
         }
+
+        return true;
+    }
+
+    /// <summary>Reads some entries. From the first damaged one on, it reads one at a time.</summary>
+    private bool TryReadNext(GroupLog stored, LogIndex end, EntryBuffer entries, out EntryDamage? damage)
+    {
+        entries.Clear();
+        damage = null;
+        if (Last < stored.LastIndex)
+        {
+            _ = stored.Entries(Last.Next, (end < stored.LastIndex ? end : stored.LastIndex).Next, PageBytes, entries);
+        }
+        else if (stored.ReadStored(Last.Next) is { } sound)
+        {
+            entries.Add(sound);
+        }
+        else if (stored.ReadDamaged(Last.Next) is { } damaged && (damage = EntryDamage.Locate(damaged)) is not null)
+        {
+            entries.Add(damaged.Remains);
+        }
+
+        return entries.Count > 0;
+    }
+
+    /// <summary>Marks what a damaged entry has just stored. Its messages stay for now, because later entries count on them.</summary>
+    private bool TryCondemn(EntryDamage damage, QueueReply reply)
+    {
+        if (reply.Status != QueueStatus.Ok)
+        {
+            return damage.IsProven;
+        }
+
+        if (!damage.IsProven)
+        {
+            Unproven.Add(Last.Next);
+        }
+
+        foreach (var (place, queue, key) in damage.Operations.Where(one => one.Place < reply.Outcomes.Count))
+        {
+            var result = reply.Outcomes[place];
+            if (key is not null)
+            {
+                _doubted.Add((key, result.Offset));
+            }
+            else if (result.Outcome == OperationOutcome.Done && !Machine.Current.Repair.TryCondemn(queue, result.Offset))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }

@@ -76,6 +76,7 @@ public static class Restorer
                 damage.AddRange(BackupDamage.WarningsOf(group.Machine.Current));
             }
 
+            damage.AddRange(groups.Missing.Select(static group => $"the backup has no data of group {group}, which will be empty"));
             var missing = blobs.CountMissing(groups.First);
             var recorded = SecurityBook.Read(query => groups.First.Machine.Ask(query));
             // Not a successor: the cluster of the backup may still be running, and then this one is another.

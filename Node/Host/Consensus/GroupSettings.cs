@@ -22,6 +22,9 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>What the system's clock showed when the loop's was zero, in Unix milliseconds.</summary>
     public ulong TimeAtZero { get; init; }
 
+    /// <summary>Null if the replicated clock itself is the date.</summary>
+    public Proposals.DatePolicy? Dates { get; init; }
+
     /// <summary>The election timeout in milliseconds. A read is requested again after the same time.</summary>
     public long ElectionMilliseconds => ReadRetryMilliseconds;
 

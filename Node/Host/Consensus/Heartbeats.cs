@@ -16,7 +16,9 @@ internal sealed class Heartbeats(
     Members members,
     DiskReserve reserve,
     StatusBoard board,
-    CommandClock clock
+    CommandClock clock,
+    DateKeeper? dates,
+    ClusterAlert alert
 )
 {
     private const byte AlarmBits = (byte)(MemoryAlarms.Data | MemoryAlarms.Replies);
@@ -27,6 +29,7 @@ internal sealed class Heartbeats(
     private volatile MemoryAlarms _heard;
     private (long Data, long Replies) _heardUntil;
     private long _heardAt;
+    private long _fullUntil;
 
     /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
     public MemoryAlarms Alarms => _heard | machine.Alarms;
@@ -35,8 +38,11 @@ internal sealed class Heartbeats(
     public ulong? TimeAtZero => clock.IsKnown ? clock.Peek(0) : null;
 
     /// <summary>Ends the alarms that were not repeated.</summary>
-    public void Tick(long now) =>
+    public void Tick(long now)
+    {
+        reserve.IsFollowerFull = now < _fullUntil;
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
+    }
 
     /// <summary>The time for commands.</summary>
     public ulong Time(long now, ulong floor = 0)
@@ -58,10 +64,15 @@ internal sealed class Heartbeats(
                 Time = Time(now),
                 Index = applied,
                 LogTerm = term,
-                Hints = (byte)(members.PlansVoteFor(message.To) ? MemberHints.VotePlanned : 0),
+                Hints = (byte)((members.PlansVoteFor(message.To) ? MemberHints.VotePlanned : 0) | (alert.IsRaised ? MemberHints.Alert : 0)),
                 Trouble = (byte)((byte)(reserve.IsInUse ? DiskFault.Full : DiskFault.None) | (byte)Alarms),
             },
-            MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms) },
+            MessageType.MsgHeartbeatResp => message with
+            {
+                Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms),
+                Time = dates?.SystemTime(now) ?? 0,
+                Hints = (byte)(machine.MemoryRefusal is null ? 0 : MemberHints.MemoryFull),
+            },
             _ => FillVote(message),
         };
 
@@ -90,12 +101,15 @@ internal sealed class Heartbeats(
         {
             clock.Hear(message.Time, now);
             board.Hear(message.Index);
+            alert.IsHeard = ((MemberHints)message.Hints & MemberHints.Alert) != 0;
             board.IsVotePlanned = ((MemberHints)message.Hints & MemberHints.VotePlanned) != 0;
             reserve.IsNeeded = trouble != DiskFault.None;
         }
         else if (message.Type == MessageType.MsgHeartbeatResp)
         {
             members.Hear(message.From, trouble);
+            dates?.Hear(message.From, message.Time, now);
+            _fullUntil = ((MemberHints)message.Hints & MemberHints.MemoryFull) != 0 ? now + AlarmMilliseconds : _fullUntil;
         }
         else if (message is { Type: MessageType.MsgPreVoteResp, Time: > 0 })
         {

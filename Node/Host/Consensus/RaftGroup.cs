@@ -41,6 +41,7 @@ internal sealed class RaftGroup
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
     private readonly DiskReserve _reserve;
+    private readonly DateKeeper? _dates;
     private readonly EntryMemory _memory = new();
     private readonly CommitNotices _notices;
     private volatile HealthCondition? _superseded;
@@ -79,7 +80,9 @@ internal sealed class RaftGroup
         _transfer = new LeadershipTransfer(node, log, _members);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
-        _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, new CommandClock(settings.TimeAtZero));
+        var clock = new CommandClock(settings.TimeAtZero);
+        _dates = settings.Dates is { } policy ? new(node, machine, clock, policy) : null;
+        _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, clock, _dates, Alert);
         Fork = new ForkedHistory(id, node, links, () => _appliedTerm == node.HardState.Term, logger);
     }
 
@@ -91,6 +94,11 @@ internal sealed class RaftGroup
     public long Bytes { get; private set; }
 
     public ForkedHistory Fork { get; }
+
+    public ClusterAlert Alert { get; } = new();
+
+    /// <inheritdoc cref="DateKeeper.Reading"/>
+    public ClockReading? Clocks => _dates?.Reading;
 
     /// <summary>Why this member refuses commands and reads; null if it does not. Safe for concurrent use.</summary>
     public HealthCondition? Refusal =>
@@ -221,6 +229,12 @@ internal sealed class RaftGroup
         }
 
         Fork.Tick();
+        Alert.Tick(
+            _node.SoftState.Role == Role.Leader,
+            Fork.Others.Count > 0 || _mismatch.Condition is not null || Alarms != MemoryAlarms.None
+        );
+        _dates?.Tick();
+        KeepDate(now);
         if (_settings.QuiesceTicks > 0 && Hindrance is null && ++_idleTicks >= _settings.QuiesceTicks)
         {
             _ = _node.TryQuiesce();
@@ -239,6 +253,7 @@ internal sealed class RaftGroup
         _node.HoldsApply = _machine.IsBacklogged;
         if (!_arrived.IsEmpty && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
+            KeepDate(now);
             _arrived.Propose(_heartbeats.Time(now), Refusal);
         }
 
@@ -322,7 +337,8 @@ internal sealed class RaftGroup
         new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal is not null };
 
     /// <summary>Whether a snapshot with these terms would replace applied entries by others. Must be called on the loop.</summary>
-    public bool WouldLose(LogIndex snapshot, TermHistory terms) => _applied <= snapshot && terms.Contradicts(_applied, _appliedTerm);
+    public bool WouldLose(LogIndex snapshot, TermHistory terms) =>
+        _applied <= snapshot && GroupEpoch.Of(_applied) == GroupEpoch.Of(snapshot) && terms.Contradicts(_applied, _appliedTerm);
 
     public void Stop(string reason)
     {
@@ -332,11 +348,25 @@ internal sealed class RaftGroup
         _board.End();
     }
 
+    private void KeepDate(long now)
+    {
+        if (_node.SoftState.Role == Role.Leader && _dates?.Next(_heartbeats.Time(now), now, isUrgent: !_arrived.IsEmpty) is { } command)
+        {
+            // At once, because its date must be from the moment of its stamp.
+            _arrived.Prepend(command);
+            _arrived.Propose(_heartbeats.Time(now), Refusal);
+        }
+    }
+
     private void Publish() => _board.Publish(_applied, _appliedTerm, serves: Refusal is null, _mismatch.State);
 
     private void Take(Envelope envelope, long now)
     {
-        if (!_reserve.HasRoomFor(envelope.Message) || _settings.MustIgnore(envelope.Message, _node.LastIndex))
+        if (
+            !_reserve.HasRoomFor(envelope.Message)
+            || _settings.MustIgnore(envelope.Message, _node.LastIndex)
+            || IsOfOtherEpoch(envelope.Message.Term)
+        )
         {
             // The message is dropped. The leader sends it again, and continues with the members that have room.
             envelope.Return();
@@ -362,6 +392,8 @@ internal sealed class RaftGroup
         envelope.Return();
     }
 
+    private bool IsOfOtherEpoch(Term term) => _settings.IsPlaced && GroupEpoch.Separates(term, _node.HardState.Term, _node.LastIndex);
+
     private static bool IsAnswer(in Message message) => message.Type is MessageType.MsgAppResp or MessageType.MsgHeartbeatResp;
 
     private Message WithHints(in Message message)
@@ -369,7 +401,7 @@ internal sealed class RaftGroup
         // A member that holds back entries would answer no proposal as the leader.
         var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
         var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
-        return IsAnswer(message) ? message with { Hints = (byte)(hints | Departure.ToHints()) } : message;
+        return IsAnswer(message) ? message with { Hints = (byte)((MemberHints)message.Hints | hints | Departure.ToHints()) } : message;
     }
 
     /// <summary>Writes over open connections need no thread pool, but new connections, timers and snapshots do.</summary>

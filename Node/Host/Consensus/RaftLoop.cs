@@ -66,6 +66,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The time at the start of the loop's clock: that of the first group if it is known, or else that of the system.</summary>
     public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
+    /// <inheritdoc cref="ClockMonitor.Zero"/>
+    public ulong SystemZero => _clock.Zero;
+
     /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
     public DiskFault DiskFault => _log.Trouble;
 
@@ -305,7 +308,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         if (isTick)
         {
             _clock.Look(Now);
-            _clock.Compare(TimeAtZero);
+            _clock.Compare(TimeAtZero - (_groups.All is [{ Clocks: { } clocks, TimeAtZero: not null }, ..] ? clocks.State.Offset : 0));
             _groups.ReportStarvation(_pool.Tick() * _tick);
             for (var skipped = _pace.Span(Now, _groups.All.AsSpan()) - 1; skipped > 0; skipped--)
             {

@@ -32,6 +32,7 @@ internal static class ConditionText
         cause switch
         {
             { Kind: ConditionKind.NotRunning } => "the node starts or stops",
+            { Kind: ConditionKind.GroupUnavailable } => $"{cause.Subject} has no majority; see 'ww group ls'",
             { Kind: ConditionKind.DigestMismatch } => $"digest mismatch in {cause.Subject}; see 'ww status'",
             { Subject.Name: null } when IsProgress(cause) || HealthReport.RefusesWrites(cause) => Reason(cause, []),
             _ => $"{cause.Kind}; see 'ww status'",

@@ -43,6 +43,7 @@ internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLi
             first.Departure == Departure.None ? null : Own(ConditionKind.Stopping, "the node is stopping"),
             .. GroupConditions.Of(first),
             ReadMembership(),
+            .. first.Clocks is { } clocks ? ClockConditions.Of(clocks, first.Topology.Node) : [],
             .. Groups.Skip(1).SelectMany(GroupConditions.Of),
             Unreachable,
             memory.Condition is { } alarm ? alarm with { Replica = first.Topology.Node } : null,
@@ -71,7 +72,7 @@ internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLi
             ? Own(
                 ConditionKind.StateDamaged,
                 $"entry {alone.Applied.Next} or a later one of the log is damaged, and no other member is known to have it; "
-                    + "'ww recover' continues before the damaged entry, and 'ww restore' from a backup"
+                    + "'ww recover' shows what can be saved, and 'ww restore' continues from a backup"
             )
             : Cluster ?? Joining;
     }

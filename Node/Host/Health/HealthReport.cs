@@ -8,7 +8,14 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
     /// <summary>The HTTP header with the <see cref="State"/>.</summary>
     public const string Header = "Wetware-Health";
 
+    /// <summary>The HTTP header with the kinds of the <see cref="Notices"/>.</summary>
+    public const string NoticeHeader = "Wetware-Warnings";
+
     public IReadOnlyList<HealthCondition> Conditions => conditions;
+
+    /// <summary>What is shown beside a verdict, without changing it.</summary>
+    public IEnumerable<HealthCondition> Notices =>
+        conditions.Where(static one => one.Severity == ConditionSeverity.Warning || one.Kind == ConditionKind.ClockAhead);
 
     /// <summary>Whether an error keeps the node from being ready. See <see cref="ReadinessGate"/>.</summary>
     public Func<HealthCondition, bool> Blocks { get; init; } = static _ => true;

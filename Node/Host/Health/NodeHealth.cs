@@ -17,7 +17,23 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     public void Add(Func<IEnumerable<HealthCondition?>> source) =>
         ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
 
-    public List<HealthCondition> Read() => [.. _sources.SelectMany(static source => source()).OfType<HealthCondition>()];
+    /// <summary>Returns what other members have reported. It is left out where the node knows the same by itself.</summary>
+    public Func<IEnumerable<HealthCondition>> Reported { get; set; } = static () => [];
+
+    public List<HealthCondition> Read()
+    {
+        List<HealthCondition> own = [.. _sources.SelectMany(static source => source()).OfType<HealthCondition>()];
+        return
+        [
+            .. own,
+            .. Reported()
+                .Where(other =>
+                    !own.Exists(one =>
+                        (one.Kind, one.Subject) == (other.Kind, other.Subject) && (one.Replica == other.Replica || one.Replica == default)
+                    )
+                ),
+        ];
+    }
 
     /// <summary>The node's replicas as others see them, with their conditions and sizes.</summary>
     /// <param name="all">Whether to list more than the first group.</param>

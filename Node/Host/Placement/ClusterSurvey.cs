@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -65,6 +66,45 @@ internal sealed class ClusterSurvey
 
     /// <summary>The replica that knows the latest members; null if none has answered.</summary>
     public GroupStatus? LatestOf(GroupId group) => Replicas[group].MaxBy(static one => one.Applied);
+
+    /// <summary>The replicas of a group, without those from before its last recovery.</summary>
+    public IEnumerable<GroupStatus> CurrentReplicas(GroupPlace place) =>
+        Replicas[place.Id].Where(one => GroupEpoch.Of(one.Applied) == place.Epoch);
+
+    /// <summary>Says that a group has lost its majority; null if it has not.</summary>
+    public HealthCondition? FindLost(GroupPlace place)
+    {
+        var replicas = CurrentReplicas(place).ToList();
+        var voters = replicas.MaxBy(static one => one.Applied)?.Voters ?? place.Wanted;
+        var down = voters.RemoveAll(voter => place.IsFounded ? replicas.Exists(one => one.Node == voter) : IsUp(voter));
+        return down.IsEmpty || voters.Length - down.Length > voters.Length / 2
+            ? null
+            : new(
+                ConditionKind.GroupUnavailable,
+                new(place.Id),
+                $"no majority, so its queues and keys are unavailable; down: {string.Join(' ', down)}"
+            )
+            {
+                Replica = down[0],
+            };
+    }
+
+    /// <summary>What every node should report: lost groups, and members that say that they have diverged.</summary>
+    public IEnumerable<HealthCondition> FindTroubles()
+    {
+        var diverged =
+            from replica in Replicas.SelectMany(static all => all)
+            from one in replica.Conditions
+            where one.Kind is ConditionKind.DigestMismatch or ConditionKind.LogForked or ConditionKind.MachineDiverged
+            where one.Replica == replica.Node || (one.Replica == NodeId.None && one.Kind == ConditionKind.DigestMismatch)
+            select one with
+            {
+                Replica = replica.Node,
+                Message = $"member {replica.Node} reports: {one.Message}",
+                Severity = one.Kind == ConditionKind.DigestMismatch ? ConditionSeverity.Error : ConditionSeverity.Warning,
+            };
+        return Places.Select(FindLost).OfType<HealthCondition>().Concat(diverged);
+    }
 
     /// <summary>Whether the leader of a group has a step to take towards its place.</summary>
     public bool IsAstray(GroupPlace place)

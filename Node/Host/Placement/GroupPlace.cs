@@ -13,9 +13,11 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 {
     private const int HeadWords = 5;
 
-    // The word of flags has the number of replicas in its first byte, and the number of spares in its third.
+    // The word of flags has the number of replicas in its first byte, the number of spares in its third, and the epoch in its fourth.
     private const ulong PinnedFlag = 1 << 8;
+    private const ulong EmptiedFlag = 1 << 9;
     private const int SparesShift = 16;
+    private const int EpochShift = 24;
 
     /// <summary>The members that were wanted or spares at some time since the last move ended, and are not any more.</summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
@@ -34,6 +36,12 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     /// <summary>An index of the group's log at which the last move had ended; zero until the group has had a leader.</summary>
     public LogIndex Settled { get; init; }
+
+    /// <summary>See <see cref="Consensus.GroupEpoch"/>. Zero below cluster level 5.</summary>
+    public int Epoch { get; init; }
+
+    /// <summary>Whether its epoch begins with an empty state, and not with the replica of its founder.</summary>
+    public bool IsEmptied { get; init; }
 
     /// <summary>Whether an operator has chosen the members.</summary>
     public bool IsPinned { get; init; }
@@ -92,6 +100,8 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         {
             Settled = new LogIndex(settled),
             IsPinned = (flags & PinnedFlag) != 0,
+            IsEmptied = (flags & EmptiedFlag) != 0,
+            Epoch = (byte)(flags >> EpochShift),
             Coming = nodes.Slice((int)wanted, (int)coming),
             Leaving = nodes[(int)(wanted + coming)..^spares],
             Spares = nodes[^spares..],
@@ -101,6 +111,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public byte[] Encode()
     {
         var flags = (ulong)Replicas + (IsPinned ? PinnedFlag : 0) + ((ulong)Spares.Length << SparesShift);
+        flags += (IsEmptied ? EmptiedFlag : 0) + ((ulong)Epoch << EpochShift);
         ulong[] head = [Id.Value, Settled.Value, flags, (ulong)Wanted.Length, (ulong)Coming.Length];
         ulong[] words = [.. head, .. Wanted.Concat(Coming).Concat(Leaving).Concat(Spares).Select(static node => node.Value)];
         var bytes = new byte[words.Length * sizeof(ulong)];
@@ -148,4 +159,13 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         Invariant.Check(index > LogIndex.Zero);
         return this with { Settled = index, Leaving = [], Coming = [] };
     }
+
+    /// <summary>Begins the next epoch on one member. Clients cannot reach the group until it is founded again.</summary>
+    public GroupPlace RecoverAt(NodeId founder, bool isEmptied) =>
+        new(Id, Replicas, [founder])
+        {
+            Epoch = Epoch + 1,
+            IsEmptied = isEmptied,
+            Revision = Revision,
+        };
 }

@@ -16,4 +16,7 @@ internal interface IReplicaHost
 
     /// <summary>Frees the state of a group that has moved away.</summary>
     void Close(RaftGroup group);
+
+    /// <summary>Prepares the state of a stopped replica, which may lack acknowledged commands, to be the first of a new epoch.</summary>
+    IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied);
 }

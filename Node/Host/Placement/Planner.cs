@@ -20,6 +20,12 @@ internal sealed class Planner
     /// <summary>Bytes that a new replica leaves free on its disk: a segment of the log. A node with less room gets none.</summary>
     private const long FreeBytesMin = 64 << 20;
 
+    /// <summary>Replicas leave a disk with less room. Its node is about to refuse data: the log needs two segments.</summary>
+    private const long LowWatermarkBytes = 2 * FreeBytesMin;
+
+    /// <summary>The room that a move leaves unless it repairs a group, so that the replica does not come back soon.</summary>
+    private const long HighWatermarkBytes = 2 * LowWatermarkBytes;
+
     private readonly Dictionary<NodeId, Load> _nodes = [];
     private readonly Dictionary<string, Zone> _zones = new(StringComparer.Ordinal);
     private readonly IReadOnlyCollection<GroupPlace> _places;
@@ -69,7 +75,7 @@ internal sealed class Planner
         var (changes, isWhole) = (new List<GroupPlace>(), true);
         foreach (var place in _places)
         {
-            if (place.IsFounded && (Repair(place) ?? Relieve(place)) is { } wanted)
+            if (place.IsFounded && (Repair(place) ?? Relieve(place) ?? Evacuate(place)) is { } wanted)
             {
                 isWhole = false;
                 Begin(place, wanted, changes);
@@ -81,7 +87,13 @@ internal sealed class Planner
             if (
                 place is { IsMoving: false, IsPinned: false, IsStuck: false }
                 && AreOpen(place.Wanted)
-                && (Balance(place.Wanted, place.KeepsSpares ? Needs.Spare(place) : Needs.Of(place)) ?? Lead(place.Wanted)) is { } wanted
+                && (
+                    Balance(
+                        place.Wanted,
+                        place.KeepsSpares ? Needs.Spare(place) with { FreeBytes = HighWatermarkBytes } : Needs.Ample(place)
+                    ) ?? Lead(place.Wanted)
+                )
+                    is { } wanted
             )
             {
                 Begin(place, wanted, changes);
@@ -164,7 +176,8 @@ internal sealed class Planner
         bool StandsBy(NodeId host) =>
             _nodes.TryGetValue(host, out var node)
             && !node.Site.IsDead
-            && (place.IsAt(host) || (node.Site.IsOpen && node.Arrivals < ArrivalsMax && node.Suits(Needs.Of(place))));
+            && !node.IsFilling
+            && (place.IsAt(host) || (node.Site.IsOpen && node.Arrivals < ArrivalsMax && node.Suits(Needs.Ample(place))));
     }
 
     private Load? Substitute(GroupPlace place, ImmutableArray<NodeId> others) =>
@@ -223,6 +236,23 @@ internal sealed class Planner
         return place.Wanted.Length < place.Replicas && Substitute(place, place.Wanted) is { } added
             ? place.Wanted.Add(added.Site.Node)
             : null;
+    }
+
+    /// <summary>Takes a replica off a disk that fills, if another node has ample room.</summary>
+    private ImmutableArray<NodeId>? Evacuate(GroupPlace place)
+    {
+        foreach (var member in place is { IsMoving: false, IsPinned: false, IsStuck: false } ? place.Wanted : [])
+        {
+            if (
+                _nodes.GetValueOrDefault(member) is { IsFilling: true }
+                && Best(place.Wanted.Remove(member), Needs.Ample(place)) is { } next
+            )
+            {
+                return place.Wanted.Replace(member, next.Site.Node);
+            }
+        }
+
+        return null;
     }
 
     private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members, Needs needs)
@@ -320,8 +350,10 @@ internal sealed class Planner
     }
 
     /// <summary>What a replica needs of its node: room, and for a machine of the application its code.</summary>
-    private readonly record struct Needs(long Bytes, IReadOnlySet<NodeId>? Hosts)
+    private readonly record struct Needs(long Bytes, IReadOnlySet<NodeId>? Hosts, long FreeBytes = FreeBytesMin)
     {
+        public static Needs Ample(GroupPlace place) => new(place.Bytes, place.Hosts, HighWatermarkBytes);
+
         public static Needs Of(GroupPlace place) => new(place.Bytes, place.Hosts);
 
         /// <summary>Only a ready spare suits. It has the data already.</summary>
@@ -338,6 +370,8 @@ internal sealed class Planner
 
         public int Leads { get; set; }
 
+        public bool IsFilling => site is { IsUp: true, FreeBytes: < LowWatermarkBytes };
+
         public int Arrivals { get; set; }
 
         public long ComingBytes { get; set; }
@@ -347,7 +381,7 @@ internal sealed class Planner
 
         /// <summary>A received state is on the disk twice for a while.</summary>
         public bool Suits(Needs needs) =>
-            site.FreeBytes >= FreeBytesMin + (2 * (ComingBytes + needs.Bytes)) && needs.Hosts?.Contains(site.Node) != false;
+            site.FreeBytes >= needs.FreeBytes + (2 * (ComingBytes + needs.Bytes)) && needs.Hosts?.Contains(site.Node) != false;
     }
 
     private sealed class Zone

@@ -1,7 +1,9 @@
+using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Members;
@@ -31,7 +33,9 @@ internal sealed class Replicas(
 
     private readonly Dictionary<GroupId, RawNode> _cores = [];
     private readonly HashSet<GroupId> _storing = [];
-    private readonly HashSet<GroupId> _unreadable = [];
+
+    /// <summary>The stored replicas that do not run, because they are damaged or from an earlier epoch.</summary>
+    private readonly HashSet<GroupId> _halted = [];
 
     /// <summary>Groups whose snapshots await a repair. If one cannot be loaded, its replica stays down, and the others run.</summary>
     public IReadOnlySet<GroupId> Damaged { get; init; } = new HashSet<GroupId>();
@@ -44,7 +48,7 @@ internal sealed class Replicas(
         {
             if (stored.LacksSnapshot && Damaged.Contains(stored.Id))
             {
-                _unreadable.Add(stored.Id);
+                _halted.Add(stored.Id);
                 continue;
             }
 
@@ -70,15 +74,21 @@ internal sealed class Replicas(
     public bool Follow(GroupPlace place, MemberDirectory members)
     {
         Invariant.Check(place.Id != GroupInfo.First);
-        if (_unreadable.Contains(place.Id))
-        {
-            return true;
-        }
 
         var core = _cores.GetValueOrDefault(place.Id);
         if (_storing.Contains(place.Id) || _storing.Count == StoringMax)
         {
             return false;
+        }
+
+        if (place.Epoch > 0 && FollowEpoch(place, members) is { } isDone)
+        {
+            return isDone;
+        }
+
+        if (_halted.Contains(place.Id))
+        {
+            return true;
         }
 
         if (!place.IsAt(self))
@@ -88,14 +98,14 @@ internal sealed class Replicas(
         }
 
         core ??= Start(log.Group(place.Id));
-        if (core.LastIndex == LogIndex.Zero && !place.IsFounded)
+        if (core.LastIndex == LogIndex.Zero && place is { IsFounded: false, Epoch: 0 })
         {
             Found(place, core, members);
             return false;
         }
 
         // An older copy of the data folder may be from when this node was the only voter.
-        if (core.LastIndex >= place.Settled)
+        if (core.LastIndex >= place.Settled && GroupEpoch.Of(core.LastIndex) == place.Epoch)
         {
             core.LeadAlone();
         }
@@ -124,7 +134,7 @@ internal sealed class Replicas(
             }
             catch (Exception damage) when (damage is IOException or LogFormatException && Damaged.Contains(stored.Id))
             {
-                Invariant.Check(_unreadable.Add(stored.Id));
+                Invariant.Check(_halted.Add(stored.Id));
                 host.Close(group);
                 return core;
             }
@@ -138,14 +148,130 @@ internal sealed class Replicas(
     /// <summary>All founders start from the same snapshot, so any majority of them can elect a leader.</summary>
     private void Found(GroupPlace place, RawNode core, MemberDirectory members)
     {
+        var start = new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters([.. place.Wanted.Order()]));
+        Store(place.Id, start, FoundersOf(place, members).Save, stored => core.TryFound(stored));
+    }
+
+    private static MemberDirectory FoundersOf(GroupPlace place, MemberDirectory members)
+    {
         var founders = new MemberDirectory { Histories = members.Histories };
         foreach (var member in place.Wanted.Select(members.Find).OfType<MemberInfo>())
         {
             founders.Set(member);
         }
 
-        var start = new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters([.. place.Wanted.Order()]));
-        Store(place.Id, start, founders, stored => core.TryFound(stored));
+        return founders;
+    }
+
+    /// <summary>Founds the epoch of a recovered group, or deletes a replica from before it. Returns null if neither is needed.</summary>
+    private bool? FollowEpoch(GroupPlace place, MemberDirectory members)
+    {
+        var isFounder = !place.IsFounded && place.IsAt(self);
+        if (!isFounder && !_cores.ContainsKey(place.Id) && !_halted.Contains(place.Id))
+        {
+            return null;
+        }
+
+        var (group, stored) = (groups.Find(place.Id), log.Group(place.Id));
+        if (GroupEpoch.Of(stored.StoredLast) >= place.Epoch || (!isFounder && VacantStorage.IsVacant(stored) && !stored.LacksSnapshot))
+        {
+            return null;
+        }
+
+        if (isFounder)
+        {
+            if (GroupEpoch.Of(stored.HardState.Term) >= place.Epoch)
+            {
+                return true;
+            }
+
+            Refound(place, group ?? (place.IsEmptied ? null : Restart(stored)), stored, FoundersOf(place, members));
+        }
+        else if (!place.IsFounded)
+        {
+            // If the founder fails, the next recovery needs this replica.
+            return true;
+        }
+        else if (group is null || TryStop(group))
+        {
+            _halted.Add(place.Id);
+            Store(place.Id, new(stored.StoredLast.Next, Term.Zero, ConfState.Empty), new MemberDirectory().Save, mark =>
+            {
+                writer.Replace(stored, mark);
+                _halted.Remove(place.Id);
+                Log.ReplicaDeleted(logger, place.Id.Value);
+            });
+        }
+
+        return false;
+    }
+
+    /// <summary>Loads a replica again whose new snapshot could not be stored.</summary>
+    private RaftGroup? Restart(GroupLog stored)
+    {
+        if (!Damaged.Contains(stored.Id))
+        {
+            _halted.Remove(stored.Id);
+            _ = Start(stored);
+        }
+
+        return groups.Find(stored.Id);
+    }
+
+    /// <summary>Replaces the log by the first snapshot of an epoch. It has all entries, also those not known to be committed.</summary>
+    private void Refound(GroupPlace place, RaftGroup? group, GroupLog stored, MemberDirectory founders)
+    {
+        if (group is null ? !place.IsEmptied : !group.IsAtRest)
+        {
+            return;
+        }
+
+        IStateCapture? capture = null;
+        if (group is not null)
+        {
+            Invariant.Check(_cores.Remove(group.Id, out var core));
+            groups.Remove(group);
+            var isEmpty = place.IsEmptied || VacantStorage.IsVacant(stored);
+            capture = isEmpty ? null : host.Continue(group, EntriesAfter(core.Applied, stored)).CaptureEarly();
+        }
+
+        _halted.Add(place.Id);
+        var start = GroupEpoch.Start(place.Epoch);
+        Store(place.Id, new(new(start), new(start), ConfState.OfVoters(self)), Write, Install, End);
+
+        void Write(IBufferWriter<byte> output)
+        {
+            founders.Save(output);
+            capture?.WriteTo(output);
+        }
+
+        void End()
+        {
+            capture?.Dispose();
+            if (group is not null)
+            {
+                host.Close(group);
+            }
+        }
+
+        void Install(Snapshot first)
+        {
+            writer.Replace(stored, first);
+            stored.SetHardState(new(first.Metadata.Term, NodeId.None, first.Metadata.Index));
+            _halted.Remove(place.Id);
+            _ = Start(stored);
+            Log.GroupRecovered(logger, place.Id.Value, capture is null ? "an empty state" : "its replica");
+        }
+    }
+
+    private static IEnumerable<Entry> EntriesAfter(LogIndex applied, GroupLog stored)
+    {
+        var page = new EntryBuffer();
+        for (var next = applied.Next; stored.Entries(next, next.Next, ulong.MaxValue, page) == LogRead.Ok; next = next.Next)
+        {
+            yield return page.Span[0];
+            page.Clear();
+        }
     }
 
     private bool Delete(GroupPlace place, RawNode core)
@@ -157,7 +283,7 @@ internal sealed class Replicas(
         }
 
         // No entry has the term of the mark, so a start does not take it for a snapshot of the old log.
-        Store(place.Id, new SnapshotMetadata(place.Settled.Next, Term.Zero, ConfState.Empty), new MemberDirectory(), mark =>
+        Store(place.Id, new SnapshotMetadata(place.Settled.Next, Term.Zero, ConfState.Empty), new MemberDirectory().Save, mark =>
         {
             if (core.HardState.Commit <= place.Settled && TryStop(group))
             {
@@ -185,11 +311,18 @@ internal sealed class Replicas(
         return true;
     }
 
-    private void Store(GroupId group, in SnapshotMetadata metadata, MemberDirectory members, Action<Snapshot> then)
+    private void Store(
+        GroupId group,
+        in SnapshotMetadata metadata,
+        Action<IBufferWriter<byte>> write,
+        Action<Snapshot> then,
+        Action? ended = null
+    )
     {
         Invariant.Check(_storing.Add(group));
-        writer.StoreSnapshot(group, metadata, members.Save, stored =>
+        writer.StoreSnapshot(group, metadata, write, stored =>
         {
+            ended?.Invoke();
             _storing.Remove(group);
             if (stored is not null)
             {

@@ -6,6 +6,7 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Loops;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -182,7 +183,7 @@ internal sealed class DamageRepair : IAsyncDisposable
                 stop.ThrowIfCancellationRequested();
                 var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
                 (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
-                if (result == PayloadFetcher.Result.NoCopy && damaged.IsInDamagedFile && marksLost)
+                if (result == PayloadFetcher.Result.NoCopy && marksLost)
                 {
                     hopeless.Add(damaged);
                 }
@@ -191,12 +192,31 @@ internal sealed class DamageRepair : IAsyncDisposable
 
         foreach (var damaged in hopeless)
         {
-            await replica.CallAsync(machine => machine.Repair.TryMarkLost(damaged)).ConfigureAwait(false);
+            if (damaged.IsInDamagedFile)
+            {
+                await replica.CallAsync(machine => machine.Repair.TryMarkLost(damaged)).ConfigureAwait(false);
+            }
+            else
+            {
+                await ClearOutboxAsync(replica, damaged, stop).ConfigureAwait(false);
+            }
         }
 
         if (repaired.Count > 0)
         {
             Repaired(replica, repaired);
+        }
+    }
+
+    /// <summary>A lost message would hold up its outbox for ever, and no client can remove it there.</summary>
+    private static async Task ClearOutboxAsync(ReplicaQueues replica, DamagedPayload lost, CancellationToken stop)
+    {
+        var queue = new QueueId((uint)Math.Max(0, lost.Queue)) { Group = replica.Group.Id };
+        if (await replica.CallAsync(machine => Outbox.From(queue, machine.NameOf(queue))).ConfigureAwait(false) is not null)
+        {
+            await replica
+                .SendAsync(new(queue.Group, RequestKind.Command, GroupCalls.Encode(QueueCommand.Discard(queue, lost.Offset))), stop)
+                .ConfigureAwait(false);
         }
     }
 

@@ -59,4 +59,11 @@ internal static partial class Log
         "a block of the frontier '{Queue}' is damaged, and has no other copy: its crawl loses {Urls} URLs, and fails"
     )]
     public static partial void FrontierDropped(ILogger logger, string queue, ulong urls);
+
+    [LoggerMessage(
+        5051,
+        LogLevel.Warning,
+        "the only copy of group {Group} is damaged; it continues with all that is sound, see 'ww status'"
+    )]
+    public static partial void Salvaged(ILogger logger, ulong group);
 }

@@ -105,11 +105,15 @@ internal sealed class StateRepair(
                         .ConfigureAwait(false)
                         is { } why
                     && !snapshot.TryCorrect(cancellationToken)
-                    && !snapshot.TryDropFrontiers()
+                    && !snapshot.TrySalvage()
                 )
                 {
                     _unrepaired.Add(group.Id);
                     GiveUp($"group {group.Id}: {why}");
+                }
+                else if (HasDamagedEntry(group))
+                {
+                    _ = snapshot.TrySalvage();
                 }
             }
 
@@ -128,7 +132,7 @@ internal sealed class StateRepair(
     public void Watch(WriteAheadLog log)
     {
         Invariant.Check(!_damage.Task.IsCompleted);
-        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot)) && !_isTried)
+        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !_isTried)
         {
             _damage.SetResult("");
             throw new StorageException($"log {folder}: the stored state must be verified");
@@ -158,6 +162,9 @@ internal sealed class StateRepair(
         } while (!group.Status.IsReady || !await HasHelperAsync(group, stop).ConfigureAwait(false));
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
     }
+
+    /// <summary>Whether an entry is damaged that no other member may have.</summary>
+    private static bool HasDamagedEntry(GroupLog group) => group.HasUnknown && LastCopySalvage.IsAlone(group.ConfState);
 
     private static async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
     {

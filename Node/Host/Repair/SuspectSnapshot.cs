@@ -80,12 +80,12 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         return IsUsable(cancellationToken);
     }
 
-    /// <inheritdoc cref="FrontierSalvage.TryRun"/>
-    public bool TryDropFrontiers() =>
+    /// <inheritdoc cref="LastCopySalvage.TryRun"/>
+    public bool TrySalvage() =>
         !group.LacksSnapshot
         && _own.Metadata.ConfState is { VotersOutgoing.IsEmpty: true, Witnesses.IsEmpty: true }
         && FindOthers(new()).Count == 0
-        && FrontierSalvage.TryRun(log, group, logger);
+        && LastCopySalvage.TryRun(log, group, logger);
 
     /// <summary>The other members that the snapshot and the log name, the newest first.</summary>
     /// <param name="directory">Receives their addresses, as far as they can be read.</param>

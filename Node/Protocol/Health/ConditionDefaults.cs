@@ -44,6 +44,11 @@ internal static class ConditionDefaults
             ConditionKind.MachineUnregistered => (ConditionSeverity.Warning, "register the machine, or remove it"),
             ConditionKind.MachineOutdated => (ConditionSeverity.Error, "deploy a build with the current version"),
             ConditionKind.MachineUpgradeHeld => (ConditionSeverity.Info, "run 'ww machine upgrade', or roll back"),
+            ConditionKind.ClockGap => (ConditionSeverity.Warning, "if the date is wrong, correct it now; see docs/clocks.md"),
+            ConditionKind.ClockAhead => (ConditionSeverity.Info, "nothing, if the date is right; see docs/clocks.md"),
+            ConditionKind.ClockSkew => (ConditionSeverity.Warning, "synchronize the clocks; see docs/clocks.md"),
+            ConditionKind.GroupUnavailable => (ConditionSeverity.Error, "start its members, or see 'ww group recover --help'"),
+            ConditionKind.OutboxBlocked => (ConditionSeverity.Warning, "consume that queue, raise its limits, or repair its group"),
             _ => (ConditionSeverity.Warning, "use the node's own release of 'ww'"),
         };
 }

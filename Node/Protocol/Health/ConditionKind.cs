@@ -116,4 +116,19 @@ public enum ConditionKind
 
     /// <summary>Another voter of one of the node's groups does not run.</summary>
     VoterDown = 37,
+
+    /// <summary>The cluster has had no command for hours, or its clocks are wrong. That time does not count for deletion yet.</summary>
+    ClockGap = 38,
+
+    /// <summary>The replicated clock is ahead of the members' clocks, and dates are converted.</summary>
+    ClockAhead = 39,
+
+    /// <summary>The node's clock does not show the date of the cluster.</summary>
+    ClockSkew = 40,
+
+    /// <summary>A placement group has lost its majority.</summary>
+    GroupUnavailable = 41,
+
+    /// <summary>Committed messages wait for a queue of another placement group.</summary>
+    OutboxBlocked = 42,
 }

@@ -41,4 +41,7 @@ public enum CommandKind
 
     /// <summary>Moves dead letters back to their source queue. Needs cluster level 2.</summary>
     Redrive = 13,
+
+    /// <summary>Tells the machine what the members' clocks show. Only a leader gives it, from cluster level 5 on.</summary>
+    SetDate = 14,
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Capnp;
+using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
@@ -279,13 +280,17 @@ public static class QueueCodec
         {
             case OperationKind.Enqueue:
                 Encode(wire.InitEnqueue(), operation);
+                wire.IsRequired = operation.IsRequired;
+                wire.Checksum = Crc32C.Of(operation.Payload.Span);
                 break;
             case OperationKind.Ack:
+                wire.IsTied = operation.IsTied;
                 var ack = wire.InitAck();
                 ack.Offset = operation.Token.Offset;
                 ack.Lease = operation.Token.Lease;
                 break;
             case OperationKind.Nack:
+                wire.IsTied = operation.IsTied;
                 var nack = wire.InitNack();
                 nack.Offset = operation.Token.Offset;
                 nack.Lease = operation.Token.Lease;
@@ -312,6 +317,7 @@ public static class QueueCodec
                 var put = wire.InitPut();
                 put.SetKey(operation.Key!.Value.Span);
                 put.SetValue(operation.Payload.Span);
+                wire.Checksum = Crc32C.Of(operation.Payload.Span);
                 put.TimeToLive = operation.TimeToLiveMilliseconds;
                 break;
             case OperationKind.Delete:

@@ -17,7 +17,7 @@ public readonly record struct QueueOperation
     /// <summary>The delay of an enqueue or nack, or the visibility of an extension.</summary>
     public ulong Milliseconds { get; private init; }
 
-    /// <summary>Whether the delay of a new message is a time of the cluster's clock in Unix milliseconds. It may have passed.</summary>
+    /// <summary>Whether the delay of a new message is a date in Unix milliseconds. It may have passed.</summary>
     public bool IsScheduled { get; init; }
 
     /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the limit.</summary>
@@ -51,6 +51,12 @@ public readonly record struct QueueOperation
 
     /// <summary>Whether a new message of a packed queue with lanes waits until all messages that are not held have left.</summary>
     internal bool IsHeld { get; init; }
+
+    /// <summary>Whether the transaction fails if the queue has accepted too many messages for this one. From cluster level 5 on.</summary>
+    internal bool IsRequired { get; init; }
+
+    /// <summary>Whether the transaction has leases of several queues, which a split must not part by itself.</summary>
+    internal bool IsTied { get; init; }
 
     /// <summary>The new pace of a lane.</summary>
     internal LaneRateLimit? NewPace { get; private init; }

@@ -74,4 +74,7 @@ public enum QueueStatus
 
     /// <summary>The next message of the queue gets another offset than expected.</summary>
     OffsetDiffers = 23,
+
+    /// <summary>The queue has accepted as many messages as it can in its life, and the transaction needs another one.</summary>
+    QueueAcceptedFull = 24,
 }

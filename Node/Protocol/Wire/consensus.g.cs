@@ -160,10 +160,10 @@ public static class Consensus
             return request.Send(cancellationToken);
         }
 
-        /// <summary>Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
+        /// <summary>Tells a removed member, or one with a full disk, where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.PlacesParams.Builder, global::Wetware.Protocol.Wire.Consensus.PlacesResults.Reader, global::Wetware.Rpc.NoPipeline> PlacesRequest() => new(Capability.NewRequest(TypeId, 13));
 
-        /// <summary>Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
+        /// <summary>Tells a removed member, or one with a full disk, where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.PlacesResults.Reader, global::Wetware.Rpc.NoPipeline> Places(ulong node, ulong history, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = PlacesRequest();
@@ -325,7 +325,7 @@ public static class Consensus
         /// <summary>Opens a copy of a placement group, for a member that makes a backup of all groups.</summary>
         global::System.Threading.Tasks.ValueTask CopyAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.CopyParams.Reader, global::Wetware.Protocol.Wire.Consensus.CopyResults.Builder> call) => call.UnimplementedAsync();
 
-        /// <summary>Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
+        /// <summary>Tells a removed member, or one with a full disk, where the groups are, so that it can delete its replicas. Empty for other nodes.</summary>
         global::System.Threading.Tasks.ValueTask PlacesAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.PlacesParams.Reader, global::Wetware.Protocol.Wire.Consensus.PlacesResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>
@@ -2556,6 +2556,12 @@ public static class Consensus
             /// <summary>The field size.</summary>
             public ulong Size => _raw.GetUInt64(0);
 
+            /// <summary>Whether warnings is set.</summary>
+            public bool HasWarnings => _raw.HasPointer(1);
+
+            /// <summary>The field warnings.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2588,14 +2594,32 @@ public static class Consensus
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>Whether warnings is set.</summary>
+            public bool HasWarnings => _raw.HasPointer(1);
+
+            /// <summary>The field warnings.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetWarnings(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitWarnings(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptWarnings(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownWarnings() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.CopyResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
         }
 
         /// <summary>The capabilities in a CopyResults that has not arrived yet.</summary>
@@ -3628,7 +3652,10 @@ public static class Message
         /// <summary>The field commit.</summary>
         public ulong Commit => _raw.GetUInt64(7);
 
-        /// <summary>Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.</summary>
+        /// <summary>
+        /// Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.
+        /// Of an answer to a heartbeat: what the sender's system clock shows.
+        /// </summary>
         public ulong Time => _raw.GetUInt64(8);
 
         /// <summary>The field reject.</summary>
@@ -3657,8 +3684,8 @@ public static class Message
 
         /// <summary>
         /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
-        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
+        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`. Bit 6: its memory is full.
+        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up. Bit 5: a member or a group is in trouble.
         /// </summary>
         public byte Hints => _raw.GetUInt8(3);
 
@@ -3734,7 +3761,10 @@ public static class Message
             set => _raw.SetUInt64(7, value);
         }
 
-        /// <summary>Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.</summary>
+        /// <summary>
+        /// Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.
+        /// Of an answer to a heartbeat: what the sender's system clock shows.
+        /// </summary>
         public ulong Time
         {
             get => _raw.GetUInt64(8);
@@ -3807,8 +3837,8 @@ public static class Message
 
         /// <summary>
         /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
-        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
+        /// Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`. Bit 6: its memory is full.
+        /// Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up. Bit 5: a member or a group is in trouble.
         /// </summary>
         public byte Hints
         {

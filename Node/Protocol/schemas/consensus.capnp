@@ -49,7 +49,7 @@ interface Consensus {
   # Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns
   # the applied index once they are the only voters, and the spares the only learners. Otherwise, zero and what the leader waits for.
 
-  copy @12 (group :UInt64) -> (backup :Member.Backup, size :UInt64);
+  copy @12 (group :UInt64) -> (backup :Member.Backup, size :UInt64, warnings :List(Text));
   # Opens a copy of a placement group, for a member that makes a backup of all groups.
 
   interface Sink {
@@ -59,7 +59,7 @@ interface Consensus {
   }
 
   places @13 (node :UInt64, history :UInt64) -> (places :List(Data));
-  # Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.
+  # Tells a removed member, or one with a full disk, where the groups are, so that it can delete its replicas. Empty for other nodes.
 
   admission @14 (from :UInt32)
     -> (statements :List(Data), policy :Text, policyVersion :UInt64, knowsPolicy :Bool, isClosed :Bool, knowsAccess :Bool);
@@ -101,6 +101,7 @@ struct Message {
   commit @7 :UInt64;
   time @8 :UInt64;
   # Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.
+  # Of an answer to a heartbeat: what the sender's system clock shows.
 
   reject @9 :Bool;
   rejectHint @10 :UInt64;
@@ -112,8 +113,8 @@ struct Message {
 
   hints @15 :UInt8;
   # Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
-  # Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`.
-  # Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up.
+  # Bit 1: its thread pool is starved, so it should not lead. Bits 2 and 3: its `departure`, as in `GroupStatus`. Bit 6: its memory is full.
+  # Of a heartbeat. Bit 4: the receiver votes, or will once it has caught up. Bit 5: a member or a group is in trouble.
 }
 
 struct Entry {

@@ -47,6 +47,13 @@ interface MemberAdmin {
 
   canStop @13 (node :UInt64) -> (risks :List(HealthCondition));
   # What a graceful stop of a member would put at risk now; empty if nothing.
+
+  recover @14 (group :UInt64, drops :Bool, isDry :Bool) -> (founder :UInt64);
+  # Lets a placement group that has lost its majority continue on one member: with the best remaining replica, or empty if it `drops`.
+  # Returns before the group serves. From cluster level 5 on.
+
+  partialBackup @15 () -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64, warnings :List(Text));
+  # Like `backup`, without the placement groups that do not answer. `warnings` name them.
 }
 
 struct Release {

@@ -94,11 +94,27 @@ struct Command {
 
     redrive @29 :Redrive;
     # From cluster level 2 on.
+
+    setDate @30 :Date;
+    # Only a leader can give it. From cluster level 5 on.
   }
 
   account @18 :UInt32;
   # The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
   # for it.
+}
+
+struct Date {
+  # How the replicated clock relates to the calendar. All fields are milliseconds.
+
+  date @0 :UInt64;
+  # What the clocks of the members show; 0 if that is not known.
+
+  started @1 :UInt64;
+  # The time at which the leader's node started. If the last command was long before, that is a gap.
+
+  grace @2 :UInt64;
+  # For how long a gap deletes nothing.
 }
 
 struct Options {
@@ -270,7 +286,7 @@ struct Operation {
       # SHA-256 of a name, as a little-endian number. A message with a group has no delay.
 
       isScheduled @28 :Bool;
-      # The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.
+      # The delay counts from the start of 1970, so it names a date. After this date, the message is ready at once.
 
       isHeld @29 :Bool;
       # In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.
@@ -332,6 +348,16 @@ struct Operation {
     expectOffset @31 :UInt64;
     # A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.
   }
+
+  isRequired @32 :Bool;
+  # Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
+  # From cluster level 5 on. The queues of the cluster itself ignore it.
+
+  isTied @33 :Bool;
+  # The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.
+
+  checksum @34 :UInt32;
+  # The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.
 }
 
 enum Status {
@@ -359,6 +385,7 @@ enum Status {
   queueMoving @21;
   levelUnsupported @22;
   offsetDiffers @23;
+  queueAcceptedFull @24;
 }
 
 struct Reply {

@@ -102,6 +102,10 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
     /// <summary>Whether the log still has entries or a state of a group.</summary>
     public bool Stores(GroupId group) => !VacantStorage.IsVacant(_log.Group(group));
 
+    public LogIndex DurableIndex(GroupId group) => _log.Group(group).DurableIndex;
+
+    public uint? LastQueue(GroupId group) => _machines.GetValueOrDefault(group)?.Current.LastQueue.Value;
+
     public void Call(GroupId group, Action call) => Turn([new(RaftEventKind.Call, group) { Subject = call }]);
 
     /// <summary>Runs an action after a linearizable read, if that succeeds.</summary>

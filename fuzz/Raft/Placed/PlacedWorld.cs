@@ -1,12 +1,15 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Backup;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Testing.Disks;
 using Wetware.Testing.Simulations;
@@ -52,6 +55,11 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
         Splits = new(this, groups[0], Agenda.Random.Between(0, 3));
         _clients = [new(this, groups[0], groups[1]), new(this, groups[1], groups[0])];
         _work = [.. _clients.Select(static client => client.Work), new Worker(this).RunAsync(groups[0]), Splits.Work];
+        if (seed % 4 == 3)
+        {
+            _work = [.. _work, new Recoveries(this, AddGroup()).RunAsync(groups[1])];
+        }
+
         Repeat(Second / 5, Control);
         Repeat(Second, Strike);
     }
@@ -73,6 +81,8 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
 
     /// <summary>The number of completed moves.</summary>
     public int Moves { get; private set; }
+
+    public int Recovered => _places.Values.Sum(static place => place.Epoch);
 
     public long Messages => _clients.Sum(static client => client.Acknowledged);
 
@@ -129,6 +139,28 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
         var group = new GroupId((ulong)_places.Count + 2);
         _places[group] = new(group, 3, [.. DrawMembers()]);
         return group;
+    }
+
+    public int EpochOf(GroupId group) => _places.GetValueOrDefault(group)?.Epoch ?? 0;
+
+    /// <summary>Begins the next epoch of a group at any node with a replica.</summary>
+    /// <returns>The index up to which it must keep the log; null if there is no such node.</returns>
+    public LogIndex? Recover(GroupId group, bool drops)
+    {
+        var (place, node) = (_places[group], _nodes[Agenda.Random.Between(0, NodeCount - 1)]);
+        if (
+            !place.IsFounded
+            || !node.IsUp
+            || !place.IsAt(node.Id)
+            || node.Groups.Find(group)?.Status is not { Applied.Value: > 0 } status
+            || GroupEpoch.Of(status.Applied) != place.Epoch
+        )
+        {
+            return null;
+        }
+
+        _places[group] = place.RecoverAt(node.Id, drops);
+        return drops ? LogIndex.Zero : new(Math.Min(status.Applied.Value, node.DurableIndex(group).Value));
     }
 
     /// <summary>A term has one leader, and an index one state.</summary>
@@ -229,7 +261,9 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
 
     private PlacedNode? DrawLeader(GroupId group)
     {
-        var holders = Array.FindAll(_nodes, node => node.IsUp && node.Groups.Find(group) is not null);
+        var holders = Array.FindAll(_nodes, node =>
+            node.IsUp && node.Groups.Find(group) is { } replica && GroupEpoch.Of(replica.Status.Term) == EpochOf(group)
+        );
         Agenda.Random.Shuffle<PlacedNode>(holders);
         return Array.Find(holders, node => node.Groups.Find(group)!.Status.IsLeader) ?? holders.FirstOrDefault();
     }
@@ -257,6 +291,15 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
         if (!place.IsFounded && node.Groups.Find(place.Id)?.Status.Level < Level)
         {
             Transmit(node.Id, node.Id, leader => leader.Propose(place.Id, _raise, static _ => { }));
+            return;
+        }
+
+        // As GroupOpening does, an emptied group skips the numbers of its lost queues.
+        var skipped = (uint)place.Epoch << 24;
+        if (place is { IsFounded: false, IsEmptied: true } && node.LastQueue(place.Id) < skipped)
+        {
+            var skip = new Transfer(TransferStep.Discard, skipped).Encode(RequestKind.Command);
+            Transmit(node.Id, node.Id, leader => leader.Propose(place.Id, skip, static _ => { }));
             return;
         }
 

@@ -66,6 +66,60 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task Space_returns_to_a_disk_without_a_free_byte_while_a_queue_drains()
+    {
+        using var disk = new SmallDisk(_folder.File("disk"), megabytes: 600);
+        using var node = new WwNode("node", disk.Path);
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        var queue = await client.Session.Queues.OpenAsync("t", default, Limit);
+        var reader = await client.Session.Queues.OpenReaderAsync(queue, "audit", default, Limit);
+        for (var i = 0; i < 740; i++)
+        {
+            await queue.PublishAsync(new byte[200_000], default, Limit);
+        }
+
+        await reader.CommitAsync(0, null, Limit);
+        using (var settled = await client.Session.OpenBackupAsync(0, Limit))
+        {
+            await settled.FinishAsync(Limit);
+        }
+
+        await disk.FillAsync(Limit, freeBytes: 0);
+        await PublishUntilRefusedAsync(client.Session.Queues.Commands, queue.Id);
+        await reader.CommitAsync(1, null, Limit);
+        await foreach (var lease in queue.ConsumeAsync(null, Limit).Take(500))
+        {
+            await lease.AckAsync(Limit);
+        }
+
+        await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room for new messages");
+        await queue.PublishAsync(default, default, Limit);
+    }
+
+    [Fact]
+    public async Task Removals_outlast_the_reserve_of_a_full_disk()
+    {
+        using var disk = new SmallDisk(_folder.File("disk"));
+        using var node = new WwNode("node", disk.Path);
+        await node.StartAsync();
+        await disk.FillAsync(Limit, freeBytes: 1 << 20);
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        var queue = await client.Session.Queues.OpenAsync("t", default, Limit);
+        var (count, _) = await PublishUntilRefusedAsync(client.Session.Queues.Commands, queue.Id);
+
+        // Each takes two sectors of the segment.
+        for (var i = 0; i < 10_000; i++)
+        {
+            await client.Session.Keys.DeleteAsync("absent", cancellationToken: Limit);
+        }
+
+        node.Kill();
+        await node.StartAsync();
+        Assert.Equal(count, (await queue.StatsAsync(Limit)).Ready);
+    }
+
+    [Fact]
     public async Task A_leader_refuses_commands_in_time_if_the_disks_of_most_members_are_full()
     {
         using var disk = new SmallDisk(_folder.File("b"));

@@ -2,18 +2,18 @@ using System.Diagnostics;
 
 namespace Wetware.Cli.Tests.Disks;
 
-/// <summary>A disk of 200 MB in memory, which another file can fill. Only root can create one.</summary>
+/// <summary>A small disk in memory, which another file can fill. Only root can create one.</summary>
 internal sealed class SmallDisk : IDisposable
 {
     private readonly bool _isMounted;
 
-    public SmallDisk(string folder)
+    public SmallDisk(string folder, int megabytes = 200)
     {
         Path = Directory.CreateDirectory(folder).FullName;
         _isMounted =
             OperatingSystem.IsLinux()
             && Environment.IsPrivilegedProcess
-            && Run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", Path) == 0;
+            && Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "tmpfs", Path) == 0;
         Assert.SkipUnless(_isMounted, "only root can mount a small disk");
     }
 
@@ -21,14 +21,14 @@ internal sealed class SmallDisk : IDisposable
 
     private string Ballast => System.IO.Path.Combine(Path, "ballast");
 
-    /// <summary>Fills it, except for 4 MB.</summary>
-    public async Task FillAsync(CancellationToken cancellationToken)
+    /// <summary>Fills it, except for some bytes.</summary>
+    public async Task FillAsync(CancellationToken cancellationToken, int freeBytes = 4 << 20)
     {
         await using var file = File.Create(Ballast);
         var zeros = new byte[1 << 20];
-        for (var left = new DriveInfo(Path).AvailableFreeSpace - (4 << 20); left > 0; left -= zeros.Length)
+        for (var left = new DriveInfo(Path).AvailableFreeSpace - freeBytes; left > 0; left -= zeros.Length)
         {
-            await file.WriteAsync(zeros, cancellationToken);
+            await file.WriteAsync(zeros.AsMemory(0, (int)Math.Min(left, zeros.Length)), cancellationToken);
         }
     }
 

@@ -2,6 +2,7 @@ using Wetware.Formats;
 using Wetware.Host;
 using Wetware.Host.Backup;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 
 // Records a fixture into the folder that the argument names. The backup stores a snapshot of each group, so the folder has the first
 // workload in snapshots and the second in its log. The lists of items are what this release reads from the packed files.
@@ -12,7 +13,9 @@ var (data, backup) = (Path.Combine(scratch, "data"), Path.Combine(Directory.Crea
 IReadOnlyList<GroupStatus> groups;
 using (new FixtureSite())
 {
-    await using var node = await WetwareNode.StartAsync(ServedItems.Options(data), cancellationToken: limit);
+    var clock = new FixtureClock();
+    var options = clock.Use(ServedItems.Options(data));
+    var node = await WetwareNode.StartAsync(options, cancellationToken: limit);
     await node.WhenReadyAsync(limit);
     // The machine founds the second group, which the queues then share.
     await MachineItems.WriteAsync(node.Session, "snapshot", limit);
@@ -20,6 +23,14 @@ using (new FixtureSite())
     var first = new Workload(node.Session, "snapshot", limit);
     await first.WriteLargeAsync();
     await first.WriteAsync();
+
+    // The snapshot is from a grace period, which ends in the log.
+    await node.DisposeAsync();
+    clock.Ahead = TimeSpan.FromHours(7);
+    await using var restarted = node = await WetwareNode.StartAsync(options, cancellationToken: limit);
+    await clock.SetAsync(7, node, [ConditionKind.ClockGap], limit);
+    await clock.SetAsync(6.5, node, [ConditionKind.ClockGap, ConditionKind.ClockAhead], limit);
+
     using (var copy = await node.Session.OpenBackupAsync(cancellationToken: limit))
     {
         await using var file = File.Create(backup);
@@ -31,6 +42,7 @@ using (new FixtureSite())
         await copy.FinishAsync(limit);
     }
 
+    await clock.SetAsync(0, node, [ConditionKind.ClockAhead], limit);
     await MachineItems.WriteAsync(node.Session, "log", limit);
     await new Workload(node.Session, "log", limit).WriteAsync();
     groups = node.Groups;
@@ -50,10 +62,13 @@ FixtureArchive.Pack(Path.GetDirectoryName(backup)!, Path.Combine(fixture, "backu
 Save("digests", digests);
 Save("folder-stored", StoredItems.OfFolder(data));
 Save("backup-stored", StoredItems.OfBackup(backup));
-Save("folder-served", await ServedItems.ListAsync(ServedItems.Options(data), hasBlobs: true, limit));
+Save("folder-served", await ServedItems.ListAsync(FixtureClock.Ignore(ServedItems.Options(data)), hasBlobs: true, limit));
 var restored = Path.Combine(scratch, "restored");
 Restorer.Restore(backup, ServedItems.Options(restored));
-Save("backup-served", await ServedItems.ListAsync(ServedItems.Options(restored), hasBlobs: ItemText.FormatOf(data) > 3, limit));
+Save(
+    "backup-served",
+    await ServedItems.ListAsync(FixtureClock.Ignore(ServedItems.Options(restored)), hasBlobs: ItemText.FormatOf(data) > 3, limit)
+);
 Directory.Delete(scratch, recursive: true);
 Console.WriteLine($"recorded {fixture}");
 

@@ -16,4 +16,16 @@ public class CurrentFormatTests
 
         Assert.True(missing.Length == 0, $"format {string.Join(", ", missing)} has no fixture; run tests/Formats/record PATH/TO/ww");
     }
+
+    /// <summary>A fixture has one node, and so neither.</summary>
+    [Fact]
+    public void The_stored_place_of_a_recovered_group_with_a_spare_is_read()
+    {
+        var stored = Convert.FromHexString(
+            "0200000000000000050000000010000003020101000000000100000000000000000000000000000007000000000000000900000000000000"
+        );
+        var place = Placement.GroupPlace.Decode(stored);
+        Assert.True(place is { Replicas: 3, Epoch: 1, IsEmptied: true, Wanted: [{ Value: 7 }], Spares: [{ Value: 9 }], Leaving: [] });
+        Assert.Equal(stored, place.Encode());
+    }
 }

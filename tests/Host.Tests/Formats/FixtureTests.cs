@@ -59,5 +59,13 @@ public sealed class FixtureTests : IDisposable
     /// the date is.
     /// </summary>
     private Task<List<string>> ServeAsync(string folder, bool hasBlobs) =>
-        ServedItems.ListAsync(ServedItems.Options(folder) with { Clock = new FakeTimeProvider() }, hasBlobs, _limit.Token);
+        ServedItems.ListAsync(
+            ServedItems.Options(folder) with
+            {
+                Clock = new FakeTimeProvider(),
+                KeepsDates = false,
+            },
+            hasBlobs,
+            _limit.Token
+        );
 }

@@ -63,7 +63,10 @@ public sealed class GroupTests
             await FailsAsync(FailureReason.Invalid, () =>
                 session.Queues.Transaction().Ack(lease).Put("k", default).CommitAsync(Limit).AsTask()
             );
-            var all = session.Queues.Transaction(input.Group).Publish(narrow, new byte[11]).Ack(lease).Put("k", default);
+            await FailsAsync(FailureReason.Exhausted, () =>
+                session.Queues.Transaction().Ack(lease).Publish(narrow, new byte[11]).CommitAsync(Limit).AsTask()
+            );
+            var all = session.Queues.Transaction(input.Group).Ack(lease).Put("k", default);
             all.Publish(narrow, "a"u8.ToArray())
                 .Publish(narrow, "b"u8.ToArray())
                 .Publish(narrow, "c"u8.ToArray())

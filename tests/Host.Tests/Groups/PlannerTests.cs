@@ -12,6 +12,21 @@ public sealed class PlannerTests
         Property.Check(FsCheck.Fluent.Gen.Choose(0, 99), Run, cases: 30, steps: 12);
 
     [Fact]
+    public void A_replica_leaves_a_disk_that_fills_only_for_one_with_ample_room()
+    {
+        var place = new GroupPlace(new(2), 3, [new(1), new(2), new(3)]) { Bytes = 50 << 20 }.SettleAt(new(1));
+        Assert.Equal([new(1), new(4), new(3)], Assert.Single(Plan(place, 1 << 30)).Wanted.AsEnumerable());
+        Assert.Empty(Plan(place, 200 << 20));
+        Assert.Empty(Plan(place with { IsPinned = true }, 1 << 30));
+
+        static List<GroupPlace> Plan(GroupPlace place, long room) =>
+            new Planner(
+                [new(new(1), ""), new(new(2), "") { FreeBytes = 100 << 20 }, new(new(3), ""), new(new(4), "") { FreeBytes = room }],
+                [place]
+            ).Plan();
+    }
+
+    [Fact]
     public void A_node_gets_only_the_replicas_that_its_disk_can_take()
     {
         List<Site> sites = [new(new(1), ""), new(new(2), "") { FreeBytes = 5L << 30 }, new(new(3), "") { FreeBytes = 0 }];

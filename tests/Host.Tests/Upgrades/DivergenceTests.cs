@@ -61,6 +61,26 @@ public sealed class DivergenceTests
         }
     }
 
+    [Fact]
+    public async Task Every_node_names_a_diverged_learner()
+    {
+        await using var cluster = await Wetware.Testing.TestCluster.StartAsync(
+            4,
+            static (options, i) => i < 3 ? options : options with { Votes = false, Release = Release.Current with { Commit = "other" } },
+            null,
+            Limit
+        );
+        var learner = cluster.Nodes[3].Groups[0].Node;
+        await SpoilAsync(cluster.Nodes[3], by: 1);
+        await cluster.Nodes[0].Session.Keys.PutAsync("k", default, default, Limit);
+        await Eventually.TrueAsync(() =>
+            cluster.Nodes.All(node =>
+                node.CheckHealth().Faults.Any(one => one.Kind == Protocol.Health.ConditionKind.DigestMismatch && one.Replica == learner)
+            )
+        );
+        Assert.All(cluster.Nodes.Take(3), static node => Assert.True(node.CheckHealth().IsReady));
+    }
+
     private static (LogIndex, ulong) DigestOf(WetwareNode node) => (node.Groups[0].Applied, node.Groups[0].Digest);
 
     /// <summary>Changes a part of the replicated state that no command repairs.</summary>

@@ -116,4 +116,8 @@ internal sealed record QueueSummary(
     }
 }
 
-internal sealed record QueueList(IReadOnlyList<QueueSummary> Queues);
+internal sealed record QueueList(IReadOnlyList<QueueSummary> Queues)
+{
+    [Description("The queues that are not listed, because a placement group does not answer.")]
+    public IReadOnlyList<string>? Missing { get; init; }
+}

@@ -41,10 +41,20 @@ internal static class QueueApi
     private static async Task<Reply> ListAsync(ApiCall call)
     {
         call.Require(ServiceNames.Queues);
-        var queues = (await call.Session.Queues.ListAsync(call.Stop))
-            .GroupBy(static one => PartitionNames.QueueOf(one.Name) ?? one.Name, static (name, parts) => QueueSummary.Of(name, [.. parts]))
+        var listing = await call.Session.Queues.ListAvailableAsync(call.Stop);
+        var missing = listing.Missing.Select(static one => PartitionNames.QueueOf(one.Name) ?? one.Name).ToHashSet(StringComparer.Ordinal);
+        var queues = listing
+            .Queues.GroupBy(
+                static one => PartitionNames.QueueOf(one.Name) ?? one.Name,
+                static (name, parts) => QueueSummary.Of(name, [.. parts])
+            )
             .OrderBy(static queue => queue.Name, StringComparer.Ordinal);
-        return Reply.Json(new QueueList([.. queues]));
+        return Reply.Json(
+            new QueueList([.. queues.Where(queue => !missing.Contains(queue.Name))])
+            {
+                Missing = missing.Count > 0 ? [.. missing.Order(StringComparer.Ordinal)] : null,
+            }
+        );
     }
 
     private static async Task<Reply> GetAsync(ApiCall call) => Reply.Json(await DescribeAsync(call, await call.QueueAsync(call.Name())));

@@ -88,6 +88,7 @@ export const queues = {
   route: () => "queues",
   fields: () => [field("Name starts with", "prefix")],
   render: (rows, memory) => [
+    rows.missing && notice(rows.missing, "bad"),
     queueTiles(rows.items, memory),
     table({
       title: "Queues by name",

@@ -123,6 +123,14 @@ internal static class QueueFailures
         }
     }
 
+    /// <summary>Below cluster level 5, the machine leaves out a message that a transaction requires.</summary>
+    public static WetwareException LeftOut(string queue) =>
+        new(
+            FailureReason.Failed,
+            $"queue '{queue}' has accepted as many messages as it can, and has refused one. The other operations took effect, because the "
+                + "cluster is below level 5; run 'ww upgrade finalize'"
+        );
+
     /// <summary>Describes a rejection.</summary>
     public static WetwareException Explain(QueueStatus status, string queue, in QueueOptions options = default) =>
         status switch
@@ -150,6 +158,12 @@ internal static class QueueFailures
             ),
             QueueStatus.QueueMessagesFull => Full(queue, "messages", nameof(QueueOptions.MessagesMax), options.MessagesMax),
             QueueStatus.QueueBytesFull => Full(queue, "bytes", nameof(QueueOptions.BytesMax), options.BytesMax),
+            QueueStatus.QueueAcceptedFull => Exhausted(
+                $"queue '{queue}' has accepted as many messages as it can",
+                nameof(QueueOptions.AcceptedMax),
+                (long)options.AcceptedMax,
+                "; 'ww queue update --accepted' raises it"
+            ),
             QueueStatus.QueueKeysFull => Exhausted(
                 $"queue '{queue}' remembers as many keys as it can",
                 nameof(QueueLimits.KeysMax),

@@ -9,10 +9,12 @@ namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
 /// The memory that the state machines of a node use. A committed command cannot be refused, and would end all members together.
-/// So all nodes refuse commands that add data while one of them has an alarm. Safe for concurrent use.
+/// So all nodes refuse commands that add data to the groups of a member with an alarm. Safe for concurrent use.
 /// </summary>
 internal sealed class StateMemory(MemoryBudget budget)
 {
+    public const string OtherRefusal = "another member has no more memory; its log and its 'ww status' say what to do";
+
     /// <summary>Bytes that frontiers leave for the log and the commands of a busy crawl.</summary>
     private const long CrawlReserveBytes = 128 << 20;
 
@@ -74,8 +76,7 @@ internal sealed class StateMemory(MemoryBudget budget)
     {
         if (alarms != MemoryAlarms.None)
         {
-            const string Other = "another member has no more memory; its log and its 'ww status' say what to do";
-            throw new WetwareException(FailureReason.Exhausted, (Alarms & alarms) != 0 ? Refusal : Other);
+            throw new WetwareException(FailureReason.Exhausted, (Alarms & alarms) != 0 ? Refusal : OtherRefusal);
         }
     }
 

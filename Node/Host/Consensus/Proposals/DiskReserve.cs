@@ -22,8 +22,13 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <summary>Whether the leader takes no command that adds data. Then its followers can use their reserves.</summary>
     public bool IsNeeded { get; set; }
 
+    /// <summary>Whether another member has no memory for more data.</summary>
+    public bool IsFollowerFull { get; set; }
+
     /// <summary>Whether any command may be refused.</summary>
-    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || machine.MemoryRefusal is not null;
+    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || MemoryRefusal is not null;
+
+    private string? MemoryRefusal => machine.MemoryRefusal ?? (IsFollowerFull ? StateMemory.OtherRefusal : null);
 
     /// <summary>Whether its refusals are for lack of room, and not for a disk that hangs.</summary>
     public bool IsFull => log.Trouble == DiskFault.None ? members.Hindrance is null || members.CanDrain : log.Trouble == DiskFault.Full;
@@ -40,7 +45,7 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
                 ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
             : members.Hindrance is { } hindrance && (effect == SpaceEffect.Fills || !members.CanDrain)
                 ? $"no majority can store commands: {hindrance.Message}"
-            : effect == SpaceEffect.Fills ? machine.MemoryRefusal
+            : effect == SpaceEffect.Fills ? MemoryRefusal
             : null;
     }
 

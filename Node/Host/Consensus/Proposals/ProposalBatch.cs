@@ -27,6 +27,9 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         _arrived.Add(proposal);
     }
 
+    /// <summary>Adds a command that must precede the others.</summary>
+    public void Prepend(Proposal proposal) => _arrived.Insert(0, proposal);
+
     /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
     /// <param name="time">What all of them are stamped with.</param>
     /// <param name="refusal">Why this member serves no client; null if it does.</param>

@@ -75,7 +75,11 @@ internal sealed class GroupSnapshots(
     private bool FreesRoom =>
         log.Trouble == DiskFault.Full
         && !_isCompacting
-        && _latestBytes + log.BytesOf(id) - _lentBytes > (machine.Bytes / 4 * 5) + FreedBytesMin;
+        && (
+            Garbage(_latestBytes) > machine.Bytes / 4
+            // A large state shares its payloads with its snapshots, so one costs little.
+            || Garbage(_policy.StoredStateBytes) > ((machine.Bytes - machine.SharedBytes) / 4) + (machine.SharedBytes / 32)
+        );
 
     private bool IsWitness => node.ConfState.Witnesses.Contains(node.Id);
 
@@ -98,6 +102,8 @@ internal sealed class GroupSnapshots(
             MaybeRenew(applied);
         }
     }
+
+    private long Garbage(long storedBytes) => storedBytes + log.BytesOf(id) - _lentBytes - machine.Bytes - FreedBytesMin;
 
     private void Measure() => (_stateBytes, _policy.SharedBytes) = (machine.Bytes, machine.SharedBytes);
 
@@ -237,6 +243,8 @@ internal sealed class GroupSnapshots(
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var (before, captured) = (_latest, machine.Bytes);
+        var hasBorrowed =
+            HasFailed && FreesRoom && log.TryBorrowRoom(id, captured - machine.SharedBytes, captured + FreedBytesMin - _latestBytes);
         (_latest, _isStoring, _members) = (applied, true, node.ConfState);
         void Write(IBufferWriter<byte> output)
         {
@@ -249,6 +257,11 @@ internal sealed class GroupSnapshots(
             capture?.Dispose();
             _isStoring = false;
             HasFailed = stored is null;
+            if (hasBorrowed)
+            {
+                log.ReturnRoom(hasHelped: !HasFailed);
+            }
+
             if (stored is not null)
             {
                 var needed = NeededNext();

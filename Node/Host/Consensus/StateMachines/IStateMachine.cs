@@ -40,6 +40,9 @@ internal interface IStateMachine
     /// <summary>The latest time of a command that was applied, also before the snapshot that the state comes from.</summary>
     ulong Clock => 0;
 
+    /// <summary>How that clock relates to the calendar.</summary>
+    Queue.ClockState Dates => default;
+
     /// <summary>Whether much of what it was given still waits for another thread. Then further entries wait in the log.</summary>
     bool IsBacklogged => false;
 

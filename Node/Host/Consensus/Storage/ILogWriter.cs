@@ -62,4 +62,12 @@ internal interface ILogWriter : IDiskState
     /// <summary>Called after the flush has ended, as <see cref="RaftEventKind.Flushed"/> reported.</summary>
     /// <exception cref="Exception">The flush failed. The node stops, because the state of the disk is unknown.</exception>
     void Flushed();
+
+    /// <summary>Makes room on a full disk for a snapshot that frees more than it takes. <see cref="ReturnRoom"/> must follow.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="writtenBytes">About how much the snapshot writes.</param>
+    /// <param name="grownBytes">By how much it is larger than the one that it replaces.</param>
+    bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) => false;
+
+    void ReturnRoom(bool hasHelped) { }
 }

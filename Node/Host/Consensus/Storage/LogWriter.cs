@@ -38,6 +38,7 @@ internal sealed class LogWriter : ILogWriter
     private bool _isReclaimed;
     private bool _isFileCheckDue;
     private int _reclaimPause;
+    private int _loanPause;
 
     // Ticks until the last large batch is a second old.
     private int _bulkTicks;
@@ -63,7 +64,19 @@ internal sealed class LogWriter : ILogWriter
 
     public long FreeBytes => _log.Room.FreeBytes;
 
-    public long ReserveBytes => _log.Room.ReserveBytes;
+    public long ReserveBytes => _log.Room.ReserveBytes + (Space != LogSpace.Enough && _log.Room.CanRecycle ? _log.EntryBytesMax / 8 : 0);
+
+    public bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) =>
+        _loanPause == 0
+        && writtenBytes < FreeBytes + _log.EntryBytesMax
+        && grownBytes < _log.Room.FreedBy(_log.Group(group))
+        && _log.Room.TryLend();
+
+    public void ReturnRoom(bool hasHelped)
+    {
+        _log.Room.EndLoan();
+        _loanPause = hasHelped ? 0 : PauseTicks;
+    }
 
     public void Append(AppendJob job)
     {
@@ -184,6 +197,7 @@ internal sealed class LogWriter : ILogWriter
     {
         _reclaimPause = Math.Max(0, _reclaimPause - 1);
         _bulkTicks = Math.Max(0, _bulkTicks - 1);
+        _loanPause = Math.Max(0, _loanPause - 1);
         _disk.Tick(_isBusy);
         if (++_ticks % LookTicks != 0)
         {
@@ -260,7 +274,9 @@ internal sealed class LogWriter : ILogWriter
         return Space == LogSpace.Enough
             ? (_bulkTicks == 0 || _log.Room.IsOversized)
                 && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax))
-            : Space == LogSpace.Short && ReserveBytes > 2L * Limits.LogMoveBytesMax && _log.Room.MoveOldest(Limits.LogMoveBytesMax);
+            : (Space == LogSpace.Short || _log.Groups.Sum(static group => group.Bytes) < ReserveBytes / 2)
+                && ReserveBytes > 2L * Limits.LogMoveBytesMax
+                && _log.Room.MoveOldest(Limits.LogMoveBytesMax);
     }
 
     private void Look()

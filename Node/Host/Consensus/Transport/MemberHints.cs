@@ -19,4 +19,10 @@ internal enum MemberHints : byte
 
     /// <summary>From the leader: the receiver votes, or will once it has caught up.</summary>
     VotePlanned = 16,
+
+    /// <summary>From the leader: see the other members for a trouble that every node should report.</summary>
+    Alert = 32,
+
+    /// <summary>It has no memory for the data of the cluster itself either.</summary>
+    MemoryFull = 64,
 }

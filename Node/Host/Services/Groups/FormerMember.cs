@@ -5,13 +5,13 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Services.Groups;
 
-/// <summary>A removed member gets no changes of the directory, so it asks which replicas it can delete. One call at a time.</summary>
+/// <summary>A member that gets no changes of the directory asks which replicas it can delete. One call at a time.</summary>
 internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
 {
     private int _cursor;
 
     /// <summary>Asks the next member.</summary>
-    /// <returns>The groups that do not count on this node; none if it was not removed, or there is no answer.</returns>
+    /// <returns>The groups that do not count on this node; none if there is no answer.</returns>
     public async Task<List<GroupPlace>> FindLeftAsync(CancellationToken stop)
     {
         var others = first.Status.Voters.AddRange(first.Status.Learners).Remove(peers.Self);

@@ -93,6 +93,10 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
 
         Require(target.Value <= GroupInfo.GroupsMax, $"a cluster has at most {GroupInfo.GroupsMax} groups");
         Require(replicas is 3 or 5, "a group has 3 or 5 replicas");
+        Require(
+            groups.First.Group.Clocks is not { State.Gap: > 0 },
+            "a split must wait for the end of the clock's grace period; see 'ww status'"
+        );
         var running = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);
         var all = (await groups.AskAsync(QueueQuery.Queues.In(source), stop).ConfigureAwait(false)).Queues;
         if (running is not null)

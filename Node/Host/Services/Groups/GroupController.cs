@@ -4,8 +4,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 
@@ -57,10 +55,11 @@ internal sealed class GroupController(
     public async Task<bool> RunRoundAsync(CancellationToken stop)
     {
         var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
+        first.Alert.IsFound = survey.FindTroubles().Any();
         var changes = new Planner(survey.Sites, survey.Places).Plan();
         var planned = changes.Select(static place => place.Id).ToHashSet();
         var astray = survey.Places.FindAll(place => !planned.Contains(place.Id) && survey.IsAstray(place));
-        var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, survey.Replicas[place.Id], stop))).ConfigureAwait(false);
+        var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, survey.CurrentReplicas(place), stop))).ConfigureAwait(false);
         var settled = astray
             .Zip(steps)
             .Where(static step => step.First.IsMoving && step.Second.Index > LogIndex.Zero)
@@ -93,25 +92,6 @@ internal sealed class GroupController(
         }
     }
 
-    /// <summary>Leaves the <see cref="NumberGaps"/> in a group through a member. Clients cannot reach it until it is founded.</summary>
-    private async Task LeaveGapsAsync(GroupId group, NodeId member, CancellationToken stop)
-    {
-        foreach (var command in await NumberGaps.CommandsForAsync(groups, group, first.Status.Level, stop).ConfigureAwait(false))
-        {
-            var sending =
-                member == peers.Self
-                    ? groups.ServeAsync(new(group, RequestKind.Command, command), stop)
-                    : peers.CallAsync(member, GroupPeers.Patience, RelayAsync, stop);
-            _ = GroupCalls.ReplyOf(group, await sending.ConfigureAwait(false));
-
-            async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
-            {
-                using var answer = remote.Relay(group.Value, (byte)RequestKind.Command, command.Span, 0, 0, 0, limit);
-                return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
-            }
-        }
-    }
-
     private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)
     {
         var leader = GroupPeers.LeaderAmong(replicas);
@@ -132,9 +112,14 @@ internal sealed class GroupController(
             var step = await (
                 node == peers.Self ? SteerAsync(loop, place.Id, wanted, spares) : peers.CallAsync(node, GroupPeers.Patience, AskAsync, stop)
             ).ConfigureAwait(false);
+            if (step.Index > LogIndex.Zero && GroupEpoch.Of(step.Index) != place.Epoch)
+            {
+                return (LogIndex.Zero, "it is being recovered");
+            }
+
             if (!place.IsFounded && step.Index > LogIndex.Zero)
             {
-                await LeaveGapsAsync(place.Id, node, stop).ConfigureAwait(false);
+                await new GroupOpening(groups, place, node).RunAsync(first.Status.Level, stop).ConfigureAwait(false);
             }
 
             return step;

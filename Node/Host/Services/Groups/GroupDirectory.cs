@@ -31,6 +31,8 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
     /// <summary>The places after the latest read, without the first group.</summary>
     public IReadOnlyDictionary<GroupId, GroupPlace> Places { get; private set; } = new Dictionary<GroupId, GroupPlace>();
 
+    public static byte[] KeyOf(GroupId group) => System.Text.Encoding.UTF8.GetBytes($"ww/{Service}/{Prefix}{group}");
+
     /// <summary>Reads the places.</summary>
     /// <exception cref="WetwareException">The read is linearizable, and the first group has no quorum.</exception>
     public async Task<List<GroupPlace>> ReadAsync(bool isLinear = true)
@@ -53,7 +55,7 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
             List<QueueOperation> operations = [QueueOperation.Put(Version.ToArray(), default), .. more];
             foreach (var place in part)
             {
-                var key = keys.Key(Prefix + place.Id);
+                var key = KeyOf(place.Id);
                 operations.AddRange(QueueOperation.Expect(key, place.Revision), QueueOperation.Put(key, place.Encode()));
             }
 

@@ -49,6 +49,9 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private readonly TokenBucketLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, TimeProvider.System);
     private readonly FairSemaphore<GroupId> _waitingBytes = new(WaitingBytesMax, holdersPerKey: int.MaxValue);
 
+    /// <summary>Ends when this run has read the directory linearizably, or has tried for a while.</summary>
+    private Task? _informed;
+
     /// <summary>The first group. It must have been added.</summary>
     public ReplicaQueues First => field ??= _local[GroupInfo.First];
 
@@ -71,6 +74,8 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     /// <summary>This node's replica of a group; null if it has none.</summary>
     public ReplicaQueues? FindLocal(GroupId group) => _local.GetValueOrDefault(group);
+
+    public int EpochOf(GroupId group) => directory.Places.GetValueOrDefault(group)?.Epoch ?? 0;
 
     public void Remove(GroupId group)
     {
@@ -163,6 +168,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private ReplicaQueues? FindDirect(GroupRequest request) =>
         request.Group == GroupInfo.First ? (request.Kind is RequestKind.Command or RequestKind.Query ? First : null)
         : request.Kind == RequestKind.Command
+        && _informed is { IsCompleted: true }
         && First.Group.Refusal is null
         && directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } place
         && FindServing(request) is { } own
@@ -177,11 +183,17 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         && replica.Group is { Refusal: null, Topology: var status }
         && (status.Leader != NodeId.None || request.Kind == RequestKind.StaleQuery)
         && status.Voters.Contains(status.Node)
+        && Consensus.GroupEpoch.Of(status.Term) >= EpochOf(request.Group)
             ? replica
             : null;
 
     private async Task<Outcome> RouteAsync(GroupRequest request, CancellationToken stop)
     {
+        // Members that return after their group was recovered can elect a leader. It must not take commands that would be lost.
+        await (_informed ??= _places.ReadAsync().WaitAsync(GroupPeers.Patience, CancellationToken.None)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             // A node that has diverged from its cluster serves none of its groups.

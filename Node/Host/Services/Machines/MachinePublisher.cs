@@ -51,11 +51,10 @@ internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands comma
         {
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
             // A machine that takes the name of a removed one counts from 0 again, in another group.
-            operations.Add(
-                queue.Options.Dedupe
-                    ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{group}/{number}"), payload)
-                    : QueueOperation.Enqueue(queue.Id, payload)
-            );
+            var message = queue.Options.Dedupe
+                ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{group}/{number}"), payload)
+                : QueueOperation.Enqueue(queue.Id, payload);
+            operations.Add(message with { IsRequired = true });
         }
 
         if (operations.Count > 1)

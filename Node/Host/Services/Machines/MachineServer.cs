@@ -110,7 +110,6 @@ internal sealed class MachineServer(
         };
         var isQuery = header.Kind == MachineRequestKind.Query;
         rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
-        admission.Require(header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
         using var permit = isQuery ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : default(AccountLimiter.Permit?);
         try
         {
@@ -126,6 +125,7 @@ internal sealed class MachineServer(
                 return Outcome.Dropped("its group is being founded; see 'ww machine ls'");
             }
 
+            admission.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
             var (placed, recipient) = (request with { Group = group }, new Recipient(reply, Resumption.Alone));
             var sending = isQuery
                 ? groups.RequestAsync(placed, recipient, stop)

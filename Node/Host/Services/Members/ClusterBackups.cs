@@ -5,7 +5,10 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Wire;
 
@@ -25,9 +28,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     /// <summary>Reads the pinned blobs. Set before the node accepts connections.</summary>
     public Func<CancellationToken, Task<BlobArchive>> OpenBlobs { get; set; } = null!;
 
-    /// <summary>Opens a new backup, or with an id, that one again.</summary>
+    /// <summary>Opens a new backup, or with an id, that one again. A partial one leaves out the groups that do not answer.</summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
-    public async Task<BackupCopy> OpenAsync(ulong id, CancellationToken stop)
+    public async Task<BackupCopy> OpenAsync(ulong id, bool isPartial, CancellationToken stop)
     {
         if (id != 0 && _kept.Find(id) is { } kept)
         {
@@ -40,12 +43,11 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         {
             if (id == 0)
             {
-                await OpenNewAsync(opened, stop).ConfigureAwait(false);
-                foreach (var replica in queues.Replicas.Where(replica => opened.ContainsKey(replica.Group.Id)))
-                {
-                    warnings.AddRange(await replica.CallAsync(BackupDamage.WarningsOf).ConfigureAwait(false));
-                }
-
+                var lacking = await OpenNewAsync(opened, isPartial, stop).ConfigureAwait(false);
+                warnings.AddRange(
+                    lacking.Select(static group => $"the backup lacks group {group}, which does not answer; a restore leaves it empty")
+                );
+                warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
                 var blobs = await OpenBlobs(stop).ConfigureAwait(false);
                 warnings.AddRange(blobs.Warnings);
                 if (blobs.Data.Bytes > 0)
@@ -84,7 +86,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     public async Task<BackupCopy> OpenOwnAsync(GroupId group)
     {
         await queues.Machines.Value.CheckpointAsync(group, CancellationToken.None).ConfigureAwait(false);
-        return Serve(await backups.OpenAsync(group).ConfigureAwait(false));
+        using var copy = Serve(await backups.OpenAsync(group).ConfigureAwait(false));
+        var warnings = queues.FindLocal(group) is { } replica ? await replica.CallAsync(BackupDamage.WarningsOf).ConfigureAwait(false) : [];
+        return copy.AddRef() with { Warnings = warnings };
     }
 
     public void Dispose() => _kept.Dispose();
@@ -104,28 +108,50 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     private BackupCopy Serve(SnapshotReader reader) =>
         new(Wire.Backup.Client.Serve(new BackupServer(backups, reader.Group, reader)), (ulong)reader.FileBytes, reader.Metadata.Index);
 
-    private async Task OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, CancellationToken stop)
+    private async Task<bool> AnswersAsync(Placement.GroupPlace place, CancellationToken stop)
+    {
+        Task asking = queues.AskAsync(QueueQuery.Get(Outbox.Hold).In(place.Id), stop);
+        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return asking.IsCompletedSuccessfully;
+    }
+
+    /// <summary>A group that was never founded has no data.</summary>
+    private async Task<List<Placement.GroupPlace>> ListFilledAsync() =>
+        (await directory.ReadAsync().ConfigureAwait(false)).FindAll(static place => place.IsFounded || place.Epoch > 0);
+
+    /// <returns>The groups that are left out.</returns>
+    private async Task<List<GroupId>> OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, bool isPartial, CancellationToken stop)
     {
         if ((await directory.ReadAsync().ConfigureAwait(false)).Count == 0)
         {
             parts[GroupInfo.First] = await OpenOwnAsync(GroupInfo.First).ConfigureAwait(false);
             if ((await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Count == 0)
             {
-                return;
+                return [];
             }
 
             parts[GroupInfo.First].Dispose();
             parts.Clear();
         }
 
+        // Asked before the hold, so that a lost group does not stop the deliveries between the others.
+        var places = await ListFilledAsync().ConfigureAwait(false);
+        var answers = await Task.WhenAll(places.Select(place => AnswersAsync(place, stop))).ConfigureAwait(false);
+        List<GroupId> lacking = [.. places.Where((_, i) => !answers[i]).Select(static place => place.Id)];
+        if (lacking.Count > 0 && !isPartial)
+        {
+            throw new WetwareException(
+                FailureReason.Unavailable,
+                $"no answer from group {string.Join(", ", lacking)}; see 'ww group ls', or back up the others with 'ww backup --partial'"
+            );
+        }
+
         var hold = new DeliveryHold(queues);
         await using (hold.ConfigureAwait(false))
         {
             await hold.AddAsync(GroupInfo.First, stop).ConfigureAwait(false);
-            // A group that is not founded has no data.
-            var groups = (await directory.ReadAsync().ConfigureAwait(false))
-                .FindAll(static place => place.IsFounded)
-                .ConvertAll(static place => place.Id);
+            List<GroupId> groups = [.. (await ListFilledAsync().ConfigureAwait(false)).Select(static place => place.Id).Except(lacking)];
             await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
             parts[GroupInfo.First] = await OpenOwnAsync(GroupInfo.First).ConfigureAwait(false);
             var options = new ParallelOptions { MaxDegreeOfParallelism = OpeningMax, CancellationToken = stop };
@@ -136,6 +162,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 .ConfigureAwait(false);
             await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
             Invariant.Check(parts.Count == groups.Count + 1);
+            return lacking;
         }
     }
 
@@ -164,7 +191,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, limit).ConfigureAwait(false);
             using var answer = remote.Copy(group.Value, limit);
             var results = await answer.ConfigureAwait(false);
-            return new(results.Backup.AddRef(), results.Size);
+            return new(results.Backup.AddRef(), results.Size) { Warnings = Protocol.TextList.Read(results.Warnings) };
         }
     }
 }

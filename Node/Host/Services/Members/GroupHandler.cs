@@ -51,6 +51,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         using var copy = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
         call.Results.SetBackup(copy.Client);
         call.Results.Size = copy.Size;
+        TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
     }
 
     /// <summary>Also for the first group.</summary>
@@ -83,8 +84,9 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
     {
         var members = router.First.Group.Directory;
-        var isRemoved = members.History == call.Params.History && members.IsRetired(new(call.Params.Node));
-        var places = isRemoved ? await directory.ReadAsync().ConfigureAwait(false) : [];
+        var node = new NodeId(call.Params.Node);
+        var isKnown = members.History == call.Params.History && (members.IsRetired(node) || members.Find(node) is not null);
+        var places = isKnown ? await directory.ReadAsync().ConfigureAwait(false) : [];
         var wire = call.Results.InitPlaces(places.Count);
         for (var i = 0; i < places.Count; i++)
         {

@@ -20,6 +20,7 @@ internal sealed class MemberAdminServer(
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
+    GroupRecovery recovery,
     GroupSurveyor surveyor,
     ClusterUpgrade upgrade,
     SecurityBook security,
@@ -67,22 +68,28 @@ internal sealed class MemberAdminServer(
             throw new WetwareException(FailureReason.NotFound, "there is no backup of a single group; that of group 1 contains all");
         }
 
-        try
-        {
-            if (call.Params.Id == 0)
-            {
-                await security.SaveAsync(call.Cancellation).ConfigureAwait(false);
-            }
+        using var copy = await OpenBackupAsync(call.Params.Id, isPartial: false, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetBackup(copy.Client);
+        (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
+        TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
+    }
 
-            using var copy = await backups.OpenAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
-            call.Results.SetBackup(copy.Client);
-            (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
-            TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
-        }
-        catch (Exception failure) when (failure is LogException or IOException)
-        {
-            throw new RpcException(failure.Message);
-        }
+    public async ValueTask PartialBackupAsync(
+        CallContext<MemberAdmin.PartialBackupParams.Reader, MemberAdmin.PartialBackupResults.Builder> call
+    )
+    {
+        using var copy = await OpenBackupAsync(id: 0, isPartial: true, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetBackup(copy.Client);
+        (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
+        TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
+    }
+
+    public async ValueTask RecoverAsync(CallContext<MemberAdmin.RecoverParams.Reader, MemberAdmin.RecoverResults.Builder> call)
+    {
+        var founder = await recovery
+            .OrderAsync(new(call.Params.Group), call.Params.Drops, call.Params.IsDry, call.Cancellation)
+            .ConfigureAwait(false);
+        call.Results.Founder = founder.Value;
     }
 
     public async ValueTask GroupsAsync(CallContext<MemberAdmin.GroupsParams.Reader, MemberAdmin.GroupsResults.Builder> call)
@@ -129,5 +136,22 @@ internal sealed class MemberAdminServer(
     {
         PeerText.Require("the number of members", call.Params.Members.Count, ExceededLimit.Of(Raft.Limits.MembersMax));
         return new(groups.MoveAsync(new GroupId(call.Params.Group), NodeList.Read(call.Params.Members), call.Cancellation));
+    }
+
+    private async Task<BackupCopy> OpenBackupAsync(ulong id, bool isPartial, CancellationToken stop)
+    {
+        try
+        {
+            if (id == 0)
+            {
+                await security.SaveAsync(stop).ConfigureAwait(false);
+            }
+
+            return await backups.OpenAsync(id, isPartial, stop).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is LogException or IOException)
+        {
+            throw new RpcException(failure.Message);
+        }
     }
 }

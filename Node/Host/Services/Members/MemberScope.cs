@@ -85,6 +85,18 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
         return AmongFewAsync(() => members.MoveAsync(call));
     }
 
+    public ValueTask RecoverAsync(CallContext<MemberAdmin.RecoverParams.Reader, MemberAdmin.RecoverResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return AmongFewAsync(() => members.RecoverAsync(call));
+    }
+
+    public ValueTask PartialBackupAsync(CallContext<MemberAdmin.PartialBackupParams.Reader, MemberAdmin.PartialBackupResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return AmongFewAsync(() => members.PartialBackupAsync(call));
+    }
+
     /// <summary>The authority's signature is the permission.</summary>
     public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
         AmongFewAsync(() => members.RevokeAsync(call));

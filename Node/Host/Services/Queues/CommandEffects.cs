@@ -20,7 +20,7 @@ internal static class CommandEffects
             {
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
-                Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
+                Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
                 // A consumer opens its queue with the command that would create it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact => OfTransaction(wire),
@@ -48,6 +48,9 @@ internal static class CommandEffects
                 case Wire.Operation.Which.Put when operation.Put.Key.Span.StartsWith("ww/crawls/status/"u8):
                     endsCrawl &= CrawlStatusCodec.Decode(operation.Put.Value.ToArray()).HasEnded;
                     break;
+                case Wire.Operation.Which.Put when IsBookkeeping(operation.Put, transaction):
+                    endsCrawl = false;
+                    break;
                 case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put:
                     return SpaceEffect.Fills;
                 case Wire.Operation.Which.Expect:
@@ -60,5 +63,24 @@ internal static class CommandEffects
         }
 
         return endsCrawl ? SpaceEffect.Clears : SpaceEffect.Drains;
+    }
+
+    /// <summary>Groups must move and be backed up, and a reader that exists must go on, so that its messages can be removed.</summary>
+    private static bool IsBookkeeping(Wire.Operation.Put.Reader put, Wire.Command.Reader transaction)
+    {
+        const int PositionBytesMax = 64;
+        var key = put.Key.Span;
+        if (key.StartsWith("readers/"u8) && put.Value.Span.Length <= PositionBytesMax)
+        {
+            foreach (var other in transaction.Transact)
+            {
+                if (other.Which == Wire.Operation.Which.Expect)
+                {
+                    return other.Expect.Revision > 0 && other.Expect.Key.Span.SequenceEqual(key);
+                }
+            }
+        }
+
+        return key.StartsWith("ww/groups/"u8);
     }
 }

@@ -27,4 +27,7 @@ internal interface IGroupQueues
     /// <exception cref="WetwareException">The node is stopping.</exception>
     Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
         Task.Delay(Timeout.Infinite, cancellationToken);
+
+    /// <summary>How often a group was recovered, as far as this node knows. It may have lost queues each time.</summary>
+    int EpochOf(GroupId group) => 0;
 }

@@ -122,6 +122,38 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
         return isFirst ? GroupInfo.First : null;
     }
 
+    /// <summary>Where this node's copy of the directory has a queue outside the first group; null if nowhere. It needs no quorum.</summary>
+    public async Task<QueueId?> FindStaleAsync(string name, CancellationToken stop) =>
+        (await queues.AskAsync(QueueQuery.Get(KeyOf(name)) with { IsStale = true }, stop).ConfigureAwait(false)).Keys is [var home]
+            ? QueueIdCodec.Decode(home.Value.Span)
+            : null;
+
+    /// <summary>Checks the queue of a message for an outbox. Its group is asked only if this node's directory lacks the queue.</summary>
+    /// <exception cref="WetwareException">It was deleted.</exception>
+    public async Task RequireTargetAsync(QueueId queue, string name, CancellationToken stop)
+    {
+        var isKnown =
+            queue.Group == GroupInfo.First
+                ? (await queues.AskAsync(QueueQuery.Stats(queue) with { IsStale = true }, stop).ConfigureAwait(false)).Status
+                    != QueueStatus.QueueUnknown
+                : await FindStaleAsync(name, stop).ConfigureAwait(false) == queue;
+        if (isKnown)
+        {
+            return;
+        }
+
+        // A split records a move before it deletes the queue in its former group.
+        var now = await QueueMove.FollowAsync(queues, queue, isStale: false, stop).ConfigureAwait(false);
+        if (
+            await FindStaleAsync(name, stop).ConfigureAwait(false) != now
+            && (await queues.AskAsync(QueueQuery.Stats(now), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown
+            && await QueueMove.FollowAsync(queues, now, isStale: false, stop).ConfigureAwait(false) == now
+        )
+        {
+            throw Client.QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+        }
+    }
+
     /// <summary>Checks a command for the first group that names a queue for dead letters.</summary>
     /// <exception cref="WetwareException">It would create a queue whose dead letters cannot move.</exception>
     public async Task RequireDeadLettersInFirstAsync(CheckedCommand create, CancellationToken stop)

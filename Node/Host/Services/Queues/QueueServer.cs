@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Wetware.Client;
 using Wetware.Core;
@@ -39,6 +40,9 @@ internal sealed class QueueServer(
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
+    /// <summary>For each group, completes when its last transaction across groups has left. The next one must not overtake it.</summary>
+    private readonly ConcurrentDictionary<GroupId, StrongBox<Task>> _lastAcross = new(concurrencyLevel: 1, capacity: 1);
+
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
@@ -74,7 +78,7 @@ internal sealed class QueueServer(
         var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
         QueueFailures.RequireName(name);
         GroupId? wanted = spreads || (asked == 0 && command.DeadLetters.Length > 0) ? null : GroupOf(asked);
-        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        using var permit = await CreationPermitAsync(name, wanted, call.Cancellation).ConfigureAwait(false);
         var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
         if (QueueCodec.DecodeReply(reply).Status is QueueStatus.QueuesFull or QueueStatus.AccountFull)
         {
@@ -245,6 +249,16 @@ internal sealed class QueueServer(
             ? ProbedPermitAsync(request, stop)
             : PermitAsync(request.Bytes, stop);
 
+    private async ValueTask<AccountLimiter.Permit> CreationPermitAsync(string name, GroupId? wanted, CancellationToken stop)
+    {
+        var group = (await homes.FindStaleAsync(name, stop).ConfigureAwait(false))?.Group ?? wanted ?? GroupInfo.First;
+        return group == GroupInfo.First
+            ? await TakeAsync().ConfigureAwait(false)
+            : await probes.TakePermitAsync(group, TakeAsync, stop).ConfigureAwait(false);
+
+        ValueTask<AccountLimiter.Permit> TakeAsync() => rights.Life.Limiter.ForListAsync(stop);
+    }
+
     private ValueTask<AccountLimiter.Permit> ProbedPermitAsync(GroupRequest request, CancellationToken stop) =>
         probes.TakePermitAsync(request.Group, () => PermitAsync(request.Bytes, stop), stop);
 
@@ -254,7 +268,7 @@ internal sealed class QueueServer(
     private ValueTask<Outcome> SendAsync(GroupId group, CheckedCommand command, Recipient recipient, CancellationToken stop) =>
         command is { Opened: null, Deleted: null, Targets: null }
             ? queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), recipient, stop)
-            : new(SendWithDirectoryAsync(group, command, stop));
+            : new(command.Targets is null ? SendWithDirectoryAsync(group, command, stop) : SendAcrossAsync(group, command, stop));
 
     /// <summary>Sends a request during a permit. A cancellation would end the permit, but the answer would still be made.</summary>
     private ValueTask<Outcome> FinishAsync(GroupRequest request, Recipient recipient = default) =>
@@ -266,7 +280,36 @@ internal sealed class QueueServer(
         return !(await queues.SendAsync(request, stop).ConfigureAwait(false)).Reply.IsEmpty;
     }
 
-    /// <summary>Sends a command that opens or deletes a queue, or publishes to other groups.</summary>
+    /// <summary>Sends a transaction that publishes to other groups.</summary>
+    private async Task<Outcome> SendAcrossAsync(GroupId group, CheckedCommand command, CancellationToken stop)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var earlier = Interlocked.Exchange(ref _lastAcross.GetOrAdd(group, static _ => new(Task.CompletedTask)).Value, turn.Task)!;
+        Task<Outcome> sending;
+        try
+        {
+            foreach (var target in command.Targets!)
+            {
+                await homes.RequireTargetAsync(target, await gate.NameAsync(target).ConfigureAwait(false), stop).ConfigureAwait(false);
+            }
+
+            var bytes = await outboxes.RedirectAsync(group, command.Bytes, command.Targets, rights.Number, stop).ConfigureAwait(false);
+            await earlier.ConfigureAwait(false);
+            sending = queues.SendAsync(new(group, RequestKind.Command, bytes), stop);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+        {
+            return Outcome.Dropped(failure.Message);
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+
+        return await sending.ConfigureAwait(false);
+    }
+
+    /// <summary>Sends a command that opens or deletes a queue.</summary>
     private async Task<Outcome> SendWithDirectoryAsync(GroupId group, CheckedCommand command, CancellationToken stop)
     {
         if (command.Opened is not null && group != GroupInfo.First)
@@ -274,14 +317,10 @@ internal sealed class QueueServer(
             throw new WetwareException(FailureReason.Invalid, "only the method 'create' opens a queue outside the first group");
         }
 
-        var (bytes, deleted) = (command.Bytes, (string?)null);
+        string? deleted = null;
         try
         {
-            if (command.Targets is { } targets)
-            {
-                bytes = await outboxes.RedirectAsync(group, bytes, targets, rights.Number, stop).ConfigureAwait(false);
-            }
-            else if (command.DeadLetters.Length > 0)
+            if (command.DeadLetters.Length > 0)
             {
                 await homes.RequireDeadLettersInFirstAsync(command, stop).ConfigureAwait(false);
             }
@@ -296,7 +335,7 @@ internal sealed class QueueServer(
             return Outcome.Dropped(failure.Message);
         }
 
-        var outcome = await queues.SendAsync(new(group, RequestKind.Command, bytes), stop).ConfigureAwait(false);
+        var outcome = await queues.SendAsync(new(group, RequestKind.Command, command.Bytes), stop).ConfigureAwait(false);
         if (outcome.Kind == OutcomeKind.Committed && command.Opened is not null)
         {
             gate.Learn(command.Opened, group, outcome.Reply);

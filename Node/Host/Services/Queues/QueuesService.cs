@@ -35,8 +35,8 @@ internal sealed class QueuesService(
     private readonly DeadLetterWarnings _warnings = new(queues, logger);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
-    /// <summary>Returns what any member has no more memory for.</summary>
-    public Func<MemoryAlarms> Alarms { get; init; } = static () => MemoryAlarms.None;
+    /// <summary>Returns what a member of a group has no more memory for.</summary>
+    public Func<GroupId, MemoryAlarms> Alarms { get; init; } = static _ => MemoryAlarms.None;
 
     public string Name => ServiceNames.Queues;
 

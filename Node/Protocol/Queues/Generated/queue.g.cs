@@ -59,6 +59,9 @@ internal static class Command
 
         /// <summary>From cluster level 2 on.</summary>
         Redrive = 13,
+
+        /// <summary>Only a leader can give it. From cluster level 5 on.</summary>
+        SetDate = 14,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -131,6 +134,12 @@ internal static class Command
 
         /// <summary>From cluster level 2 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Redrive.Reader Redrive => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Redrive.Reader>();
+
+        /// <summary>Whether setDate is set.</summary>
+        public bool HasSetDate => _raw.GetUInt16(8) == 14 && _raw.HasPointer(0);
+
+        /// <summary>Only a leader can give it. From cluster level 5 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Date.Reader SetDate => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Date.Reader>();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -398,6 +407,36 @@ internal static class Command
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRedrive() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether setDate is set.</summary>
+        public bool HasSetDate => _raw.GetUInt16(8) == 14 && _raw.HasPointer(0);
+
+        /// <summary>Only a leader can give it. From cluster level 5 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Date.Builder SetDate => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Date.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetSetDate(global::Wetware.Protocol.Queues.Generated.Date.Reader value)
+        {
+            _raw.SetUInt16(8, 14);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Date.Builder InitSetDate()
+        {
+            _raw.SetUInt16(8, 14);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Date.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptSetDate(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 14);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownSetDate() => _raw.GetPointer(0).Disown();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -884,6 +923,80 @@ internal static class Command
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
         }
+    }
+}
+
+/// <summary>How the replicated clock relates to the calendar. All fields are milliseconds.</summary>
+internal static class Date
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0x834ed06551298601UL;
+
+    /// <summary>Reads Date. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>What the clocks of the members show; 0 if that is not known.</summary>
+        public ulong Date => _raw.GetUInt64(0);
+
+        /// <summary>The time at which the leader's node started. If the last command was long before, that is a gap.</summary>
+        public ulong Started => _raw.GetUInt64(1);
+
+        /// <summary>For how long a gap deletes nothing.</summary>
+        public ulong Grace => _raw.GetUInt64(2);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Date. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>What the clocks of the members show; 0 if that is not known.</summary>
+        public ulong Date
+        {
+            get => _raw.GetUInt64(0);
+            set => _raw.SetUInt64(0, value);
+        }
+
+        /// <summary>The time at which the leader's node started. If the last command was long before, that is a gap.</summary>
+        public ulong Started
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>For how long a gap deletes nothing.</summary>
+        public ulong Grace
+        {
+            get => _raw.GetUInt64(2);
+            set => _raw.SetUInt64(2, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Date.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
     }
 }
 
@@ -2205,6 +2318,18 @@ internal static class Operation
         /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
         public ulong ExpectOffset => _raw.GetUInt64(2);
 
+        /// <summary>
+        /// Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
+        /// From cluster level 5 on. The queues of the cluster itself ignore it.
+        /// </summary>
+        public bool IsRequired => _raw.GetBool(256);
+
+        /// <summary>The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.</summary>
+        public bool IsTied => _raw.GetBool(257);
+
+        /// <summary>The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.</summary>
+        public uint Checksum => _raw.GetUInt32(9);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2410,14 +2535,38 @@ internal static class Operation
             }
         }
 
+        /// <summary>
+        /// Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
+        /// From cluster level 5 on. The queues of the cluster itself ignore it.
+        /// </summary>
+        public bool IsRequired
+        {
+            get => _raw.GetBool(256);
+            set => _raw.SetBool(256, value);
+        }
+
+        /// <summary>The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.</summary>
+        public bool IsTied
+        {
+            get => _raw.GetBool(257);
+            set => _raw.SetBool(257, value);
+        }
+
+        /// <summary>The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.</summary>
+        public uint Checksum
+        {
+            get => _raw.GetUInt32(9);
+            set => _raw.SetUInt32(9, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
     }
 
     /// <summary>The group Enqueue.</summary>
@@ -2473,7 +2622,7 @@ internal static class Operation
             /// </summary>
             public ulong Group => _raw.GetUInt64(3);
 
-            /// <summary>The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.</summary>
+            /// <summary>The delay counts from the start of 1970, so it names a date. After this date, the message is ready at once.</summary>
             public bool IsScheduled => _raw.GetBool(88);
 
             /// <summary>In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.</summary>
@@ -2587,7 +2736,7 @@ internal static class Operation
                 set => _raw.SetUInt64(3, value);
             }
 
-            /// <summary>The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.</summary>
+            /// <summary>The delay counts from the start of 1970, so it names a date. After this date, the message is ready at once.</summary>
             public bool IsScheduled
             {
                 get => _raw.GetBool(88);
@@ -2604,11 +2753,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Enqueue.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 
@@ -2668,11 +2817,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Ack.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 
@@ -2786,11 +2935,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Nack.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 
@@ -2860,11 +3009,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Extend.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 
@@ -2938,11 +3087,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Expect.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 
@@ -3040,11 +3189,11 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Put.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
 }
@@ -3123,6 +3272,9 @@ internal enum Status : ushort
 
     /// <summary>The value offsetDiffers.</summary>
     OffsetDiffers = 23,
+
+    /// <summary>The value queueAcceptedFull.</summary>
+    QueueAcceptedFull = 24,
 }
 
 /// <summary>The struct Reply.</summary>

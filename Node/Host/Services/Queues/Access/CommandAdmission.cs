@@ -7,17 +7,14 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <summary>The memory that the commands of all sessions share, for queues and for machines. Safe for concurrent use.</summary>
 /// <param name="budget">The memory of the node.</param>
 /// <param name="memory">Explains an alarm of this node.</param>
-/// <param name="alarms">Returns what any member has no more memory for.</param>
-internal sealed class CommandAdmission(MemoryBudget budget, StateMemory memory, Func<MemoryAlarms> alarms)
+/// <param name="alarms">Returns what a member of a group has no more memory for.</param>
+internal sealed class CommandAdmission(MemoryBudget budget, StateMemory memory, Func<Core.GroupId, MemoryAlarms> alarms)
 {
     private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
-
-    /// <summary>What any member has no more memory for.</summary>
-    public MemoryAlarms Alarms => alarms();
 
     /// <summary>Returns the limiter for a session.</summary>
     public CommandLimiter NewLimiter() => new(_commandBytes);
 
     /// <exception cref="Core.WetwareException">A member has no more memory for what a command needs.</exception>
-    public void Require(MemoryAlarms needed) => memory.RequireNone(Alarms & needed);
+    public void Require(Core.GroupId group, MemoryAlarms needed) => memory.RequireNone(alarms(group) & needed);
 }

@@ -21,9 +21,15 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
-/// <param name="alarms">Returns what any member has no more memory for.</param>
+/// <param name="alarms">Returns what a member of a group has no more memory for.</param>
 /// <param name="memory">Explains an alarm of this node.</param>
-internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, Func<MemoryAlarms> alarms, StateMemory memory)
+internal sealed class QueueGate(
+    QueueNames names,
+    QueueNames placed,
+    SessionRights rights,
+    Func<GroupId, MemoryAlarms> alarms,
+    StateMemory memory
+)
 {
     /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
     private const int ReusedUsesMax = 64;
@@ -48,7 +54,13 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     {
         var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
         var read = Read(group, command, uses, copy);
-        if (alarms() is var raised and not MemoryAlarms.None)
+        var raised = alarms(group);
+        foreach (var target in read.Targets ?? [])
+        {
+            raised |= alarms(target.Group);
+        }
+
+        if (raised != MemoryAlarms.None)
         {
             var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
             memory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));

@@ -122,7 +122,8 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
                     continue;
                 }
 
-                if (await IsNeverAcceptedAsync(queues, reply.Status, found[0], stop).ConfigureAwait(false))
+                // No option of the queue could let it in. Clients check both before they commit.
+                if (reply.Status is QueueStatus.Malformed or QueueStatus.KeyMismatch)
                 {
                     Log.MessageUndeliverable(logger, Id.Group.Value, NameFor(Target), reply.Status);
                     reply = await queues.ExecuteAsync(Delivery(revision, [], end), stop).ConfigureAwait(false);
@@ -143,19 +144,6 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         }
 
         return QueueStatus.Ok;
-    }
-
-    /// <summary>Such a message must not block the messages of others forever.</summary>
-    private async Task<bool> IsNeverAcceptedAsync(IGroupQueues queues, QueueStatus status, ScannedMessage message, CancellationToken stop)
-    {
-        if (status != QueueStatus.QueueBytesFull)
-        {
-            return status is QueueStatus.Malformed or QueueStatus.KeyMismatch;
-        }
-
-        var (all, sent) = (await queues.AskAsync(QueueQuery.Queues.In(Target.Group), stop).ConfigureAwait(false), Unwrap(message));
-        var bytes = (ulong)(sent.Payload.Length + (sent.Headers.IsEmpty ? 0 : sizeof(int) + sent.Headers.Length));
-        return all.Queues.Any(queue => queue.Id.Value == Target.Value && queue.Options.BytesMax > 0 && bytes > queue.Options.BytesMax);
     }
 
     private QueueCommand Delivery(ulong revision, IEnumerable<ScannedMessage> messages, ulong end) =>
@@ -179,6 +167,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         {
             Headers = wire.Headers.ToArray(),
             IsScheduled = wire.IsScheduled,
+            IsRequired = true,
             Priority = wire.Priority,
             Group = wire.Group,
             TimeToLiveMilliseconds = wire.TimeToLive,

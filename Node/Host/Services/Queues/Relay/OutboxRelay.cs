@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
@@ -17,10 +19,17 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSuper
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>The wait that becomes a condition. An election takes less.</summary>
+    private static readonly TimeSpan s_blockedAfter = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<QueueId, HealthCondition> _blocked = new();
 
     /// <summary>The outboxes with a task, and whether they have got messages since it last started to deliver.</summary>
     private readonly Dictionary<QueueId, bool> _running = [];
+
+    /// <summary>The outboxes whose messages have waited for a while. Safe for concurrent use.</summary>
+    public IEnumerable<HealthCondition> Conditions => _blocked.Values;
 
     /// <summary>Starts to deliver those of some queues that are outboxes with messages. Must be called on the machine's thread.</summary>
     public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
@@ -65,6 +74,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSuper
             }
 
             Invariant.Check(_running.Remove(outbox.Id));
+            _blocked.TryRemove(outbox.Id, out _);
             return false;
         }
     }
@@ -79,8 +89,15 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSuper
             if (trouble is null)
             {
                 retry.Reset();
+                _blocked.TryRemove(outbox.Id, out _);
                 failures = null;
                 continue;
+            }
+
+            if (retry.Elapsed > s_blockedAfter)
+            {
+                var message = $"the messages for queue number {outbox.Target} of group {outbox.Target.Group} wait: {trouble}";
+                _blocked[outbox.Id] = new(ConditionKind.OutboxBlocked, new(group.Id), message) { Replica = group.Topology.Node };
             }
 
             // Short outages are normal, so the first line comes after a minute.

@@ -15,7 +15,7 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
     /// <summary>Outboxes whose numbers are remembered. Beyond it, all are looked up again.</summary>
     private const int KnownMax = 16_384;
 
-    private readonly ConcurrentDictionary<(GroupId From, QueueId Target), QueueId> _known = new();
+    private readonly ConcurrentDictionary<(GroupId From, int Epoch, QueueId Target), QueueId> _known = new();
 
     /// <summary>Returns the command for a group's machine. It has the same session, and its operations have the same places.</summary>
     /// <param name="group">The group that carries it out.</param>
@@ -36,7 +36,7 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         foreach (var target in targets)
         {
             Invariant.Check(target.Group != group);
-            outboxes[target] = _known.TryGetValue((group, target), out var id)
+            outboxes[target] = _known.TryGetValue((group, queues.EpochOf(group), target), out var id)
                 ? id
                 : await OpenAsync(group, target, account, stop).ConfigureAwait(false);
         }
@@ -79,7 +79,9 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
             else
             {
                 operation.Queue = outboxes[queue].Value;
-                operation.InitEnqueue().SetPayload(Wrap(operations[i]));
+                var wrapped = Wrap(operations[i]);
+                operation.InitEnqueue().SetPayload(wrapped);
+                operation.Checksum = Crc32C.Of(wrapped);
             }
         }
 
@@ -102,6 +104,8 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
 
     private async Task<QueueId> OpenAsync(GroupId group, QueueId target, uint account, CancellationToken stop)
     {
+        var epoch = queues.EpochOf(group);
+
         // A queue keeps its outbox when it moves, so that the messages stay in order.
         var moves = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false)).OrderByDescending(static move => move.To.Group);
         var origin = moves.Aggregate(target, static (queue, move) => move.To == queue ? move.From : queue);
@@ -119,6 +123,6 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
             _known.Clear();
         }
 
-        return _known[(group, target)] = reply.Queue;
+        return _known[(group, epoch, target)] = reply.Queue;
     }
 }

@@ -65,7 +65,9 @@ internal sealed class DueTimer : IDisposable
     /// <summary>Sets the timer after a command. Must be called on the machine's thread.</summary>
     public void Observe(QueueMachine machine)
     {
-        var due = machine.NextDue;
+        // A whole number of periods, so that it does not change with each command.
+        const ulong Period = Consensus.Proposals.DateKeeper.QuietMillisecondsMax;
+        var due = Math.Min(machine.NextDue, ((machine.Clock / Period) + 2) * Period);
         Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);
 
         // Only this thread writes _due. If the timer fires meanwhile, it reads the same deadline and takes care of it.

@@ -1,8 +1,10 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Budget;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Loops;
 using Wetware.Host.Machines;
@@ -20,6 +22,10 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
 {
     /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
     private const int QuiesceTicks = 40;
+
+    /// <summary>More messages of one outbox, and more queues, than the survivor of a group can have missed.</summary>
+    private const ulong LostMessagesMax = 1 << 28;
+    private const int LostQueuesMax = 1 << 20;
 
     private readonly ConcurrentDictionary<GroupId, Replica> _placed = new();
     private readonly PayloadOptions _payloads;
@@ -94,6 +100,26 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         Invariant.Check(_placed.TryAdd(group.Id, new(group, machine)));
         _changed?.Invoke(group, machine);
         return group;
+    }
+
+    public IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied)
+    {
+        var machine = _placed[group.Id].Machine;
+        var reply = new ArrayBufferWriter<byte>();
+        foreach (var entry in unapplied.Where(static entry => !entry.IsConfChange && entry.Data.Length >= EntryHeader.Bytes))
+        {
+            reply.ResetWrittenCount();
+            machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
+        }
+
+        // A cursor in another group can be ahead of its outbox, and would skip new messages.
+        foreach (var outbox in Outbox.Among(group.Id, machine.Ask(QueueQuery.Queues).Queues))
+        {
+            machine.Current.SkipOffsets(outbox.Id, LostMessagesMax);
+        }
+
+        machine.Current.SkipQueueNumbers(LostQueuesMax);
+        return machine;
     }
 
     public void Close(RaftGroup group)

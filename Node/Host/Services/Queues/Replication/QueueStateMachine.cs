@@ -56,6 +56,8 @@ internal sealed class QueueStateMachine(
 
     public ulong Clock => Math.Max(_machine.Clock, Hosted.Clock);
 
+    public ClockState Dates => _machine.Dates;
+
     public long Bytes => _machine.SnapshotBytes + (Hosted.State?.Bytes ?? 0);
 
     public long SharedBytes => _machine.SharedBytes;

@@ -7,6 +7,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -43,6 +44,9 @@ internal sealed class ReplicaQueues : IDisposable
     public RaftGroup Group { get; }
 
     public Proposer Proposer { get; }
+
+    /// <inheritdoc cref="OutboxRelay.Conditions"/>
+    public IEnumerable<HealthCondition> Conditions => _courier.Conditions;
 
     /// <summary>Canceled when the replica has moved away, or the node stops.</summary>
     public CancellationToken Ended => _ended.Token;

@@ -38,13 +38,24 @@ internal static class NumberGaps
 
     /// <summary>The commands that leave the gaps in a new group; none if the cluster was never restored. They can be repeated.</summary>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
-    public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(IGroupQueues groups, GroupId group, int level, CancellationToken stop)
-    {
-        if ((await groups.AskAsync(QueueQuery.Get(Mark.ToArray()), stop).ConfigureAwait(false)).Keys.Count == 0)
-        {
-            return [];
-        }
+    public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(
+        IGroupQueues groups,
+        GroupId group,
+        int level,
+        CancellationToken stop
+    ) =>
+        (await groups.AskAsync(QueueQuery.Get(Mark.ToArray()), stop).ConfigureAwait(false)).Keys.Count == 0
+            ? []
+            : await CreateCommandsAsync(groups, group, level, stop).ConfigureAwait(false);
 
+    /// <summary>The same in any cluster, for a group that was recovered by itself.</summary>
+    public static async Task<ReadOnlyMemory<byte>[]> CreateCommandsAsync(
+        IGroupQueues groups,
+        GroupId group,
+        int level,
+        CancellationToken stop
+    )
+    {
         // The queues of a split bring their numbers, which the new group must still have free.
         var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
         var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));

@@ -1,0 +1,126 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol;
+using Wetware.Queue;
+using Wetware.Raft;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>
+/// Keeps the <see cref="ClockState"/> of a group true. Followers report their system's clocks, and the leader puts a command before all
+/// others when a majority disagrees with the state, or when the last command is old. Owned by the loop.
+/// </summary>
+internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClock clock, DatePolicy policy)
+{
+    /// <summary>The longest time without a command, so that a quiet cluster is not taken for a stopped one.</summary>
+    public const ulong QuietMillisecondsMax = 60 * 60 * 1000;
+
+    private const long TimeoutMilliseconds = 10_000;
+
+    private readonly Dictionary<NodeId, long> _zeros = [];
+    private readonly LogIndex _lastAtStart = node.LastIndex;
+    private Term _term;
+    private long _ownZero;
+    private Proposal? _pending;
+
+    /// <summary>As of the last tick. Safe for concurrent use.</summary>
+    public ClockReading Reading { get; private set; } = new(default, Skew: 0);
+
+    public ulong SystemTime(long now) => policy.SystemZero() + (ulong)now;
+
+    /// <summary>Handles the system time in a follower's answer.</summary>
+    public void Hear(NodeId member, ulong time, long now)
+    {
+        ForgetOutdated();
+        if (time is > 0 and <= Protocol.Queues.QueueLimits.TimeMillisecondsMax && node.ConfState.Voters.Contains(member))
+        {
+            _zeros[member] = (long)time - now;
+        }
+    }
+
+    public void Tick()
+    {
+        var skew = clock.IsKnown ? (long)(policy.SystemZero() + machine.Dates.Offset - clock.Peek(0)) : 0;
+        if (machine.Dates != Reading.State || Math.Abs(skew - Reading.Skew) >= ClockState.Tolerance)
+        {
+            Reading = new(machine.Dates, skew);
+        }
+    }
+
+    /// <summary>On the leader: the command that must be the next; null if none is needed.</summary>
+    /// <param name="time">Its stamp.</param>
+    /// <param name="now">The time on the loop's clock.</param>
+    /// <param name="isUrgent">Whether other commands are about to follow, so that it cannot wait for a replay or for reports.</param>
+    public Proposal? Next(ulong time, long now, bool isUrgent)
+    {
+        ForgetOutdated();
+        if (_pending is { IsDone: false })
+        {
+            return null;
+        }
+
+        var isReplaying = node.Applied < _lastAtStart && node.Applied < node.LastIndex;
+        if (isReplaying ? !isUrgent || policy.Level() < ClusterLevel.Fifth : machine.Level < ClusterLevel.Fifth || machine.Clock == 0)
+        {
+            return null;
+        }
+
+        var state = machine.Dates;
+        var expected = (long)(time - state.Offset) - now;
+
+        // Without a majority, only an earlier date counts: it delays messages until the reports correct it, and loses nothing.
+        var zero = Agreed(expected) ?? (isUrgent ? Math.Min(expected, _ownZero) : expected);
+        var date = (ulong)Math.Max(1, (isReplaying ? _ownZero : zero) + now);
+        return _pending =
+            isReplaying || state.OffsetFor(time, date) != state.Offset || time - machine.Clock > QuietMillisecondsMax
+                ? Create(date, now)
+                : null;
+    }
+
+    /// <summary>If this clock was set, the others have probably been too.</summary>
+    private void ForgetOutdated()
+    {
+        var own = (long)policy.SystemZero();
+        if (_term != node.HardState.Term || Math.Abs(own - _ownZero) >= ClockState.Tolerance)
+        {
+            _zeros.Clear();
+            _pending = null;
+        }
+
+        _term = node.HardState.Term;
+        _ownZero = own;
+    }
+
+    /// <summary>Moves an expectation as far as a majority of the voters demands; null if no majority has reported.</summary>
+    private long? Agreed(long expected)
+    {
+        var voters = node.ConfState.Voters;
+        Span<long> zeros = stackalloc long[voters.Length];
+        var count = 0;
+        foreach (var voter in voters)
+        {
+            var zero = _ownZero;
+            if (voter == node.Id || _zeros.TryGetValue(voter, out zero))
+            {
+                zeros[count++] = zero;
+            }
+        }
+
+        zeros[..count].Sort();
+        var majority = (voters.Length / 2) + 1;
+        return count < majority ? null : Math.Clamp(expected, zeros[count - majority], zeros[majority - 1]);
+    }
+
+    private Proposal Create(ulong date, long now)
+    {
+        using var builder = new MessageBuilder();
+        var wire = builder.InitRoot<Wire.Command.Builder>().InitSetDate();
+        wire.Date = date;
+        wire.Started = clock.Peek(0);
+        wire.Grace = (ulong)policy.Grace.TotalMilliseconds;
+        byte[] payload = [.. new byte[EntryHeader.Bytes], .. builder.ToArray()];
+        return new(payload, new(node.Id.Value, _term.Value), now + TimeoutMilliseconds);
+    }
+}

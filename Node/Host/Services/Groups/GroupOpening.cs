@@ -1,0 +1,78 @@
+using Wetware.Core;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>Prepares a new or recovered group, through one member, while clients cannot reach it. Each step can be repeated.</summary>
+internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId member) : IGroupQueues
+{
+    public async Task RunAsync(int level, CancellationToken stop)
+    {
+        var gaps =
+            place.Epoch > 0
+                ? NumberGaps.CreateCommandsAsync(groups, place.Id, level, stop)
+                : NumberGaps.CommandsForAsync(groups, place.Id, level, stop);
+        foreach (var command in await gaps.ConfigureAwait(false))
+        {
+            await this.ExecuteAsync(place.Id, command, stop).ConfigureAwait(false);
+        }
+
+        if (place.Epoch > 0)
+        {
+            await MatchDirectoryAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+    {
+        return member == groups.Peers.Self
+            ? groups.ServeAsync(request, cancellationToken)
+            : groups.Peers.CallAsync(member, GroupPeers.Patience, RelayAsync, cancellationToken);
+
+        async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            using var answer = remote.Relay(place.Id.Value, (byte)request.Kind, request.Bytes.Span, 0, 0, 0, limit);
+            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+        }
+    }
+
+    /// <summary>Frees the names of the lost queues, and deletes the queues whose deletion or move is lost.</summary>
+    private async Task MatchDirectoryAsync(CancellationToken stop)
+    {
+        var homes = (await groups.ListAsync(GroupInfo.First, QueueLimits.HomeKeys.ToArray(), stop).ConfigureAwait(false))
+            .Select(static key => (Key: key, Id: QueueIdCodec.Decode(key.Value.Span)))
+            .Where(home => home.Id.Group == place.Id)
+            .ToList();
+        var queues = (await this.AskAsync(QueueQuery.Queues.In(place.Id), stop).ConfigureAwait(false)).Queues;
+
+        // A deposed controller must not judge the queues that clients have created since.
+        var isCurrent = QueueOperation.Expect(GroupDirectory.KeyOf(place.Id), place.Revision);
+        var lost = homes
+            .Where(home => !queues.Any(queue => queue.Id.Value == home.Id.Value))
+            .SelectMany(static home =>
+                new[] { QueueOperation.Expect(home.Key.Key, home.Key.Revision), QueueOperation.Delete(home.Key.Key) }
+            );
+        if ((await groups.ExecuteAsync(QueueCommand.Transact([isCurrent, .. lost]), stop).ConfigureAwait(false)).Status != QueueStatus.Ok)
+        {
+            throw new WetwareException(FailureReason.Unavailable, "the directory has changed");
+        }
+
+        foreach (var queue in queues.Where(static queue => !queue.Name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)))
+        {
+            var id = queue.Id with { Group = place.Id };
+            while (
+                !homes.Exists(home => home.Id == id)
+                && (await this.ExecuteAsync(QueueCommand.DeleteQueue(id), stop).ConfigureAwait(false)).Status == QueueStatus.QueueNotEmpty
+            )
+            {
+                await this.ExecuteAsync(QueueCommand.Purge(id, ulong.MaxValue), stop).ConfigureAwait(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues.Splits;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>
+/// Orders that a placement group without a majority continues in a new <see cref="GroupEpoch"/>. One entry of the directory decides that;
+/// its founder and the <see cref="GroupController"/> do the rest. Safe for concurrent use.
+/// </summary>
+/// <param name="directory">The places of the groups.</param>
+/// <param name="surveyor">Finds the remaining replicas.</param>
+/// <param name="groups">Reaches the groups.</param>
+/// <param name="restartMachine">Returns the operations that make the machine of a group begin again, if it has one.</param>
+internal sealed class GroupRecovery(
+    GroupDirectory directory,
+    GroupSurveyor surveyor,
+    GroupRouter groups,
+    Func<GroupId, Task<QueueOperation[]>> restartMachine
+)
+{
+    /// <returns>The member that continues the group.</returns>
+    /// <exception cref="WetwareException">The group does not need it, or cannot be recovered in this way.</exception>
+    public async Task<NodeId> OrderAsync(GroupId id, bool drops, bool isDry, CancellationToken stop)
+    {
+        Require(id != GroupInfo.First, FailureReason.Invalid, "group 1 has the state of the cluster itself; see 'ww recover --help'");
+        Require(
+            groups.First.Group.Topology.Level >= ClusterLevel.Fifth,
+            FailureReason.Unsupported,
+            "the recovery of one group needs cluster level 5; see 'ww recover --help'"
+        );
+        var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
+        var place = survey.Places.Find(one => one.Id == id)
+            ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {id}; 'ww group ls' lists them");
+        if (place is { IsFounded: false, Epoch: > 0 } && place.IsEmptied == drops && survey.IsUp(place.Wanted[0]))
+        {
+            // The order is a repeated one.
+            return place.Wanted[0];
+        }
+
+        // A replica that never elects a leader, as in the middle of a change of its voters, needs a way out too.
+        Require(
+            survey.FindLost(place) is not null || !await AnswersAsync(id, stop).ConfigureAwait(false),
+            FailureReason.Conflict,
+            $"group {id} has a majority, and needs no recovery; see 'ww group ls'"
+        );
+        Require(
+            place.Epoch < GroupEpoch.Max,
+            FailureReason.Exhausted,
+            $"group {id} was recovered {GroupEpoch.Max} times; see 'ww recover --help'"
+        );
+        var isEmptied = drops || place is { IsFounded: false, Epoch: 0 };
+        var founder = isEmptied ? ChooseSite(survey, place) : ChooseSurvivor(survey, place);
+        QueueOperation[] more =
+        [
+            .. await CancelSplitAsync(id, stop).ConfigureAwait(false),
+            .. isEmptied ? await restartMachine(id).ConfigureAwait(false) : [],
+        ];
+        Require(
+            isDry || await directory.WriteAsync([place.RecoverAt(founder, isEmptied)], more, stop).ConfigureAwait(false),
+            FailureReason.Unavailable,
+            "the groups have changed meanwhile; try again"
+        );
+        return founder;
+    }
+
+    private static void Require(bool holds, FailureReason reason, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new WetwareException(reason, otherwise);
+        }
+    }
+
+    private static NodeId ChooseSite(ClusterSurvey survey, GroupPlace place) =>
+        new Planner(survey.Sites, survey.Places).Add(place.Id, replicas: 1)?.Wanted[0]
+        ?? throw new WetwareException(FailureReason.Unavailable, "no running member has room for a replica");
+
+    private static NodeId ChooseSurvivor(ClusterSurvey survey, GroupPlace place) =>
+        survey
+            .Replicas[place.Id]
+            .Where(one => one.DigestState != DigestState.Diverged && survey.Sites.Exists(site => site.Node == one.Node))
+            .Where(one => !place.IsFounded || GroupEpoch.Of(one.Applied) == place.Epoch)
+            .MaxBy(static one => (one.Commit, one.IsLeader, one.Term))
+            ?.Node
+        ?? throw new WetwareException(
+            FailureReason.NotFound,
+            $"no running member has a replica of group {place.Id}; start one, or give its data up with 'ww group drop {place.Id}'"
+        );
+
+    private async Task<bool> AnswersAsync(GroupId id, CancellationToken stop)
+    {
+        using var limit = stop.WithTimeout(2 * GroupPeers.Patience);
+        Task asking = Queues.GroupCalls.AskAsync(groups, QueueQuery.Get(SplitPlan.Key).In(id), limit.Token);
+        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return asking.IsCompletedSuccessfully;
+    }
+
+    private async Task<QueueOperation[]> CancelSplitAsync(GroupId id, CancellationToken stop)
+    {
+        if (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false) is not { } split || (split.Source != id && split.Target != id))
+        {
+            return [];
+        }
+
+        Require(
+            !split.IsAt(SplitPlan.Closed) && !split.IsAt(SplitPlan.Moved),
+            FailureReason.Conflict,
+            $"a split has closed queues of group {split.Source}; only 'ww recover' can complete or undo it"
+        );
+        return
+        [
+            QueueOperation.Expect(SplitPlan.Closed, 0),
+            QueueOperation.Expect(SplitPlan.Moved, 0),
+            QueueOperation.Delete(SplitPlan.Copying),
+        ];
+    }
+}

@@ -1,0 +1,30 @@
+namespace Wetware.Queue;
+
+/// <summary>How the replicated clock relates to the calendar. It is the default below cluster level 5. Times are milliseconds.</summary>
+/// <param name="Offset">How far the clock is ahead of the members' clocks. Invariant: at most the clock.</param>
+/// <param name="Gap">The length of a time without commands that does not count for deletion yet; 0 if there is none.</param>
+/// <param name="GapEnd">The time of the first command after it. Older messages have earlier times.</param>
+/// <param name="GapRevision">The last revision of a key before it.</param>
+/// <param name="GraceEnd">When it begins to count.</param>
+internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong GapEnd = 0, ulong GapRevision = 0, ulong GraceEnd = 0)
+{
+    /// <summary>The shortest gap. A running group with deadlines has a command much more often.</summary>
+    public const ulong GapMin = 6 * 60 * 60 * 1000;
+
+    /// <summary>A smaller change of the offset is ignored. Messages take time, and clocks are never quite equal.</summary>
+    public const long Tolerance = 2_000;
+
+    public ulong Hash => this == default ? 0 : StateHash.Mix(StateHash.Mix(Offset, Gap) ^ GapRevision, StateHash.Mix(GapEnd, GraceEnd));
+
+    /// <summary>The date of a time of the clock. Zero stands for none in both.</summary>
+    public ulong DateOf(ulong time) => time > Offset ? time - Offset : Math.Min(time, 1);
+
+    /// <summary>The offset after the members' clocks have shown a date at a time of the clock.</summary>
+    public ulong OffsetFor(ulong time, ulong date)
+    {
+        var ahead = (long)(time - Math.Min(time, date));
+        return Math.Abs(ahead - (long)Offset) < Tolerance ? Offset
+            : ahead < Tolerance ? 0
+            : (ulong)ahead;
+    }
+}

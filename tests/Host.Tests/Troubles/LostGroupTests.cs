@@ -1,0 +1,105 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Backup;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol.Health;
+using Wetware.Testing;
+
+namespace Wetware.Host.Tests.Troubles;
+
+/// <summary>The members of one placement group are in trouble, and the others serve.</summary>
+[Long]
+public sealed class LostGroupTests
+{
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    private static TimeSpan Patience => TimeSpan.FromSeconds(90);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task It_is_named_and_continues_by_itself_and_its_old_replicas_give_way(bool drops)
+    {
+        await using var cluster = await StartAsync();
+        var session = cluster.Nodes[0].Session;
+        var far = await session.Queues.FindAsync("far", Limit);
+        await far.PublishAsync("old"u8.ToArray(), default, Limit);
+        var revision = await session.Keys.In(far.Group).PutAsync("k", default, default, Limit);
+        await FailsAsync(FailureReason.Conflict, session.Groups.DropAsync(far.Group, Patience, Limit));
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
+
+        await Eventually.TrueAsync(() =>
+            cluster.Nodes.Take(3).All(static node => node.Conditions.Any(static one => one.Kind == ConditionKind.GroupUnavailable))
+        );
+        var listing = await session.Queues.ListAvailableAsync(Limit);
+        Assert.Equal(("near", ("far", far.Group)), (Assert.Single(listing.Queues).Name, Assert.Single(listing.Missing)));
+        await (
+            drops ? RequirePartialBackupAsync(cluster.Nodes[0]) : FailsAsync(FailureReason.Unavailable, session.OpenBackupAsync(0, Limit))
+        );
+
+        await (drops ? session.Groups.DropAsync(far.Group, Patience, Limit) : session.Groups.RecoverAsync(far.Group, Patience, Limit));
+        Assert.Equal(drops ? 0 : 1, (await session.Groups.ListAsync(Limit))[1].Queues);
+        Assert.True(await session.Keys.In(far.Group).PutAsync("k", default, default, Limit) > revision);
+        await Task.WhenAll(cluster.Nodes.Skip(3).ToArray().Select(node => cluster.RestartAsync(node, Limit)));
+        var again = await cluster.Nodes[4].Session.Queues.Placed(QueuePlacement.In(far.Group)).OpenAsync("far", default, Limit);
+        await again.PublishAsync("new"u8.ToArray(), default, Limit);
+        await Eventually.TrueAsync(async () => (await session.Groups.ListAsync(Limit))[0].Down.IsEmpty);
+        await MoveAsync(cluster);
+        Assert.Equal((drops ? 1UL : 2, !drops), ((await again.StatsAsync(Limit)).Ready, again.Id == far.Id));
+        await Eventually.TrueAsync(() => cluster.Nodes.All(static node => !node.CheckHealth().Faults.Any()));
+    }
+
+    [Fact]
+    public async Task A_memory_alarm_stops_only_the_groups_of_its_member()
+    {
+        await using var cluster = await StartAsync();
+        var keys = cluster.Nodes[0].Session.Keys;
+        await RaiseAlarmAsync(cluster.Nodes[1], keys);
+        await Eventually.SucceedsAsync<ulong, WetwareException>(
+            () => keys.In(new(2)).PutAsync("k", default, default, Limit),
+            static failure => failure.Reason == FailureReason.Exhausted
+        );
+        await RaiseAlarmAsync(cluster.Nodes[4], keys.In(new(2)));
+    }
+
+    private static Task RaiseAlarmAsync(WetwareNode node, KeyClient stopped)
+    {
+        node.Consensus.Queues.Memory.Change(default, new MemoryUse(node.Options.Budget.ClientIndex + 1, 0, 0, 0));
+        return Eventually.TrueAsync(async () =>
+            await Record.ExceptionAsync(() => stopped.PutAsync("k", default, default, Limit))
+                is WetwareException { Reason: FailureReason.Exhausted }
+        );
+    }
+
+    private static async Task RequirePartialBackupAsync(WetwareNode node)
+    {
+        using var backup = await node.Session.OpenPartialBackupAsync(Limit);
+        Assert.Contains("lacks group 2", Assert.Single(backup.Warnings), StringComparison.Ordinal);
+        var (file, options) = (
+            node.Options.DataFolder + ".backup",
+            new WetwareOptions { DataFolder = node.Options.DataFolder + ".restored" }
+        );
+        await File.WriteAllBytesAsync(file, await backup.ReadAsync(0, (int)backup.Bytes, Limit), Limit);
+        Assert.Contains("group 2", Assert.Single(Restorer.Run(file, options, null).Damage), StringComparison.Ordinal);
+        await using var restored = await WetwareNode.StartAsync(options, null, Limit);
+        Assert.Equal("near", Assert.Single(await restored.Session.Queues.ListAsync(Limit)).Name);
+    }
+
+    private static async Task<TestCluster> StartAsync()
+    {
+        var cluster = await TestCluster.StartAsync(5, cancellationToken: Limit);
+        await cluster.Session.Groups.GrowAsync(2, 3, Patience, Limit);
+        await MoveAsync(cluster);
+        await cluster.Session.Queues.OpenAsync("near", default, Limit);
+        await cluster.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("far", default, Limit);
+        return cluster;
+    }
+
+    private static Task MoveAsync(TestCluster cluster) =>
+        cluster
+            .Nodes[0]
+            .Session.Groups.MoveAsync(new(2), [.. cluster.Nodes.Skip(2).Select(static node => node.Groups[0].Node)], Patience, Limit);
+
+    private static async Task FailsAsync(FailureReason reason, Task call) =>
+        Assert.Equal(reason, (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason);
+}
