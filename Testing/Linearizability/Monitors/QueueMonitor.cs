@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Monitors;
@@ -31,7 +32,9 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         _numberIds.Clear();
         _numberIds.TrimExcess(Math.Max(64, 2 * history.Length));
         _spans.Clear();
-        _spans.EnsureCapacity(history.Count(static one => one.Input.Verb != Verb.Dequeue));
+        var enqueues = history.Count(static one => one.Input.Verb != Verb.Dequeue);
+        _spans.EnsureCapacity(enqueues);
+        _numberIds.EnsureCapacity(Structure.AsWhole(default(T)) is null ? 0 : enqueues);
         _empties.Clear();
         _openDequeues.Clear();
         for (var at = 0; at < history.Length; at++)
@@ -75,7 +78,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
     public bool? Replays(Operation<QueueCall<T>, object?>[] history, List<int> order)
     {
         // Without an order, the values that a known dequeue takes wait apart from those that are left for the unknown ones.
-        var (values, queue) = (new Structure(), new Queue<object?>());
+        var (values, queue) = (new Structure(), new Queue<T?>());
         var named = isOrdered
             ? []
             : history
@@ -89,13 +92,16 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
                 { Input.Verb: Verb.Enqueue } one => Put(one.Input.Value),
                 { IsKnown: false } => queue.TryDequeue(out _),
                 { Output: null } => queue.Count + apart.Count == 0,
-                var one => apart.Remove(one.Output) || (queue.TryDequeue(out var first) && values.AreEqual(first, one.Output)),
+                var one => apart.Remove(one.Output) || (queue.TryDequeue(out var first) && AreEqual(first, one.Output)),
             }
         );
 
-        bool Put(object? value)
+        bool AreEqual(T? value, object? output) =>
+            Structure.AsWhole(value) is { } number ? number == Structure.AsWhole(output) : values.AreEqual(value, output);
+
+        bool Put(T? value)
         {
-            if (named.Contains(value))
+            if (!isOrdered && named.Contains(value))
             {
                 return apart.Add(value);
             }
@@ -168,13 +174,13 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
     // A value is enqueued before it is dequeued, whatever the returns say. Then the open dequeues take the remaining values.
     private Span[] Tighten()
     {
-        var kept = new List<Span>(_spans.Count);
+        var kept = 0;
         var unseen = new List<Span>();
-        foreach (var span in _spans)
+        foreach (var span in CollectionsMarshal.AsSpan(_spans))
         {
             if (span.Out != Schedule.Never)
             {
-                kept.Add(span with { InEnd = Math.Min(span.InEnd, span.OutEnd), Out = Math.Max(span.Out, span.In) });
+                _spans[kept++] = span with { InEnd = Math.Min(span.InEnd, span.OutEnd), Out = Math.Max(span.Out, span.In) };
             }
             else if (span.InEnd != Schedule.Never)
             {
@@ -182,12 +188,13 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
             }
         }
 
+        _spans.RemoveRange(kept, _spans.Count - kept);
         unseen.Sort((left, right) => left.InEnd.CompareTo(right.InEnd));
         _openDequeues.Sort();
         for (var i = 0; i < unseen.Count; i++)
         {
             var span = unseen[i];
-            kept.Add(
+            _spans.Add(
                 i < _openDequeues.Count
                     ? span with
                     {
@@ -198,7 +205,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
             );
         }
 
-        return Array.ConvertAll(StableSort.Positions([.. kept.Select(static span => span.InEnd)]), at => kept[at]);
+        return Array.ConvertAll(StableSort.Positions([.. _spans.Select(static span => span.InEnd)]), at => _spans[at]);
     }
 
     // Of the values that were certainly enqueued before y, none may be dequeued certainly after y.
