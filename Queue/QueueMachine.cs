@@ -120,6 +120,9 @@ public sealed class QueueMachine : IDisposable
     /// </summary>
     public ulong NextDue => Retention.NextDue(_state);
 
+    /// <inheritdoc cref="Keys.KeyTable.Changes"/>
+    internal Keys.ChangeLog KeyChanges => _state.Keys.Changes;
+
     /// <summary>Returns the machine's pooled memory, and deletes its files unless a capture needs them.</summary>
     public void Dispose()
     {

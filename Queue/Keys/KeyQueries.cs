@@ -34,6 +34,11 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             return;
         }
 
+        if (query.Ahead > 0 && TryListTickets(query))
+        {
+            return;
+        }
+
         var (count, bytes, skipped, reads, isLast) = (0, 0L, 0L, 0, true);
         for (
             var entry = Unexpired(First(query), query, ref skipped);
@@ -101,6 +106,23 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     }
 
     private static long BytesMax(uint asked) => asked is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : asked;
+
+    private bool TryListTickets(Wire.Query.List.Reader query)
+    {
+        var prefix = query.Prefix.Span;
+        if (!prefix.StartsWith("locks/"u8) || state.Keys.Tickets.Find(prefix, query.Token, query.Ahead, state.Clock) is not { } tickets)
+        {
+            return false;
+        }
+
+        var list = Begin(tickets.Count, isLast: true);
+        for (var i = 0; i < tickets.Count; i++)
+        {
+            Write(list[i], state.Keys.Find(tickets[i]));
+        }
+
+        return true;
+    }
 
     private KeyEntry First(Wire.Query.List.Reader query)
     {

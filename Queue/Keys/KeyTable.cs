@@ -22,6 +22,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>The recent changes of this replica.</summary>
     public ChangeLog Changes { get; } = changes;
 
+    public TicketIndex Tickets => field ??= new(this);
+
     public LeafCache Leaves => leaves;
 
     public LargeValues Large => large;

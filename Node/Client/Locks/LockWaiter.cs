@@ -84,18 +84,19 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>Returns false if the wait is over or the ticket is lost.</summary>
-    private async Task<bool> AwaitGrantAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
+    public async Task<bool> AwaitGrantAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
     {
         // The timeout does not apply to the list, so that a free lock is acquired without any wait.
         using var alive = CancellationTokenSource.CreateLinkedTokenSource(keeper.Ended, cancellationToken);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(alive.Token, timeout);
         var (own, retry) = (keeper.Ticket, new Retry(LockLimits.RetryDelay, time));
+        var ahead = (byte)(own.Permits <= LockLimits.WatchedMax ? 2 * own.Permits : 0);
         for (var isListed = false; ; isListed = false)
         {
             try
             {
                 alive.Token.ThrowIfCancellationRequested();
-                var (tickets, from) = await store.ListAsync(alive.Token).ConfigureAwait(false);
+                var (tickets, from) = await store.ListAsync(own.Token, ahead, alive.Token).ConfigureAwait(false);
                 isListed = true;
                 if (!tickets.ContainsKey(own.Key))
                 {
@@ -104,7 +105,11 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
                 }
 
                 var before = tickets.Where(other => other.Value.Token < own.Token).ToDictionary(StringComparer.Ordinal);
-                if (IsGranted(own, before) || await AwaitRemovalsAsync(own, before, from, waiting.Token).ConfigureAwait(false))
+                if (ahead > 0 && before.Count >= ahead)
+                {
+                    await AwaitPredecessorAsync(own, before, from, waiting.Token).ConfigureAwait(false);
+                }
+                else if (IsGranted(own, before) || await AwaitRemovalsAsync(own, before, from, waiting.Token).ConfigureAwait(false))
                 {
                     return true;
                 }
@@ -119,6 +124,21 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
                 await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Waits for a removal among as many nearest predecessors as there are permits. No grant is possible before that.</summary>
+    private async Task AwaitPredecessorAsync(Ticket own, Dictionary<string, Ticket> before, ulong from, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] watches = [.. before.Values.OrderByDescending(static one => one.Token).Take(own.Permits).Select(AwaitRemovalAsync)];
+        var first = await Task.WhenAny(watches).ConfigureAwait(false);
+        await others.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(watches).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
+
+        Task<bool> AwaitRemovalAsync(Ticket ticket) =>
+            store.WatchAsync(ticket.Key, from, others.Token).AnyAsync(static change => change.Ticket is null, others.Token).AsTask();
     }
 
     /// <summary>Returns false if the tickets must be listed again.</summary>

@@ -54,12 +54,21 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         await FindAsync(lease.Id, cancellationToken).ConfigureAwait(false) is { } found && found.Token == lease.FencingToken ? found : null;
 
     /// <summary>All tickets by their keys, and the revision from which on changes may be missing in them.</summary>
-    public async Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(CancellationToken cancellationToken)
+    public Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(CancellationToken cancellationToken) =>
+        ListAsync(0, 0, cancellationToken);
+
+    /// <summary>The same for at least the ticket with a token and so many before it; all for 0.</summary>
+    public async Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(
+        ulong token,
+        byte ahead,
+        CancellationToken cancellationToken
+    )
     {
         var (tickets, from, after) = (new Dictionary<string, Ticket>(StringComparer.Ordinal), 0UL, ReadOnlyMemory<byte>.Empty);
         while (true)
         {
-            var page = await AskAsync(QueueQuery.List(KeyNames.Encode(Prefix), after), cancellationToken).ConfigureAwait(false);
+            var query = QueueQuery.List(KeyNames.Encode(Prefix), after) with { Window = after.IsEmpty ? (token, ahead) : default };
+            var page = await AskAsync(query, cancellationToken).ConfigureAwait(false);
             from = from == 0 ? page.Revision + 1 : from;
             foreach (var ticket in page.Keys.Select(Decode).OfType<Ticket>())
             {

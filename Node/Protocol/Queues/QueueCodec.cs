@@ -145,6 +145,7 @@ public static class QueueCodec
                 list.SetAfter(query.After.Span);
                 list.Bytes = (uint)query.BytesMax;
                 list.Reserved = query.IsReserved;
+                (list.Token, list.Ahead) = query.Window;
                 break;
             case QueryKind.Changes:
                 var changes = wire.InitChanges();

@@ -491,6 +491,11 @@ struct Query {
 
       reserved @15 :Bool;
       # Whether to return the keys that only nodes use, or the others.
+
+      token @23 :UInt64;
+      ahead @24 :UInt8;
+      # A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
+      # have only those, in any order.
     }
 
     changes :group {

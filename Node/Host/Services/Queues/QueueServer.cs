@@ -171,7 +171,9 @@ internal sealed class QueueServer(
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
         if (request.WaitMilliseconds > 0)
         {
-            await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+            // A replica before release 0.4.0 does not narrow the query.
+            var narrowed = (await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false)).Reply;
+            request = narrowed.IsEmpty ? request : request with { Bytes = narrowed };
         }
 
         using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);

@@ -4115,6 +4115,8 @@ internal static class Query
             _raw.ClearPointer(1);
             _raw.SetBool(16, false);
             _raw.SetUInt32(1, 0);
+            _raw.SetUInt64(1, 0);
+            _raw.SetUInt8(16, 0);
             return new(_raw);
         }
 
@@ -4357,6 +4359,15 @@ internal static class Query
             /// <summary>Whether to return the keys that only nodes use, or the others.</summary>
             public bool Reserved => _raw.GetBool(16);
 
+            /// <summary>The field token.</summary>
+            public ulong Token => _raw.GetUInt64(1);
+
+            /// <summary>
+            /// A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
+            /// have only those, in any order.
+            /// </summary>
+            public byte Ahead => _raw.GetUInt8(16);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -4421,6 +4432,23 @@ internal static class Query
             {
                 get => _raw.GetBool(16);
                 set => _raw.SetBool(16, value);
+            }
+
+            /// <summary>The field token.</summary>
+            public ulong Token
+            {
+                get => _raw.GetUInt64(1);
+                set => _raw.SetUInt64(1, value);
+            }
+
+            /// <summary>
+            /// A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
+            /// have only those, in any order.
+            /// </summary>
+            public byte Ahead
+            {
+                get => _raw.GetUInt8(16);
+                set => _raw.SetUInt8(16, value);
             }
 
             /// <summary>A reader of the current content.</summary>

@@ -14,10 +14,10 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine 
 {
     private readonly WaiterTable<QueueId> _consumers = new(time);
     private readonly WaiterTable<QueueId> _readers = new(time);
-    private readonly WaiterTable<GroupId> _watchers = new(time);
     private readonly WaiterTable<GroupId> _crawlers = new(time);
     private QueueMachine? _machine;
-    private ulong _revision;
+
+    public KeyWatchers Keys { get; } = new(loop, group, state, time);
 
     /// <summary>Waits until a message can be leased, or the queue has left. Each new message wakes the longest waiting consumer.</summary>
     public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -37,20 +37,6 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine 
         return _readers.WaitAsync(loop.CallAsync(group, () => _readers.Add(queue, HasArrived)), timeout, cancellationToken);
 
         bool HasArrived() => state.Current.Stats(queue) is not { } stats || stats.Accepted > offset;
-    }
-
-    /// <summary>Waits until a key with a prefix has changed at a revision or later.</summary>
-    public Task<bool> AwaitChangesAsync(ReadOnlyMemory<byte> prefix, ulong from, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        return _watchers.WaitAsync(loop.CallAsync(group, () => _watchers.Add(group, HasChanged)), timeout, cancellationToken);
-
-        bool HasChanged()
-        {
-            // Each revision is compared with the prefix only once.
-            var hasChanged = state.Current.HasChanges(prefix.Span, from);
-            from = Math.Max(from, state.Current.Revision + 1);
-            return hasChanged;
-        }
     }
 
     /// <summary>Wakes requests after a command or a snapshot. Must be called on the machine's thread.</summary>
@@ -74,17 +60,13 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine 
             _readers.Wake(machine.Changed[i]);
         }
 
-        if (_revision != machine.Revision && _watchers.HasWaiters)
-        {
-            _watchers.Wake(group);
-        }
-
+        Keys.Observe(machine, isReplaced: _machine != machine);
         if (_crawlers.HasWaiters)
         {
             _crawlers.Wake(group);
         }
 
-        (_machine, _revision) = (machine, machine.Revision);
+        _machine = machine;
     }
 
     private bool IsReady(QueueId queue) => state.Current.Stats(queue)?.Ready > 0 || state.Current.HasLeft(queue);

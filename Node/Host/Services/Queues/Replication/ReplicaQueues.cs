@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Capnp;
@@ -183,23 +184,26 @@ internal sealed class ReplicaQueues : IDisposable
 
     private async Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
     {
-        var (prefix, from) = ReadChanges(request.Bytes);
+        var (prefix, from, bytesMax) = ReadChanges(request.Bytes);
         if (request.WaitMilliseconds == 0)
         {
             return await Proposer.QueryLocalAsync(request.Bytes, _machine).ConfigureAwait(false);
         }
 
-        await _polls.AwaitChangesAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
-        return [];
+        // The reply is the query without the revisions that cannot match.
+        var first = await _polls.Keys.WaitAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
+        var narrowed = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(QueueQuery.Changes(prefix, first, (int)bytesMax), narrowed);
+        return narrowed.WrittenSpan.ToArray();
     }
 
-    private static (byte[] Prefix, ulong From) ReadChanges(ReadOnlyMemory<byte> query)
+    private static (byte[] Prefix, ulong From, uint BytesMax) ReadChanges(ReadOnlyMemory<byte> query)
     {
         using var message = new MessageReader();
         message.Open(query);
         var wire = message.GetRoot<Wire.Query.Reader>();
         return wire.Which == Wire.Query.Which.Changes
-            ? (wire.Changes.Prefix.ToArray(), wire.Changes.From)
+            ? (wire.Changes.Prefix.ToArray(), wire.Changes.From, Math.Min(wire.Changes.Bytes, QueueLimits.ScanBytesMax))
             : throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
     }
 }

@@ -1,0 +1,151 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The tickets of contended locks in the order of their fencing tokens, so that a waiter finds its predecessors without a list of all. It
+/// is a cache of one replica, which queries bring up to date from the change log. The key of a ticket ends with 32 hex digits. Its value
+/// starts with its token, where 0 stands for its revision.
+/// </summary>
+internal sealed class TicketIndex(KeyTable keys)
+{
+    private const int IdBytes = 32;
+
+    /// <summary>A larger value is no ticket, and many of them would not fit into an answer.</summary>
+    private const int ValueBytesMax = 2 << 10;
+
+    /// <summary>Keys of a lock from which its order is kept. Fewer are read again.</summary>
+    private const int CachedMin = 8;
+
+    /// <summary>Tickets of all kept locks, at about 200 bytes each. A lock with more keys gets a plain list.</summary>
+    private const int TicketsMax = 32 << 10;
+
+    private static readonly SearchValues<byte> s_idDigits = SearchValues.Create("0123456789abcdef"u8);
+
+    private readonly LruCache<string, Order> _locks = new(TicketsMax);
+
+    /// <summary>The keys of a ticket and its nearest predecessors. Null if a ticket is malformed, or there are too many.</summary>
+    public List<byte[]>? Find(ReadOnlySpan<byte> prefix, ulong token, int ahead, ulong clock)
+    {
+        if (OrderOf(prefix) is not { IsValid: true } order)
+        {
+            return null;
+        }
+
+        var found = new List<byte[]>();
+        foreach (var (_, id) in order.Tickets.GetViewBetween((0, 0), (token, UInt128.MaxValue)).Reverse())
+        {
+            var key = new byte[prefix.Length + IdBytes];
+            prefix.CopyTo(key);
+            Invariant.Check(id.TryFormat(key.AsSpan(prefix.Length), out _, "x32", CultureInfo.InvariantCulture));
+            if (keys.Find(key, clock).Exists)
+            {
+                found.Add(key);
+            }
+
+            if (found.Count > ahead)
+            {
+                break;
+            }
+        }
+
+        return found;
+    }
+
+    private Order? OrderOf(ReadOnlySpan<byte> prefix)
+    {
+        var name = Encoding.Latin1.GetString(prefix);
+        var isCached = _locks.TryGet(name, out var order);
+        if (order is { IsValid: true } && order.Revision >= keys.Changes.Forgotten && keys.Revision - order.Revision < TicketsMax)
+        {
+            Update(order, prefix);
+        }
+        else
+        {
+            order = Read(prefix);
+        }
+
+        order?.Revision = keys.Revision;
+        if (order is not null && (isCached || order.Tickets.Count >= CachedMin))
+        {
+            _locks.Set(name, order, order.Tickets.Count + CachedMin);
+        }
+
+        return order;
+    }
+
+    private Order? Read(ReadOnlySpan<byte> prefix)
+    {
+        var (order, passed) = (new Order(), 0);
+        for (var entry = keys.From(prefix); entry.Exists && entry.Key.StartsWith(prefix); entry = keys.Next())
+        {
+            if (++passed > TicketsMax || entry.Record.ValueLength > ValueBytesMax)
+            {
+                return null;
+            }
+
+            if (IdOf(entry.Key, prefix) is { } id)
+            {
+                order.Add(id, keys.ValueOf(entry), entry.Revision);
+            }
+        }
+
+        return order;
+    }
+
+    private void Update(Order order, ReadOnlySpan<byte> prefix)
+    {
+        var log = keys.Changes;
+        for (var index = log.Find(order.Revision + 1); log.At(index) is { } change; index++)
+        {
+            if (IdOf(log.Read(change.Key), prefix) is not { } id)
+            {
+                continue;
+            }
+
+            order.Remove(id);
+            if (!change.IsDeleted)
+            {
+                order.Add(id, log.Read(change.Value), change.Revision);
+            }
+        }
+    }
+
+    private static UInt128? IdOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> prefix) =>
+        key.Length == prefix.Length + IdBytes && key.StartsWith(prefix) && !key[prefix.Length..].ContainsAnyExcept(s_idDigits)
+            ? UInt128.Parse(key[prefix.Length..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
+            : null;
+
+    private sealed class Order
+    {
+        private readonly Dictionary<UInt128, ulong> _tokens = [];
+
+        public SortedSet<(ulong Token, UInt128 Id)> Tickets { get; } = [];
+
+        public ulong Revision { get; set; }
+
+        public bool IsValid { get; private set; } = true;
+
+        public void Add(UInt128 id, ReadOnlySpan<byte> value, ulong revision)
+        {
+            IsValid &=
+                Utf8Parser.TryParse(value, out ulong token, out var length)
+                && value[length..].StartsWith((byte)' ')
+                && value.Length <= ValueBytesMax;
+            _tokens[id] = token == 0 ? revision : token;
+            Tickets.Add((_tokens[id], id));
+        }
+
+        public void Remove(UInt128 id)
+        {
+            if (_tokens.Remove(id, out var token))
+            {
+                Tickets.Remove((token, id));
+            }
+        }
+    }
+}
