@@ -370,7 +370,7 @@ public sealed class QueueMachine : IDisposable
         try
         {
             Open(command);
-            reader = CommandReader.Read(_incoming);
+            reader = CommandReader.Read(_incoming, _state.Level);
             return true;
         }
         catch (DecodeException)

@@ -159,6 +159,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         )
         {
             Alarms = groups.Monitor.AlarmsOf,
+            SharesIdempotencyKeys = account => IsOpen || account == peer,
         };
         Policies = new PolicyBook(queues, groups.ReadAsync);
         Security = new SecurityBook(SecurityRecord.Of(_options), queues, groups.ReadAsync, _logger);

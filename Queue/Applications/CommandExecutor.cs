@@ -19,7 +19,8 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         else if (tag.Key != UInt128.Zero && keys.Find(tag.Key) is { } first)
         {
             var isRepeat = first.Command == StateHash.Of(command);
-            MachineRequest.WriteItem(reply, isRepeat ? first.Reply : default, isRepeat ? first.Status : MachineStatus.KeyReused);
+            var status = first.Status + (tag.MarksReplay ? CommandTag.ReplayMark : 0);
+            MachineRequest.WriteItem(reply, isRepeat ? first.Reply : default, isRepeat ? status : MachineStatus.KeyReused);
         }
         else if (tag.Needed > effects.Version)
         {

@@ -16,6 +16,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 {
     private readonly TransactHandler _transact = new(state, reply, incoming);
     private readonly LeaseHandler _lease = new(state, reply);
+    private readonly IdempotencyRecords _records = new(state);
 
     /// <inheritdoc cref="QueueMachine.UnsupportedLevel"/>
     public int UnsupportedLevel { get; private set; }
@@ -25,7 +26,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     {
         if (command.Session == 0)
         {
-            Dispatch(command);
+            DispatchOnce(command);
             return;
         }
 
@@ -53,7 +54,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
         else
         {
-            Dispatch(command);
+            DispatchOnce(command);
             if (command.Kind != CommandKind.CloseSession)
             {
                 sessions.Keep(session, command.Sequence, reply.Bytes);
@@ -86,6 +87,23 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         else
         {
             Refuse(QueueStatus.Malformed);
+        }
+    }
+
+    private void DispatchOnce(scoped in CommandReader command)
+    {
+        if (command.Idempotency is not { } key)
+        {
+            Dispatch(command);
+        }
+        else if (_records.Check(command, key) is not QueueStatus.Ok and var status)
+        {
+            Refuse(status);
+        }
+        else
+        {
+            Dispatch(command);
+            _records.Keep(command.Kind, key, reply.Bytes);
         }
     }
 

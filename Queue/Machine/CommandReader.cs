@@ -4,7 +4,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Machine;
 
-/// <summary>Reads a command. <see cref="Read"/> checks everything except the operations, which are checked when they are read.</summary>
+/// <summary>Reads a command. <see cref="Read(MessageReader, int)"/> checks everything except the operations, which are checked when they are read.</summary>
 internal readonly ref struct CommandReader
 {
     private readonly Wire.Command.Reader _raw;
@@ -17,17 +17,21 @@ internal readonly ref struct CommandReader
     )
     {
         _raw = raw;
+        (Session, Sequence, Account) = (raw.Session, raw.Sequence, raw.Account);
         Name = name;
         Operations = operations;
         Options = options;
     }
 
-    public ulong Session => _raw.Session;
+    /// <summary>The idempotency key; null for none. With one, the kind and its fields are those of the inner command.</summary>
+    public Idempotency? Idempotency { get; private init; }
 
-    public ulong Sequence => _raw.Sequence;
+    public ulong Session { get; private init; }
+
+    public ulong Sequence { get; private init; }
 
     /// <summary>The account that gave the command; 0 for the cluster itself.</summary>
-    public uint Account => _raw.Account;
+    public uint Account { get; private init; }
 
     /// <summary>The kind, which may be unknown to this version.</summary>
     public CommandKind Kind => (CommandKind)_raw.Which;
@@ -66,16 +70,27 @@ internal readonly ref struct CommandReader
     public Wire.Command.Reader Raw => _raw;
 
     /// <exception cref="DecodeException">The message is malformed.</exception>
-    public static CommandReader Read(MessageReader message)
+    public static CommandReader Read(MessageReader message, int level)
     {
         var raw = message.GetRoot<Wire.Command.Reader>();
-        return raw.Which switch
+        return raw.Which == Wire.Command.Which.Idempotent && level >= Protocol.ClusterLevel.Fifth
+            ? Read(raw.Idempotent.Command) with
+            {
+                Session = raw.Session,
+                Sequence = raw.Sequence,
+                Account = raw.Account,
+                Idempotency = IdempotencyCodec.Read(raw.Idempotent),
+            }
+            : Read(raw);
+    }
+
+    private static CommandReader Read(Wire.Command.Reader raw) =>
+        raw.Which switch
         {
             Wire.Command.Which.CreateQueue => new CommandReader(raw, raw.CreateQueue.Name.Utf8, default, ReadOptions(raw.CreateQueue)),
             Wire.Command.Which.Transact => new CommandReader(raw, default, raw.Transact),
             _ => new CommandReader(raw, default, default),
         };
-    }
 
     private static QueueOptions ReadOptions(Wire.Command.CreateQueue.Reader wire) =>
         RetentionCodec.Read(wire.Retention, new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax));

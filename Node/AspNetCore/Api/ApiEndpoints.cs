@@ -26,6 +26,8 @@ internal static class ApiEndpoints
             .. QueueApi.Operations,
             .. PublishApi.Operations,
             .. ConsumeApi.Operations,
+            .. ReadApi.Operations,
+            .. DeadLetterApi.Operations,
             .. KeyApi.Operations,
             .. WatchApi.Operations,
             .. TransactionApi.Operations,

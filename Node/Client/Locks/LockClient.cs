@@ -119,5 +119,7 @@ public sealed class LockClient
     /// <exception cref="WetwareException">The name is too long.</exception>
     public LeaderElection Election(string name) => new(this, name);
 
+    internal IdempotentLeases WithIdempotencyKey(string name, string key) => new(_keys, _time, _group, name, key);
+
     internal TicketStore StoreOf(string name) => new(_keys, _group, name);
 }

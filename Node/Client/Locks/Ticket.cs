@@ -21,7 +21,7 @@ namespace Wetware.Client;
 /// <param name="Revision">The revision of its last known change; 0 before it is stored.</param>
 internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
 {
-    private const int IdLength = 32;
+    public const int IdLength = 32;
     private static readonly SearchValues<char> s_idDigits = SearchValues.Create("0123456789abcdef");
 
     public ulong Token => Lease.FencingToken;

@@ -92,6 +92,21 @@ public sealed class RemoteMachine
     public Task<byte[]> QueryStaleAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
         AskAsync(_staleLink, Encode(query), cancellationToken);
 
+    /// <summary>Executes a command once for the hash of its key, and tells a repeat from the first. Needs cluster level 5.</summary>
+    internal async Task<(MachineStatus Status, byte[] Reply, bool IsReplayed)> ExecuteOnceAsync(
+        ReadOnlyMemory<byte> command,
+        UInt128 key,
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        var call = Begin(command.Span, new(version, Needed: version, key) { MarksReplay = true }, cancellationToken);
+        var status = (int)await _taggedBatcher.JoinAsync(call, cancellationToken).ConfigureAwait(false);
+        var reply = call.Reply.ToArray();
+        call.Return();
+        return ((MachineStatus)(status & ~CommandTag.ReplayMark), reply, status >= CommandTag.ReplayMark);
+    }
+
     /// <summary>Opens a command session for <see cref="ExecuteAtAsync"/>, and returns its number.</summary>
     internal async Task<ulong> OpenSessionAsync(ulong secret, CancellationToken cancellationToken)
     {
@@ -119,7 +134,7 @@ public sealed class RemoteMachine
         return result;
     }
 
-    private static UInt128 HashOf(string key)
+    internal static UInt128 HashOf(string key)
     {
         if (key.Length is 0 or > MachineLimits.IdempotencyKeyCharsMax)
         {

@@ -37,4 +37,10 @@ public readonly record struct PublishOptions
 
     /// <summary>What consumers should know without reading the payload; none if null. They count as a part of the payload.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>
+    /// A unique text of 1 to 255 characters; null for none. For an hour, a repeat with it from any process has no effect, and gets the first
+    /// result. Another request with it fails as a conflict. Needs cluster level 5.
+    /// </summary>
+    public string? IdempotencyKey { get; init; }
 }

@@ -23,6 +23,11 @@ internal static class Publishing
         CancellationToken cancellationToken
     )
     {
+        if (options.IdempotencyKey is not null)
+        {
+            return (await SendOnceAsync(queue, [payload], options, cancellationToken).ConfigureAwait(false))[0];
+        }
+
         while (true)
         {
             var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
@@ -55,6 +60,13 @@ internal static class Publishing
     )
     {
         PeerText.Require("a batch's number of messages", payloads.Count, Core.ExceededLimit.Of(QueueLimits.OperationsMax));
+        if (options.IdempotencyKey is not null)
+        {
+            var published = await SendOnceAsync(queue, payloads, options, cancellationToken).ConfigureAwait(false);
+            published.Take(results.Length).ToArray().CopyTo(results);
+            return;
+        }
+
         while (payloads.Count > 0)
         {
             var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
@@ -83,6 +95,22 @@ internal static class Publishing
             command.Return();
             return;
         }
+    }
+
+    private static ValueTask<IReadOnlyList<PublishResult>> SendOnceAsync(
+        MessageQueue queue,
+        IReadOnlyList<ReadOnlyMemory<byte>> payloads,
+        PublishOptions options,
+        CancellationToken stop
+    )
+    {
+        var transaction = new QueueTransaction(queue.Commands, queue.Group).AsPlainPublish().WithIdempotencyKey(options.IdempotencyKey);
+        foreach (var payload in payloads)
+        {
+            transaction.Publish(queue, payload, options);
+        }
+
+        return transaction.CommitAsync(stop);
     }
 
     private static void Require(QueueStatus status, MessageQueue queue) => QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);

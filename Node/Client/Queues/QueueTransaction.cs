@@ -14,23 +14,59 @@ namespace Wetware.Client;
 /// </remarks>
 public sealed class QueueTransaction
 {
+    /// <summary>A revision that no key has. A condition that is known to fail is still sent, so that a repeat finds its record.</summary>
+    internal const ulong Never = ulong.MaxValue;
+
     private readonly QueueCommands _commands;
     private readonly List<QueueOperation> _operations = [];
     private readonly List<QueueBinding?> _queues = [];
     private readonly List<Lease> _leases = [];
     private QueueId _keys;
     private QueueBinding? _keysQueue;
+    private string? _idempotencyKey;
+
+    /// <summary>What the conditions stand for whose revisions come from a read, and so differ between attempts.</summary>
+    private Dictionary<int, string>? _derived;
     private LockConditions? _locks;
     private bool _isCommitted;
     private bool _isPlainPublish;
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
+    /// <summary>Sends the command in place of the session; null for that.</summary>
+    internal IQueueCommands? Sender { get; set; }
+
+    /// <summary>The last reply of the cluster, also a refusal; null without one.</summary>
+    internal QueueReply? Reply { get; private set; }
+
+    /// <summary>Whether it has failed only because a key of <see cref="ExpectRead"/> has changed since the read.</summary>
+    internal bool HasStaleRead =>
+        _locks is null
+        && Reply is { Status: QueueStatus.KeyChanged, IsReplayed: false, Failed: var failed }
+        && _derived?.ContainsKey(failed) == true
+        && _operations[failed].Revision != Never;
+
+    /// <summary>
+    /// Makes the commit safe to repeat. For an hour, the same transaction with this key, from any process, has no effect and gets the first
+    /// result, also a failed condition. Another one with it fails as a conflict. Needs cluster level 5.
+    /// </summary>
+    /// <param name="key">A unique text of 1 to 255 characters; null for none.</param>
+    public QueueTransaction WithIdempotencyKey(string? key)
+    {
+        _idempotencyKey = key;
+        return this;
+    }
+
     /// <summary>Publishes a message.</summary>
     /// <exception cref="WetwareException">The message exceeds a limit, which is named.</exception>
     public QueueTransaction Publish(MessageQueue queue, ReadOnlyMemory<byte> payload, PublishOptions options = default)
     {
         ArgumentNullException.ThrowIfNull(queue);
+        if (options.IdempotencyKey is { } key && key != _idempotencyKey)
+        {
+            throw new ArgumentException("an idempotency key is for a whole transaction; call WithIdempotencyKey first", nameof(options));
+        }
+
         var binding = queue.Binding;
         return Add(QueueFailures.Publish(binding, payload, options) with { IsRequired = !_isPlainPublish }, binding);
     }
@@ -159,7 +195,7 @@ public sealed class QueueTransaction
             }
         }
 
-        return new(revision, results);
+        return new(revision, results) { IsReplayed = reply.IsReplayed };
     }
 
     /// <summary>Executes all operations, or none.</summary>
@@ -181,13 +217,60 @@ public sealed class QueueTransaction
         return this;
     }
 
-    private QueueTransaction ExpectLock(LockLease lease, ulong revision)
+    /// <summary>Ends or extends a lease that is known only by its token.</summary>
+    internal QueueTransaction Settle(in QueueOperation operation) => AddInPlace(operation);
+
+    /// <summary>Requires that the next message of a queue gets an offset.</summary>
+    internal QueueTransaction ExpectOffset(MessageQueue queue, ulong offset) =>
+        Add(QueueOperation.ExpectOffset(queue.Id, offset), queue.Binding);
+
+    /// <summary>Requires the revision with which a key has met a condition of the caller; <see cref="Never"/> if it has not.</summary>
+    internal QueueTransaction ExpectRead(string key, ulong revision, string condition)
+    {
+        (_derived ??= [])[_operations.Count] = condition;
+        return Expect(key, revision);
+    }
+
+    /// <summary>Requires a lock, whose ticket has last had a revision.</summary>
+    internal QueueTransaction ExpectLock(LockLease lease, ulong revision)
     {
         _locks ??= new(new SessionLockKeys(_commands));
-        var condition = _locks.Add(_operations.Count, lease, revision);
-        // It stays in the group of the lock, and does not follow the other keys.
-        Add(condition, null)._operations[^1] = condition;
+        (_derived ??= [])[_operations.Count] = "lock";
+        return AddInPlace(_locks.Add(_operations.Count, lease, revision));
+    }
+
+    /// <summary>Adds an operation that stays in its own group, and does not follow the keys.</summary>
+    private QueueTransaction AddInPlace(in QueueOperation operation)
+    {
+        Add(operation, null)._operations[^1] = operation;
         return this;
+    }
+
+    private Idempotency? Identify()
+    {
+        if (_idempotencyKey is null)
+        {
+            return null;
+        }
+
+        using var hash = new RequestHash();
+        for (var i = 0; i < _operations.Count; i++)
+        {
+            // A queue that is created again has another number.
+            var (operation, condition) = (_operations[i], _derived?.GetValueOrDefault(i));
+            var queue = operation.Kind is OperationKind.Enqueue or OperationKind.ExpectOffset ? _queues[i]!.Queue.Name : null;
+            hash.Add(condition ?? queue ?? "");
+            hash.Add(
+                condition is not null
+                    ? QueueOperation.Expect(operation.Key!.Value, 0)
+                    : operation.Beside(queue is null ? operation.Queue : default)
+            );
+        }
+
+        return new(RequestHash.OfKey(_idempotencyKey), hash.Finish())
+        {
+            Provisional = [.. _derived?.Keys.Where(index => _operations[index].Revision != Never) ?? []],
+        };
     }
 
     private async ValueTask<QueueReply> CommitAllAsync(CancellationToken cancellationToken)
@@ -242,6 +325,19 @@ public sealed class QueueTransaction
             QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
         }
 
+        if (_operations[failed] is { Key: null, Token.Offset: var offset })
+        {
+            throw status switch
+            {
+                QueueStatus.LeaseLost => new WetwareException(
+                    FailureReason.Conflict,
+                    $"the lease on message {offset} is lost: it expired or was ended, and another consumer may have the message"
+                ),
+                QueueStatus.QueueUnknown => new WetwareException(FailureReason.NotFound, "the queue of the receipt was deleted"),
+                _ => QueueFailures.Explain(status, "the transaction"),
+            };
+        }
+
         var key = KeyNames.Decode(_operations[failed].Key ?? default);
         throw status == QueueStatus.QueueUnknown ? new WetwareException(FailureReason.NotFound, $"the queue of '{key}' was deleted")
         : status == QueueStatus.KeyChanged ? Conflict(key, _operations[failed].Revision)
@@ -290,7 +386,8 @@ public sealed class QueueTransaction
             {
                 await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
                 await RequireFitAsync(commands, cancellationToken).ConfigureAwait(false);
-                var reply = await commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
+                var command = QueueCommand.Transact(_operations) with { Idempotency = Identify() };
+                var reply = Reply = await (Sender ?? commands).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
                 if (_locks is null || !await _locks.TryUpdateAsync(reply, _operations, cancellationToken).ConfigureAwait(false))
                 {
                     return reply;

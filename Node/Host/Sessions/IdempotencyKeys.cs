@@ -1,11 +1,23 @@
+using System.Security.Cryptography;
 using System.Text;
+using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Sessions;
 
-/// <summary>The reserved keys in which the HTTP API records requests. They count towards the quota of their account.</summary>
+/// <summary>The reserved keys that record requests with idempotency keys. They count towards the quota of their account.</summary>
 internal static class IdempotencyKeys
 {
+    /// <summary>
+    /// The account of HTTP requests without a token. No key has it. The clients of an open cluster and the sessions of nodes share its
+    /// records, because their own accounts differ from process to process.
+    /// </summary>
+    public static PeerId Anonymous { get; } = PeerId.FromPublicKey(SHA512.HashData("anonymous HTTP client"u8));
+
     /// <summary>The start of those of an account.</summary>
-    public static string Of(SessionRights rights) => $"{Encoding.UTF8.GetString(QueueLimits.IdempotencyKeys)}{rights.Number:x8}/";
+    public static string Of(SessionRights rights) => Of(rights.Account);
+
+    /// <inheritdoc cref="Of(SessionRights)"/>
+    public static string Of(PeerId account) =>
+        $"{Encoding.UTF8.GetString(QueueLimits.IdempotencyKeys)}{SessionRights.NumberOf(account):x8}/";
 }

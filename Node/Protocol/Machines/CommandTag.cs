@@ -5,7 +5,8 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>
 /// What travels with a command in <see cref="MachineRequestKind.ExecuteTagged"/> and <see cref="MachineRequestKind.Admitted"/>. The status
-/// byte of its item has two flags: whether the fields precede the command, in little-endian order, and <see cref="IsValidated"/>.
+/// byte of its item has flags: whether the fields precede the command, in little-endian order, <see cref="IsValidated"/>
+/// and <see cref="MarksReplay"/>.
 /// </summary>
 /// <param name="Version">The version in which the client has written the command.</param>
 /// <param name="Needed">The version that the group must have; <see cref="Unreadable"/> if the reason takes the place of the command.</param>
@@ -15,15 +16,22 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
 {
     public const int Unreadable = 0;
 
+    /// <summary>Added to the status of a result that is that of an earlier command.</summary>
+    public const int ReplayMark = 0x80;
+
     private const int FieldBytes = 28;
     private const int HasFieldsFlag = 1;
     private const int ValidatedFlag = 2;
+    private const int MarksReplayFlag = 4;
 
     /// <summary>The tag of a command that has none.</summary>
     public static CommandTag Plain => new(Version: 1, Needed: 1);
 
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command.</summary>
     public bool IsValidated { get; init; }
+
+    /// <summary>Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5 on.</summary>
+    public bool MarksReplay { get; init; }
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
@@ -54,7 +62,10 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
                 BinaryPrimitives.ReadInt32LittleEndian(command[4..]),
                 BinaryPrimitives.ReadUInt128LittleEndian(command[8..]),
                 BinaryPrimitives.ReadUInt32LittleEndian(command[24..])
-            );
+            )
+            {
+                MarksReplay = (flags & MarksReplayFlag) != 0,
+            };
             command = command[FieldBytes..];
         }
 
@@ -85,7 +96,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     {
         var fieldBytes = HasFields ? FieldBytes : 0;
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
-        item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0));
+        item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
         var body = item[MachineRequest.ItemBytes..];
         if (fieldBytes > 0)

@@ -65,6 +65,7 @@ public static class QueueCodec
     {
         wire.Session = session;
         wire.Sequence = sequence;
+        wire = command.Idempotency is { } key ? IdempotencyCodec.Write(wire, key) : wire;
         switch (command.Kind)
         {
             case CommandKind.Tick:
@@ -186,6 +187,7 @@ public static class QueueCodec
             Generated.Reply.Which.Queue => reply with { Queue = new QueueId(wire.Queue) },
             Generated.Reply.Which.Outcomes => reply with { Outcomes = Decode(wire.Outcomes) },
             Generated.Reply.Which.Messages => reply with { Messages = Decode(wire.Messages) },
+            Generated.Reply.Which.Record => reply with { Record = wire.Record.ToArray() },
             Generated.Reply.Which.Purged => reply with { Purged = (int)Math.Min(wire.Purged, QueueLimits.PurgeCountMax) },
             _ => reply,
         };

@@ -37,6 +37,9 @@ public sealed record QueueCommand
     /// <summary>What else the consumer of a lease holds.</summary>
     internal LeaseSharing Sharing { get; init; }
 
+    /// <summary>The idempotency key of a transaction or a lease; null for none.</summary>
+    internal Idempotency? Idempotency { get; init; }
+
     /// <summary>The options that UpdateQueue replaces.</summary>
     internal QueueOptions Expected { get; private init; }
 

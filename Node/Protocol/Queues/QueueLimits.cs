@@ -84,7 +84,7 @@ public static class QueueLimits
     /// <summary>The start of the keys that say in which other placement group a queue is. Its name follows.</summary>
     internal static ReadOnlySpan<byte> HomeKeys => "ww/groups/queues/"u8;
 
-    /// <summary>The start of the keys that remember the idempotency keys of HTTP requests. The number of an account follows.</summary>
+    /// <summary>The start of the keys that remember requests with idempotency keys. The number of an account follows.</summary>
     internal static ReadOnlySpan<byte> IdempotencyKeys => "ww/http/"u8;
 
     /// <summary>Bytes of a key that has a value, as in a path. Longer keys are rejected as malformed.</summary>

@@ -38,4 +38,13 @@ public sealed record QueueReply
 
     /// <summary>The transaction with the groups in which the client has found its queues; null if all were in one.</summary>
     internal QueueCommand? Across { get; init; }
+
+    /// <summary>With <see cref="QueueStatus.Repeated"/>, the record of the idempotency key; empty if it has none.</summary>
+    internal ReadOnlyMemory<byte> Record { get; init; }
+
+    /// <summary>Whether it is the reply to an earlier command with the same idempotency key.</summary>
+    internal bool IsReplayed { get; init; }
+
+    /// <summary>The note of that command.</summary>
+    internal ReadOnlyMemory<byte> Note { get; init; }
 }

@@ -77,4 +77,7 @@ public enum QueueStatus
 
     /// <summary>The queue has accepted as many messages as it can in its life, and the transaction needs another one.</summary>
     QueueAcceptedFull = 24,
+
+    /// <summary>The idempotency key of the command has been used.</summary>
+    Repeated = 25,
 }

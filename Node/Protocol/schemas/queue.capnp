@@ -97,6 +97,9 @@ struct Command {
 
     setDate @30 :Date;
     # Only a leader can give it. From cluster level 5 on.
+
+    idempotent @31 :Idempotent;
+    # From cluster level 5 on.
   }
 
   account @18 :UInt32;
@@ -115,6 +118,35 @@ struct Date {
 
   grace @2 :UInt64;
   # For how long a gap deletes nothing.
+}
+
+struct Idempotent {
+  # A command with an idempotency key. If the key has a record, the status is `repeated`. Otherwise, the command is executed, and its reply
+  # becomes the record: after an effect, or after a condition has failed. The session and the account are those of the outer command.
+
+  command @0 :Command;
+  # A transaction or a lease. With a tick, the client's node only reads the record.
+
+  key @1 :Data;
+  # 16 bytes. The client's node replaces them by the name of the record, which is a reserved key.
+
+  request @2 :Data;
+  # 16 bytes that are the same for all attempts of a request, and differ for others.
+
+  note @3 :Data;
+  # What this attempt has chosen, for later ones.
+
+  lifetime @4 :UInt32;
+  # Milliseconds for which the record is kept; 0 for no record.
+
+  replaces @5 :UInt64;
+  # A record with this revision does not count.
+
+  provisional @6 :List(UInt16);
+  # The conditions whose failure is not recorded, because the client then reads their keys again.
+
+  queue @7 :UInt32;
+  # The client's node also looks for the record in the groups from which splits have taken this queue; 0 for none.
 }
 
 struct Options {
@@ -386,6 +418,7 @@ enum Status {
   levelUnsupported @22;
   offsetDiffers @23;
   queueAcceptedFull @24;
+  repeated @25;
 }
 
 struct Reply {
@@ -407,6 +440,9 @@ struct Reply {
     messages @7 :List(Message);
     purged @8 :UInt32;
     # The number of messages that the command removed. There may be more if it is the machine's limit.
+
+    record @9 :Data;
+    # With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.
   }
 
   struct Outcome {

@@ -11,7 +11,7 @@ internal enum Acceptance
     LimitReached,
     Forwarded,
 
-    /// <summary>An earlier request with the idempotency key has taken effect, and its response is lost.</summary>
+    /// <summary>Below cluster level 5: an earlier request with the idempotency key has taken effect, and its response is lost.</summary>
     Committed,
 }
 
@@ -70,6 +70,15 @@ internal sealed record Published(Acceptance Outcome)
 {
     [Description("The offset of an accepted message in its queue or partition.")]
     public ulong? Offset { get; init; }
+
+    public static Published Of(PublishResult result) =>
+        result.Outcome switch
+        {
+            PublishOutcome.Accepted => new(Acceptance.Accepted) { Offset = result.Offset },
+            PublishOutcome.Duplicate => new(Acceptance.Duplicate),
+            PublishOutcome.Forwarded => new(Acceptance.Forwarded),
+            _ => new(Acceptance.LimitReached),
+        };
 }
 
 internal sealed record PublishedBatch(IReadOnlyList<Published> Published);

@@ -32,6 +32,11 @@ internal sealed record Problem(
                 ReasonPhrases.GetReasonPhrase(bad.StatusCode).Replace(' ', '-').ToLowerInvariant(),
                 bad.Message
             ),
+            Client.KeyReusedException => new(
+                StatusCodes.Status422UnprocessableEntity,
+                "unprocessable-entity",
+                "the Idempotency-Key was used for another request"
+            ),
             WetwareException known => new(
                 StatusOf(known),
                 JsonNamingPolicy.KebabCaseLower.ConvertName(known.Reason.ToString()),

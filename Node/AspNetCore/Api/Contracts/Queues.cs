@@ -52,6 +52,21 @@ internal sealed record QueueSettings
             Partitions = (byte)partitions,
         };
 
+    /// <summary>Applies a merge patch (RFC 7396) with the names of its fields.</summary>
+    public QueueSettings Merge(QueueSettings patch, IReadOnlySet<string> named) =>
+        new()
+        {
+            Dedupe = named.Contains(nameof(Dedupe)) ? patch.Dedupe : Dedupe,
+            DedupeFor = named.Contains(nameof(DedupeFor)) ? patch.DedupeFor : DedupeFor,
+            Attempts = named.Contains(nameof(Attempts)) ? patch.Attempts : Attempts,
+            DeadLetters = named.Contains(nameof(DeadLetters)) ? patch.DeadLetters : DeadLetters,
+            Accepted = named.Contains(nameof(Accepted)) ? patch.Accepted : Accepted,
+            Messages = named.Contains(nameof(Messages)) ? patch.Messages : Messages,
+            Bytes = named.Contains(nameof(Bytes)) ? patch.Bytes : Bytes,
+            DropOldest = named.Contains(nameof(DropOldest)) ? patch.DropOldest : DropOldest,
+            Retention = named.Contains(nameof(Retention)) ? patch.Retention : Retention,
+        };
+
     public QueueOptions ToOptions() =>
         this switch
         {

@@ -22,9 +22,9 @@ internal sealed class ApiAccount
     private readonly FixedSession _source;
     private readonly Lock _lock = new();
     private readonly LruCache<string, (PartitionedQueue Queue, long Found)> _queues = new(HttpLimits.HandlesMax);
-    private readonly LruCache<QueueId, GroupId[]> _formerGroups = new(HttpLimits.HandlesMax);
     private readonly LruCache<string, MachineHandle> _machines = new(HttpLimits.HandlesMax);
     private readonly LruCache<GroupId, CommandPlaces> _places = new(HttpLimits.HandlesMax);
+    private volatile bool _hasFifthLevel;
 
     public ApiAccount(NodeRun run, SessionRights rights)
     {
@@ -37,6 +37,7 @@ internal sealed class ApiAccount
             OutageMax = HttpLimits.OutageMax,
         };
         Session = new WetwareSession(_source);
+        FormerGroups = new(run.Services.Router);
         Ended.UnsafeRegister(
             _ =>
             {
@@ -50,6 +51,8 @@ internal sealed class ApiAccount
     public WetwareSession Session { get; }
 
     public SessionRights Rights { get; }
+
+    public FormerGroups FormerGroups { get; }
 
     public CancellationToken Ended { get; }
 
@@ -80,30 +83,10 @@ internal sealed class ApiAccount
         return queue;
     }
 
-    /// <summary>The placement groups from which splits have moved a queue to its present one.</summary>
-    public async ValueTask<GroupId[]> FormerGroupsAsync(QueueId queue, CancellationToken stop)
-    {
-        lock (_lock)
-        {
-            if (_formerGroups.TryGet(queue, out var known))
-            {
-                return known;
-            }
-        }
-
-        var (moves, groups) = (await QueueMove.ListAsync(_run.Services.Router, stop), new List<GroupId>());
-        for (var place = queue; moves.Find(move => move.To == place) is { } last; place = last.From)
-        {
-            groups.Add(last.From.Group);
-        }
-
-        lock (_lock)
-        {
-            _formerGroups.Set(queue, [.. groups], 1);
-        }
-
-        return [.. groups];
-    }
+    /// <summary>Whether this node has applied the cluster level from which commands record their own idempotency keys.</summary>
+    public async ValueTask<bool> HasFifthLevelAsync() =>
+        _hasFifthLevel =
+            _hasFifthLevel || await _run.Services.Router.First.CallAsync(static machine => machine.Level) >= Protocol.ClusterLevel.Fifth;
 
     /// <summary>The free command places for the queues of a placement group.</summary>
     public CommandPlaces PlacesIn(GroupId group)

@@ -9,6 +9,8 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// <summary>An admitted request to the API. Not safe for concurrent use.</summary>
 internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccount account)
 {
+    private static readonly Parameter<string> s_prefixedKey = Parameter.IdempotencyKey with { Name = "X-Idempotency-Key" };
+
     private Dictionary<string, PartitionedQueue>? _fresh;
     private bool _hasRecalled;
 
@@ -32,6 +34,9 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
 
     /// <summary>The placement group of its keys and locks.</summary>
     public GroupId Group => new((ulong)(Get(Parameter.PlacementGroup) ?? 1));
+
+    /// <summary>Null if there is none. Many clients send it under its name from before the standard.</summary>
+    public string? IdempotencyKey => Get(Parameter.IdempotencyKey) ?? Get(s_prefixedKey);
 
     public T? Get<T>(Parameter<T> parameter) => parameter.In(context.Request);
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
@@ -14,9 +13,6 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// <summary>Takes a request through its login, limits and deadline, and explains its failure. Safe for concurrent use.</summary>
 internal sealed class ApiServer(HttpGate gate)
 {
-    /// <summary>The account of requests without a token. It is the same on all nodes, and no key has it.</summary>
-    private static readonly PeerId s_anonymous = PeerId.FromPublicKey(SHA512.HashData("anonymous HTTP client"u8));
-
     // By the life of their rights; the anonymous one by the run of the node.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
     private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
@@ -92,7 +88,9 @@ internal sealed class ApiServer(HttpGate gate)
             return anonymous.Value;
         }
 
-        var rights = await HttpGate.LogInAsync(run.Services.AdmitAsync(token?.Account ?? s_anonymous, token?.Certificate ?? default));
+        var rights = await HttpGate.LogInAsync(
+            run.Services.AdmitAsync(token?.Account ?? IdempotencyKeys.Anonymous, token?.Certificate ?? default)
+        );
         return _accounts.GetValue(token is null ? run : rights.Life, _ => new(() => new ApiAccount(run, rights))).Value;
     }
 

@@ -48,6 +48,8 @@ internal record Parameter(string Name, string Help, Type Type)
                 : throw new ValueException($"from {min} to {max}", text)
         );
 
+    public static Parameter<ulong?> Offset(string name, string help) => new(name, help, static text => NumberText.Whole<ulong>(text));
+
     public static Parameter<TimeSpan?> Duration(string name, string help) => new(name, help, static text => Values.Duration(text));
 
     public static Parameter<TimeSpan?> Duration(string name, string help, TimeSpan min, TimeSpan max) =>

@@ -96,32 +96,43 @@ internal static class KeyApi
     private static Task<Reply> PutAsync(ApiCall call) =>
         WriteAsync(
             call,
-            (commit, key) => commit.Put(key, call.Body, call.Get(s_ttl)),
+            (transaction, key) => transaction.Put(key, call.Body, Values.Limit(call.Get(s_ttl), "ttl")),
             static done => Reply.Json(new KeyRevision(done.Revision)) with { Revision = done.Revision }
         );
 
     private static Task<Reply> DeleteAsync(ApiCall call) =>
-        WriteAsync(call, static (commit, key) => commit.Delete(key), done => done.Revision > 0 ? Reply.None : Missing(call.Name("key")));
+        WriteAsync(
+            call,
+            static (transaction, key) => transaction.Delete(key),
+            done => done.Revision > 0 ? Reply.None : Missing(call.Name("key"))
+        );
 
-    private static async Task<Reply> WriteAsync(ApiCall call, Func<Commit, string, Commit> change, Func<Committed, Reply> respond)
+    private static Task<Reply> WriteAsync(ApiCall call, Action<QueueTransaction, string> change, Func<TransactionResult, Reply> respond)
     {
         var (key, condition) = (Values.Key(call.Name("key")), new Precondition(call));
-        while (true)
+        return new TransactionRequest(call, AddAsync, respond)
         {
-            var expected = condition.Revision;
+            Unmet = condition is { NeedsRead: false, Revision: null } ? null : Changed(key),
+        }.RunAsync();
+
+        async ValueTask AddAsync(QueueTransaction transaction)
+        {
             if (condition.NeedsRead)
             {
                 var current = (await call.Session.Keys.In(call.Group).GetAsync(key, call.Stop))?.Revision ?? 0;
-                expected = condition.Matches(current) && !condition.Excludes(current) ? current : Commit.Never;
+                var isMet = condition.Matches(current) && !condition.Excludes(current);
+                transaction.ExpectRead(
+                    key,
+                    isMet ? current : QueueTransaction.Never,
+                    $"{call.Get(Precondition.IfMatch)};{call.Get(Precondition.IfNoneMatch)}"
+                );
+            }
+            else if (condition.Revision is { } revision)
+            {
+                transaction.Expect(key, revision);
             }
 
-            var commit = new Commit(call);
-            var reply = await change(expected is { } revision ? commit.Expect(key, revision) : commit, key).TryRunAsync(respond);
-            // A key that has changed since the read may still meet the condition.
-            if (reply is not null || !condition.NeedsRead || expected == Commit.Never)
-            {
-                return reply ?? Changed(key);
-            }
+            change(transaction, key);
         }
     }
 

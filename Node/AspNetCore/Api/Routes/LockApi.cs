@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Level4;
 using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Records;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
 using Wetware.Core;
@@ -39,13 +41,7 @@ internal static class LockApi
                 Statuses = [StatusCodes.Status201Created],
                 Time = OperationTime.Waiting,
             },
-            new(
-                "renewLock",
-                HttpMethods.Post,
-                "/v1/locks/{name}/{id}/renew",
-                "Start the time to live of a lock again.",
-                Idempotency.Remembered(RenewAsync)
-            )
+            new("renewLock", HttpMethods.Post, "/v1/locks/{name}/{id}/renew", "Start the time to live of a lock again.", RenewAsync)
             {
                 Parameters = [Parameter.PlacementGroup],
                 Returns = typeof(LockHolder),
@@ -73,34 +69,52 @@ internal static class LockApi
         };
         using var waiting = call.BeginWaiting();
         var wait = call.Get(Parameter.Wait) ?? default;
-        var acquiring = IdempotencyRecord.Of(call) is { } record
-            ? new IdempotentLock(call, record, options).AcquireAsync(wait, Respond, waiting.Token)
-            : LeaseAsync();
-        return await acquiring ?? throw new WetwareException(FailureReason.Conflict, $"lock '{name}' is held by others");
+        return await IdempotencyLevels.ChooseAsync(
+            call,
+            key => key is null ? LeaseAsync() : LeaseOnceAsync(locks.WithIdempotencyKey(name, key)),
+            async record => await new IdempotentLock(call, record, options).AcquireAsync(wait, Created, waiting.Token) ?? throw Taken()
+        );
 
-        async Task<Reply?> LeaseAsync() =>
-            await locks.TryLeaseAsync(name, wait, options, waiting.Token) is { } lease
-                ? Respond(lease) with
-                {
-                    Undo = () => locks.ReleaseAsync(name, lease.Id, call.Stop),
-                }
-                : null;
+        async Task<Reply> LeaseAsync()
+        {
+            var lease = await locks.TryLeaseAsync(name, wait, options, waiting.Token) ?? throw Taken();
+            return Created(lease) with { Undo = () => locks.ReleaseAsync(name, lease.Id, call.Stop) };
+        }
 
-        static Reply Respond(LockLease lease) =>
-            Reply.Json(LockHolder.Of(lease), StatusCodes.Status201Created) with
+        async Task<Reply> LeaseOnceAsync(IdempotentLeases once) =>
+            Created(await once.TryLeaseAsync(wait, options, call.Draining, waiting.Token) ?? throw Taken()) with
             {
-                Lifetime = lease.TimeToLive,
+                IsReplayed = once.IsReplayed,
             };
+
+        WetwareException Taken() => new(FailureReason.Conflict, $"lock '{name}' is held by others");
+
+        static Reply Created(LockLease lease) => Respond(lease) with { Status = StatusCodes.Status201Created };
     }
 
-    private static async Task<Reply> RenewAsync(ApiCall call)
+    private static Task<Reply> RenewAsync(ApiCall call)
     {
-        var lease = await call.Session.Locks.In(call.Group).RenewAsync(call.Name(), call.Name("id"), call.Stop);
-        return Reply.Json(LockHolder.Of(lease)) with { Lifetime = lease.TimeToLive };
+        var (name, id, locks) = (call.Name(), call.Name("id"), call.Session.Locks.In(call.Group));
+        return IdempotencyLevels.ChooseAsync(call, RenewOnceAsync, _ =>
+            RecordedSteps.RunAsync(call, resolve: null, _ => RenewOnceAsync(null))
+        );
+
+        async Task<Reply> RenewOnceAsync(string? key)
+        {
+            var once = key is null ? null : locks.WithIdempotencyKey(name, key);
+            return Respond(await (once?.RenewAsync(id, call.Stop) ?? locks.RenewAsync(name, id, call.Stop))) with
+            {
+                IsReplayed = once?.IsReplayed == true,
+            };
+        }
     }
 
     private static Task<Reply> ReleaseAsync(ApiCall call) =>
-        new Commit(call)
-            .Delete(Ticket.KeyOf(call.Name(), call.Name("id")))
-            .RunAsync(done => done.Revision > 0 ? Reply.None : Reply.Of(Problem.Of(LockConditions.Lost(call.Name()))!));
+        TransactionRequest.RunAsync(
+            call,
+            transaction => transaction.Delete(Ticket.KeyOf(call.Name(), call.Name("id"))),
+            done => done.Revision > 0 ? Reply.None : Reply.Of(Problem.Of(LockConditions.Lost(call.Name()))!)
+        );
+
+    private static Reply Respond(LockLease lease) => Reply.Json(LockHolder.Of(lease)) with { Lifetime = lease.TimeToLive };
 }

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Level4;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Writes;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Machines;
@@ -41,9 +43,28 @@ internal static class MachineApi
     {
         var handle = call.Account.Machine(call.Name(), GrantText.Write);
         var version = call.Get(s_version) ?? 1;
-        return IdempotencyRecord.Of(call) is { } record
-            ? await Idempotency.ExecuteAsync(call, record, handle, version)
-            : Reply.Raw(await handle.Machine.ExecuteAsync(call.Body.Span, idempotencyKey: null, version, call.Stop));
+        if (call.IdempotencyKey is not { } key)
+        {
+            return Reply.Raw(await handle.Machine.ExecuteAsync(call.Body.Span, idempotencyKey: null, version, call.Stop));
+        }
+
+        if (await IdempotentCommand.TryExecuteAsync(call, handle, version) is { } earlier)
+        {
+            return earlier;
+        }
+
+        // All callers of a machine share its keys, but each token has its own.
+        var account = call.Account.Rights.Account;
+        var hash = RemoteMachine.HashOf(key);
+        hash = account == IdempotencyKeys.Anonymous ? hash : RemoteMachine.HashOf($"{account} {hash}");
+        var (status, bytes, isReplayed) = await handle.Machine.ExecuteOnceAsync(call.Body, hash, version, call.Stop);
+        var reply = status switch
+        {
+            MachineStatus.Ok => Reply.Raw(bytes),
+            MachineStatus.KeyReused => throw new KeyReusedException(default),
+            _ => Reply.Of(Problem.Of(new MachineFailures(handle.Machine.Name).Of(status, bytes, isQuery: false))!),
+        };
+        return reply with { IsReplayed = isReplayed };
     }
 
     private static async Task<Reply> QueryAsync(ApiCall call)

@@ -19,11 +19,16 @@ internal static class PublishApi
     private static readonly Parameter<string> s_group = Parameter.Text("group", NewMessage.GroupHelp);
     private static readonly Parameter s_header = new("header", "A header of the message, as NAME=VALUE.", typeof(string[]));
 
+    private static readonly Parameter<ulong?> s_offset = Parameter.Offset(
+        "offset",
+        "Publish only if the first message gets this offset, as in a log."
+    );
+
     public static Operation[] Operations =>
         [
             new("publish", HttpMethods.Post, "/v1/queues/{name}/messages", "Publish the body. A duplicate has status 200.", PublishAsync)
             {
-                Parameters = [s_key, s_delay, s_at, s_ttl, s_priority, s_group, s_header],
+                Parameters = [s_key, s_delay, s_at, s_ttl, s_priority, s_group, s_header, s_offset],
                 Takes = typeof(Stream),
                 BodyLimit = ExceededLimit.Of(QueueLimits.PayloadBytesMax),
                 Returns = typeof(Published),
@@ -37,6 +42,7 @@ internal static class PublishApi
                 PublishBatchAsync
             )
             {
+                Parameters = [s_offset],
                 Takes = typeof(MessageBatch),
                 Returns = typeof(PublishedBatch),
             },
@@ -45,9 +51,38 @@ internal static class PublishApi
     private static async Task<Reply> PublishAsync(ApiCall call)
     {
         var options = call.Context.Request.QueryString.HasValue ? OptionsOf(call) : default;
-        return await new Commit(call)
-            .Publish(await call.QueueAsync(call.Name()), call.Body, options)
-            .RunAsync(static done => Respond(done.Published[0]));
+        var queue = await call.QueueAsync(call.Name());
+        return await TransactionRequest.RunAsync(
+            call,
+            transaction => Add(call, transaction, queue, [(call.Body, options)]),
+            static done => Respond(done.Published[0])
+        );
+    }
+
+    private static void Add(
+        ApiCall call,
+        QueueTransaction transaction,
+        PartitionedQueue queue,
+        IEnumerable<(ReadOnlyMemory<byte> Payload, PublishOptions Options)> messages
+    )
+    {
+        if (call.Get(s_offset) is { } offset)
+        {
+            transaction.ExpectOffset(
+                queue.Partitions is [var only] ? only : throw Values.Invalid("'offset' needs a queue without partitions"),
+                offset
+            );
+        }
+        else
+        {
+            transaction.AsPlainPublish();
+        }
+
+        var partitioner = new Partitioner(call.IdempotencyKey);
+        foreach (var (payload, options) in messages)
+        {
+            transaction.Publish(partitioner.Choose(queue, options), payload, options);
+        }
     }
 
     private static Reply Respond(Published message) =>
@@ -65,13 +100,13 @@ internal static class PublishApi
 
     private static async Task<Reply> PublishBatchAsync(ApiCall call)
     {
-        var (batch, commit, queue) = (call.Json<MessageBatch>(), new Commit(call), await call.QueueAsync(call.Name()));
-        foreach (var message in batch.Messages)
-        {
-            commit.Publish(queue, message.Bytes, message.ToOptions());
-        }
-
-        return await commit.RunAsync(static done => Reply.Json(new PublishedBatch(done.Published)));
+        var messages = call.Json<MessageBatch>().Messages.Select(static message => (message.Bytes, message.ToOptions()));
+        var queue = await call.QueueAsync(call.Name());
+        return await TransactionRequest.RunAsync(
+            call,
+            transaction => Add(call, transaction, queue, messages),
+            static done => Reply.Json(new PublishedBatch(done.Published))
+        );
     }
 
     private static PublishOptions OptionsOf(ApiCall call)

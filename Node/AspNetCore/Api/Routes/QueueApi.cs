@@ -1,16 +1,18 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Writes;
+using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Creates, lists and deletes queues.</summary>
+/// <summary>Creates, lists, changes and deletes queues.</summary>
 internal static class QueueApi
 {
+    private static readonly Parameter<ulong?> s_before = Parameter.Offset("before", "The first offset that stays, to trim a log.");
+
     public static Operation[] Operations =>
         [
             new("listQueues", HttpMethods.Get, "/v1/queues", "List the queues to which the caller has a right.", ListAsync)
@@ -26,11 +28,27 @@ internal static class QueueApi
                 HttpMethods.Put,
                 "/v1/queues/{name}",
                 "Create a queue, unless it exists with these settings.",
-                Idempotency.Remembered(CreateAsync)
+                RecordedSteps.Remembered(CreateAsync)
             )
             {
                 Takes = typeof(QueueSettings),
                 Returns = typeof(QueueSummary),
+            },
+            new(
+                "updateQueue",
+                HttpMethods.Patch,
+                "/v1/queues/{name}",
+                "Change the given settings. Null removes one.",
+                RecordedSteps.Remembered(UpdateAsync)
+            )
+            {
+                Takes = typeof(QueueSettings),
+                Returns = typeof(QueueSummary),
+            },
+            new("purgeQueue", HttpMethods.Post, "/v1/queues/{name}/purge", "Remove the messages, whatever their state.", PurgeAsync)
+            {
+                Parameters = [s_before, PartitionChoice.Parameter],
+                Returns = typeof(Removal),
             },
             new("deleteQueue", HttpMethods.Delete, "/v1/queues/{name}", "Delete a queue with its messages.", DeleteAsync)
             {
@@ -67,12 +85,66 @@ internal static class QueueApi
         return Reply.Json(await DescribeAsync(call, queue) with { Warnings = queue.Partitions[0].Warnings });
     }
 
+    private static async Task<Reply> UpdateAsync(ApiCall call)
+    {
+        var patch = call.Json<QueueSettings>();
+        var named = call.Json<Dictionary<string, object?>>().Keys.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var partitions = (await call.Account.FindQueueAsync(call.Name(), call.Stop)).Partitions.Count;
+        if (named.Contains(nameof(patch.Partitions)) && (patch.Partitions ?? 1) != partitions)
+        {
+            throw Values.Invalid("the number of partitions cannot change");
+        }
+
+        await call.Session.Queues.UpdateAsync(
+            call.Name(),
+            options => QueueSettings.Of(options, partitions).Merge(patch, named).ToOptions(),
+            call.Stop
+        );
+        return Reply.Json(await DescribeAsync(call, await call.Account.FindQueueAsync(call.Name(), call.Stop)));
+    }
+
+    private static Task<Reply> PurgeAsync(ApiCall call)
+    {
+        return RecordedSteps.RunAsync(call, ResolveAsync, PurgeAllAsync);
+
+        // Each partition with its end, so that a repeat spares later messages.
+        async Task<ulong[]> ResolveAsync()
+        {
+            var (before, ends) = (call.Get(s_before), new List<ulong>());
+            foreach (var part in before is null ? await PartitionChoice.AllAsync(call) : [await PartitionChoice.OneAsync(call)])
+            {
+                var end = await part.OffsetOfAsync(QueuePosition.End, call.Stop);
+                ends.AddRange(
+                    Pack(part.Group, part.Id),
+                    before > end ? throw Values.Invalid($"'before' is beyond the end of the queue, which is {end}") : before ?? end
+                );
+            }
+
+            return [.. ends];
+        }
+
+        async Task<Reply> PurgeAllAsync(ulong[] ends)
+        {
+            var removed = 0L;
+            foreach (var end in ends.Chunk(2))
+            {
+                var (status, purged) = await call.Commands.PurgeAsync(Unpack(end[0]), end[1], call.Stop);
+                QueueFailures.ThrowUnlessOk(status, call.Name());
+                removed += purged;
+            }
+
+            return Reply.Json(new Removal(removed));
+        }
+    }
+
+    private static ulong Pack(GroupId group, QueueId queue) => (group.Value << 32) | queue.Value;
+
+    private static QueueId Unpack(ulong packed) => new((uint)packed) { Group = new(packed >> 32) };
+
     private static Task<Reply> DeleteAsync(ApiCall call)
     {
         var queues = call.Session.Queues;
-        return Idempotency.ResolveOnceAsync(call, ResolveAsync, DeleteAllAsync);
-
-        static ulong Pack(GroupId group, QueueId queue) => (group.Value << 32) | queue.Value;
+        return RecordedSteps.RunAsync(call, ResolveAsync, DeleteAllAsync);
 
         async Task<ulong[]> ResolveAsync() =>
             [.. (await queues.FindRemainsAsync(call.Name(), call.Stop)).Partitions.Select(static part => Pack(part.Id.Group, part.Id))];
@@ -92,7 +164,7 @@ internal static class QueueApi
             var id = part.Id;
             if (
                 meant.Contains(Pack(id.Group, id))
-                || (await call.Account.FormerGroupsAsync(id, call.Stop)).Any(group => meant.Contains(Pack(group, id)))
+                || (await call.Account.FormerGroups.OfAsync(id, call.Stop)).Any(group => meant.Contains(Pack(group, id)))
             )
             {
                 await queues.DeleteAsync(call.Commands, id, part.Name, progress: null, call.Stop);

@@ -20,65 +20,47 @@ internal static class TransactionApi
             },
         ];
 
-    private static async Task<Reply> CommitAsync(ApiCall call)
+    private static Task<Reply> CommitAsync(ApiCall call)
     {
-        var transaction = call.Json<Transaction>();
-        var locks = transaction.Locks ?? [];
-        while (true)
-        {
-            var (commit, tickets) = (new Commit(call), new List<Ticket?>());
-            foreach (var held in locks)
-            {
-                tickets.Add(await call.Session.Locks.In(call.Group).StoreOf(Values.Name(held.Name, "name")).FindAsync(held.Id, call.Stop));
-                commit.Expect(Ticket.KeyOf(held.Name, held.Id), tickets[^1]?.Revision ?? Commit.Never);
-            }
-
-            await AddAsync(call, transaction, commit);
-            if (await commit.TryRunAsync(static done => Reply.Json(new TransactionResult(done.Revision, done.Published))) is { } reply)
-            {
-                return reply;
-            }
-
-            if (commit.Failed >= locks.Count)
-            {
-                var failed = transaction.Expect![commit.Failed - locks.Count];
-                throw QueueTransaction.Conflict(failed.Key, failed.Revision);
-            }
-
-            // A ticket that existed may only have been renewed.
-            if (tickets[commit.Failed] is null)
-            {
-                throw LockConditions.Lost(locks[commit.Failed].Name);
-            }
-        }
+        var body = call.Json<Transaction>();
+        return new TransactionRequest(call, transaction => AddAsync(call, body, transaction), static done => Reply.Json(done)).RunAsync();
     }
 
-    private static async Task AddAsync(ApiCall call, Transaction transaction, Commit commit)
+    private static async ValueTask AddAsync(ApiCall call, Transaction body, QueueTransaction transaction)
     {
-        foreach (var condition in transaction.Expect ?? [])
+        foreach (var held in body.Locks ?? [])
         {
-            commit.Expect(condition.Key, condition.Revision);
+            var ticket = await call.Session.Locks.In(call.Group).StoreOf(Values.Name(held.Name, "name")).FindAsync(held.Id, call.Stop)
+                ?? Ticket.New(call.Group, held.Name, held.Id, LockOptions.Default).At(QueueTransaction.Never);
+            transaction.ExpectLock(ticket.Lease, ticket.Revision);
         }
 
-        foreach (var receipt in transaction.Ack ?? [])
+        foreach (var condition in body.Expect ?? [])
+        {
+            transaction.Expect(Values.Key(condition.Key), condition.Revision);
+        }
+
+        foreach (var receipt in body.Ack ?? [])
         {
             var (queue, token) = Receipt.Parse(receipt, call.Account.Incarnation);
-            commit.Add(QueueOperation.Ack(queue, token));
+            transaction.Settle(QueueOperation.Ack(queue, token));
         }
 
-        foreach (var message in transaction.Publish ?? [])
+        var partitioner = new Partitioner(call.IdempotencyKey);
+        foreach (var message in body.Publish ?? [])
         {
-            commit.Publish(await call.QueueAsync(Values.Name(message.Queue, "queue")), message.Bytes, message.ToOptions());
+            var (queue, options) = (await call.QueueAsync(Values.Name(message.Queue, "queue")), message.ToOptions());
+            transaction.Publish(partitioner.Choose(queue, options), message.Bytes, options);
         }
 
-        foreach (var write in transaction.Put ?? [])
+        foreach (var write in body.Put ?? [])
         {
-            commit.Put(write.Key, write.Bytes, write.Ttl);
+            transaction.Put(Values.Key(write.Key), write.Bytes, Values.Limit(write.Ttl, "ttl"));
         }
 
-        foreach (var key in transaction.Delete ?? [])
+        foreach (var key in body.Delete ?? [])
         {
-            commit.Delete(key);
+            transaction.Delete(Values.Key(key));
         }
     }
 }

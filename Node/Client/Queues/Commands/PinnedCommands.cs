@@ -257,6 +257,11 @@ internal sealed class PinnedCommands : IQueueCommands
 
     private async ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken)
     {
+        if (given.Idempotency is { } key)
+        {
+            return await IdempotentCommands.SendAsync(this, given, key, cancellationToken).ConfigureAwait(false);
+        }
+
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             var command = await RouteAsync(given, cancellationToken).ConfigureAwait(false);

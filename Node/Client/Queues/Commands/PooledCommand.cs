@@ -99,7 +99,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     public static PooledCommand Of(QueueCommand command)
     {
-        var isPlain = command is { Kind: CommandKind.Transact, Operations.Count: <= QueueLimits.OperationsMax, IsAcross: false };
+        var isPlain =
+            command is { Kind: CommandKind.Transact, Operations.Count: <= QueueLimits.OperationsMax, IsAcross: false, Idempotency: null };
         var pending = Transact(isPlain ? command.Operations.Count : 0);
         for (var i = 0; isPlain && i < command.Operations.Count; i++)
         {

@@ -181,6 +181,7 @@ internal static class QueueFailures
                 $"queue '{queue}' requires a key and the message has none, or the other way round"
             ),
             QueueStatus.QueueNotEmpty => new(FailureReason.Conflict, $"queue '{queue}' still has messages; purge it first"),
+            QueueStatus.OffsetDiffers => new(FailureReason.Conflict, $"the next offset of queue '{queue}' is not the expected one"),
             QueueStatus.NotDead => new(FailureReason.NotFound, "the message is not dead, or does not exist"),
             QueueStatus.SessionUnknown or QueueStatus.SessionStale => new(
                 FailureReason.OutcomeUnknown,

@@ -29,6 +29,17 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
         CancellationToken stop
     )
     {
+        if (options.IdempotencyKey is not null)
+        {
+            var change = new QueueTransaction(commands, group).WithIdempotencyKey(options.IdempotencyKey);
+            if (options.ExpectedRevision is { } condition)
+            {
+                change.Expect(key, condition);
+            }
+
+            return await change.Put(key, value, options.TimeToLive).CommitKeyAsync(stop).ConfigureAwait(false);
+        }
+
         PeerText.Require("the value of a key", value.Length, ExceededLimit.Of(QueueLimits.ValueBytesMax));
         var lifetime = QueueFailures.LongMilliseconds(options.TimeToLive, "the lifetime of a key");
         var name = KeyNames.EncodePooled(key);

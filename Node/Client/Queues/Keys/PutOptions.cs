@@ -10,4 +10,10 @@ public readonly record struct PutOptions
 
     /// <summary>The time after which the key is deleted; zero for never. Another write starts it again.</summary>
     public TimeSpan TimeToLive { get; init; }
+
+    /// <summary>
+    /// A unique text of 1 to 255 characters; null for none. For an hour, a repeat with it from any process has no effect, and gets the first
+    /// result. Another request with it fails as a conflict. Needs cluster level 5.
+    /// </summary>
+    public string? IdempotencyKey { get; init; }
 }

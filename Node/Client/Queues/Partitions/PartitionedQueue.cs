@@ -35,10 +35,11 @@ public sealed class PartitionedQueue
     /// <summary>The partitions. Their number never changes.</summary>
     public IReadOnlyList<MessageQueue> Partitions { get; }
 
-    /// <summary>Chooses the partition for a message: by its group, or else by its key, or else in turn. Use it for transactions.</summary>
+    /// <summary>Chooses the partition for a message: by its group, key or idempotency key, or else in turn. Use it for transactions.</summary>
     public MessageQueue Choose(PublishOptions options = default)
     {
         var key = options.Group is { } group ? Encoding.UTF8.GetBytes(group) : options.Key?.ToArray();
+        key ??= options.IdempotencyKey is { } request ? Encoding.UTF8.GetBytes(request) : null;
         var number = key is null ? (uint)_partitioner.Next() : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
         return Partitions[(int)(number % Partitions.Count)];
     }

@@ -15,7 +15,7 @@ internal static class CommandEffects
         {
             using var message = new MessageReader();
             message.Open(command);
-            var wire = message.GetRoot<Wire.Command.Reader>();
+            var wire = IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
             return wire.Which switch
             {
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
@@ -49,6 +49,10 @@ internal static class CommandEffects
                     endsCrawl &= CrawlStatusCodec.Decode(operation.Put.Value.ToArray()).HasEnded;
                     break;
                 case Wire.Operation.Which.Put when IsBookkeeping(operation.Put, transaction):
+                case Wire.Operation.Which.Put
+                    when operation.Put.Key.Span.StartsWith(QueueLimits.IdempotencyKeys)
+                        && operation.Put.Value.Span.Length <= QueueLimits.SmallValueBytesMax:
+                    // The record of an ack or a purge must not block it.
                     endsCrawl = false;
                     break;
                 case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put:

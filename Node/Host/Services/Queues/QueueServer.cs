@@ -24,6 +24,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="probes">Know which groups answer.</param>
 /// <param name="warnings">Log dead-letter settings that cannot work.</param>
 /// <param name="gate">Decides which queues can be used.</param>
+/// <param name="idempotent">Answers repeats.</param>
 /// <param name="limiter">Limits the commands in flight.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class QueueServer(
@@ -33,6 +34,7 @@ internal sealed class QueueServer(
     GroupProbes probes,
     DeadLetterWarnings warnings,
     QueueGate gate,
+    IdempotentProposals idempotent,
     CommandLimiter limiter,
     SessionRights rights
 ) : QueueService.IServer, ILocalQueues
@@ -47,7 +49,7 @@ internal sealed class QueueServer(
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
         var (group, reply) = (GroupOf(call.Params.Group), PooledBuffer.Rent());
-        var sending = ProposeAsync(group, call.Params.Command.Memory, RecipientOf(call.Untyped, reply), call.Cancellation);
+        var sending = ProposeAsync(group, call.Params.Command.Memory, key: null, RecipientOf(call.Untyped, reply), call.Cancellation);
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
         reply.Return();
@@ -56,7 +58,9 @@ internal sealed class QueueServer(
     ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop)
     {
         DirectCalls.RequireAlive(rights);
-        return DirectCalls.AsCallAsync(ProposeAsync(GroupOf(group.Value), command, new Recipient(reply, Resumption.Alone), stop));
+        return DirectCalls.AsCallAsync(
+            ProposeAsync(GroupOf(group.Value), command, key: null, new Recipient(reply, Resumption.Alone), stop)
+        );
     }
 
     ValueTask<ReadOnlyMemory<byte>> ILocalQueues.QueryAsync(
@@ -203,17 +207,43 @@ internal sealed class QueueServer(
     private static Recipient RecipientOf(CallContext call, PooledBuffer reply) =>
         new(reply, call.IsRemote ? Resumption.Inline : Resumption.Alone);
 
+    private ValueTask<Outcome> ProposeOnceAsync(GroupId group, ReadOnlyMemory<byte> sent, Recipient recipient, CancellationToken stop) =>
+        idempotent.ProposeAsync(
+            group,
+            sent,
+            (command, key) => ProposeAsync(group, command, key, recipient with { Resumption = Resumption.Alone }, stop),
+            stop
+        );
+
+    private GroupRequest RequestOf(GroupId group, in CheckedCommand command) =>
+        new(
+            group,
+            RequestKind.Command,
+            command.Idempotency is { } key ? IdempotencyCodec.Wrap(key, command.Bytes, rights.Number) : command.Bytes
+        );
+
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private async ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> sent, Recipient recipient, CancellationToken stop)
+    private async ValueTask<Outcome> ProposeAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> sent,
+        Idempotency? key,
+        Recipient recipient,
+        CancellationToken stop
+    )
     {
         PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        if (IdempotencyCodec.IsIn(sent))
+        {
+            return await ProposeOnceAsync(group, sent, recipient, stop).ConfigureAwait(false);
+        }
+
         var copy = PooledBuffer.Rent();
-        var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false);
+        var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false) with { Idempotency = key };
         Outcome outcome;
         if (command.IsLease)
         {
             using var permit = await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false);
-            outcome = await FinishAsync(new(group, RequestKind.Command, command.Bytes), recipient).ConfigureAwait(false);
+            outcome = await FinishAsync(RequestOf(group, command), recipient).ConfigureAwait(false);
         }
         else
         {
@@ -269,7 +299,7 @@ internal sealed class QueueServer(
 
     private ValueTask<Outcome> SendAsync(GroupId group, CheckedCommand command, Recipient recipient, CancellationToken stop) =>
         command is { Opened: null, Deleted: null, Targets: null }
-            ? queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), recipient, stop)
+            ? queues.RequestAsync(RequestOf(group, command), recipient, stop)
             : new(command.Targets is null ? SendWithDirectoryAsync(group, command, stop) : SendAcrossAsync(group, command, stop));
 
     /// <summary>Sends a request during a permit. A cancellation would end the permit, but the answer would still be made.</summary>
@@ -297,7 +327,7 @@ internal sealed class QueueServer(
 
             var bytes = await outboxes.RedirectAsync(group, command.Bytes, command.Targets, rights.Number, stop).ConfigureAwait(false);
             await earlier.ConfigureAwait(false);
-            sending = queues.SendAsync(new(group, RequestKind.Command, bytes), stop);
+            sending = queues.SendAsync(RequestOf(group, command with { Bytes = bytes }), stop);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {

@@ -38,6 +38,9 @@ internal sealed class QueuesService(
     /// <summary>Returns what a member of a group has no more memory for.</summary>
     public Func<GroupId, MemoryAlarms> Alarms { get; init; } = static _ => MemoryAlarms.None;
 
+    /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
+    public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
+
     public string Name => ServiceNames.Queues;
 
     public IServiceSession Open(SessionOpening session)
@@ -52,6 +55,7 @@ internal sealed class QueuesService(
             )
             : queues;
         var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory) { ReservedKeys = session.ReservedKeys };
+        var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
         var server = new QueueServer(
             guarded,
             homes,
@@ -59,6 +63,7 @@ internal sealed class QueuesService(
             _probes,
             _warnings,
             gate,
+            new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
             new CommandLimiter(_commandBytes),
             session.Rights
         );

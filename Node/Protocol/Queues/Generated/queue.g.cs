@@ -62,6 +62,9 @@ internal static class Command
 
         /// <summary>Only a leader can give it. From cluster level 5 on.</summary>
         SetDate = 14,
+
+        /// <summary>From cluster level 5 on.</summary>
+        Idempotent = 15,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -140,6 +143,12 @@ internal static class Command
 
         /// <summary>Only a leader can give it. From cluster level 5 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Date.Reader SetDate => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Date.Reader>();
+
+        /// <summary>Whether idempotent is set.</summary>
+        public bool HasIdempotent => _raw.GetUInt16(8) == 15 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 5 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Idempotent.Reader Idempotent => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Idempotent.Reader>();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -437,6 +446,36 @@ internal static class Command
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownSetDate() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether idempotent is set.</summary>
+        public bool HasIdempotent => _raw.GetUInt16(8) == 15 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 5 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Idempotent.Builder Idempotent => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Idempotent.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetIdempotent(global::Wetware.Protocol.Queues.Generated.Idempotent.Reader value)
+        {
+            _raw.SetUInt16(8, 15);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Idempotent.Builder InitIdempotent()
+        {
+            _raw.SetUInt16(8, 15);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Idempotent.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptIdempotent(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 15);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownIdempotent() => _raw.GetPointer(0).Disown();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -997,6 +1036,203 @@ internal static class Date
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
         static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
+    }
+}
+
+/// <summary>
+/// A command with an idempotency key. If the key has a record, the status is `repeated`. Otherwise, the command is executed, and its reply
+/// becomes the record: after an effect, or after a condition has failed. The session and the account are those of the outer command.
+/// </summary>
+internal static class Idempotent
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0x8adeb744d3189adfUL;
+
+    /// <summary>Reads Idempotent. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether command is set.</summary>
+        public bool HasCommand => _raw.HasPointer(0);
+
+        /// <summary>A transaction or a lease. With a tick, the client's node only reads the record.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Reader Command => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Command.Reader>();
+
+        /// <summary>Whether key is set.</summary>
+        public bool HasKey => _raw.HasPointer(1);
+
+        /// <summary>16 bytes. The client's node replaces them by the name of the record, which is a reserved key.</summary>
+        public global::Wetware.Capnp.DataReader Key => _raw.GetPointer(1).GetData();
+
+        /// <summary>Whether request is set.</summary>
+        public bool HasRequest => _raw.HasPointer(2);
+
+        /// <summary>16 bytes that are the same for all attempts of a request, and differ for others.</summary>
+        public global::Wetware.Capnp.DataReader Request => _raw.GetPointer(2).GetData();
+
+        /// <summary>Whether note is set.</summary>
+        public bool HasNote => _raw.HasPointer(3);
+
+        /// <summary>What this attempt has chosen, for later ones.</summary>
+        public global::Wetware.Capnp.DataReader Note => _raw.GetPointer(3).GetData();
+
+        /// <summary>Milliseconds for which the record is kept; 0 for no record.</summary>
+        public uint Lifetime => _raw.GetUInt32(0);
+
+        /// <summary>A record with this revision does not count.</summary>
+        public ulong Replaces => _raw.GetUInt64(1);
+
+        /// <summary>Whether provisional is set.</summary>
+        public bool HasProvisional => _raw.HasPointer(4);
+
+        /// <summary>The conditions whose failure is not recorded, because the client then reads their keys again.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ushort> Provisional => _raw.GetPointer(4).Get<global::Wetware.Capnp.ScalarListReader<ushort>>();
+
+        /// <summary>The client's node also looks for the record in the groups from which splits have taken this queue; 0 for none.</summary>
+        public uint Queue => _raw.GetUInt32(1);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Idempotent. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether command is set.</summary>
+        public bool HasCommand => _raw.HasPointer(0);
+
+        /// <summary>A transaction or a lease. With a tick, the client's node only reads the record.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Builder Command => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Command.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetCommand(global::Wetware.Protocol.Queues.Generated.Command.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Builder InitCommand() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Command.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCommand(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCommand() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether key is set.</summary>
+        public bool HasKey => _raw.HasPointer(1);
+
+        /// <summary>16 bytes. The client's node replaces them by the name of the record, which is a reserved key.</summary>
+        public global::Wetware.Capnp.DataBuilder Key => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetKey(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitKey(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptKey(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownKey() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether request is set.</summary>
+        public bool HasRequest => _raw.HasPointer(2);
+
+        /// <summary>16 bytes that are the same for all attempts of a request, and differ for others.</summary>
+        public global::Wetware.Capnp.DataBuilder Request => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetRequest(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitRequest(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRequest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRequest() => _raw.GetPointer(2).Disown();
+
+        /// <summary>Whether note is set.</summary>
+        public bool HasNote => _raw.HasPointer(3);
+
+        /// <summary>What this attempt has chosen, for later ones.</summary>
+        public global::Wetware.Capnp.DataBuilder Note => _raw.GetPointer(3).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetNote(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(3).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitNote(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptNote(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownNote() => _raw.GetPointer(3).Disown();
+
+        /// <summary>Milliseconds for which the record is kept; 0 for no record.</summary>
+        public uint Lifetime
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>A record with this revision does not count.</summary>
+        public ulong Replaces
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>Whether provisional is set.</summary>
+        public bool HasProvisional => _raw.HasPointer(4);
+
+        /// <summary>The conditions whose failure is not recorded, because the client then reads their keys again.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> Provisional => _raw.GetPointer(4).Get<global::Wetware.Capnp.ScalarListBuilder<ushort>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetProvisional(global::Wetware.Capnp.ScalarListReader<ushort> value) => _raw.GetPointer(4).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> InitProvisional(int count) => _raw.GetPointer(4).Init<global::Wetware.Capnp.ScalarListBuilder<ushort>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptProvisional(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownProvisional() => _raw.GetPointer(4).Disown();
+
+        /// <summary>The client's node also looks for the record in the groups from which splits have taken this queue; 0 for none.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Idempotent.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 5);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 5)));
     }
 }
 
@@ -3275,6 +3511,9 @@ internal enum Status : ushort
 
     /// <summary>The value queueAcceptedFull.</summary>
     QueueAcceptedFull = 24,
+
+    /// <summary>The value repeated.</summary>
+    Repeated = 25,
 }
 
 /// <summary>The struct Reply.</summary>
@@ -3303,6 +3542,9 @@ internal static class Reply
 
         /// <summary>The number of messages that the command removed. There may be more if it is the machine's limit.</summary>
         Purged = 5,
+
+        /// <summary>With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.</summary>
+        Record = 6,
     }
 
     /// <summary>Reads Reply. Valid while its message is open.</summary>
@@ -3351,6 +3593,12 @@ internal static class Reply
 
         /// <summary>The number of messages that the command removed. There may be more if it is the machine's limit.</summary>
         public uint Purged => _raw.GetUInt32(4);
+
+        /// <summary>Whether record is set.</summary>
+        public bool HasRecord => _raw.GetUInt16(1) == 6 && _raw.HasPointer(0);
+
+        /// <summary>With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.</summary>
+        public global::Wetware.Capnp.DataReader Record => _raw.GetPointer(0).GetData();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3490,6 +3738,36 @@ internal static class Reply
                 _raw.SetUInt32(4, value);
             }
         }
+
+        /// <summary>Whether record is set.</summary>
+        public bool HasRecord => _raw.GetUInt16(1) == 6 && _raw.HasPointer(0);
+
+        /// <summary>With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.</summary>
+        public global::Wetware.Capnp.DataBuilder Record => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetRecord(global::System.ReadOnlySpan<byte> value)
+        {
+            _raw.SetUInt16(1, 6);
+            _raw.GetPointer(0).SetData(value);
+        }
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitRecord(int count)
+        {
+            _raw.SetUInt16(1, 6);
+            return _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRecord(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(1, 6);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRecord() => _raw.GetPointer(0).Disown();
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Reply.Reader AsReader() => new(_raw.AsReader());

@@ -20,4 +20,7 @@ internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 
     /// <summary>The queues of other groups to which it publishes; null unless it is a transaction across groups.</summary>
     public IReadOnlyCollection<QueueId>? Targets { get; init; }
+
+    /// <summary>The idempotency key with which it is proposed; null for none.</summary>
+    public Idempotency? Idempotency { get; init; }
 }

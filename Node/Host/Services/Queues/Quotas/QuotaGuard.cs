@@ -61,7 +61,8 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
     {
         using var message = new MessageReader();
         message.Open(command);
-        var (wire, bytes, hasReserve) = (message.GetRoot<Wire.Command.Reader>(), 0L, true);
+        var outer = message.GetRoot<Wire.Command.Reader>();
+        var (wire, bytes, hasReserve) = (IdempotencyCodec.Inner(outer), RecordBytes(outer), true);
         if (wire.Which == Wire.Command.Which.Transact)
         {
             foreach (var operation in wire.Transact)
@@ -84,7 +85,28 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         return (wire.Which == Wire.Command.Which.OpenSession, bytes, hasReserve);
     }
 
-    /// <summary>An ack over HTTP can have an idempotency key.</summary>
+    /// <summary>About what the record of an idempotency key adds. That of acks always passes, because each message has only one.</summary>
+    private static long RecordBytes(Wire.Command.Reader wire)
+    {
+        const int FixedBytes = 128;
+        const int OutcomeBytes = 16;
+        if (wire.Which != Wire.Command.Which.Idempotent || wire.Idempotent.Lifetime == 0)
+        {
+            return 0;
+        }
+
+        var (inner, note) = (wire.Idempotent.Command, wire.Idempotent.Note.Span.Length);
+        var operations = inner.Which == Wire.Command.Which.Transact ? inner.Transact : default;
+        var isAck = note == 0 && operations.Count > 0;
+        foreach (var operation in operations)
+        {
+            isAck &= operation.Which == Wire.Operation.Which.Ack;
+        }
+
+        return isAck ? 0 : QueueLimits.KeyOverheadBytes + FixedBytes + note + ((long)operations.Count * OutcomeBytes);
+    }
+
+    /// <summary>A request over HTTP can write the record of its idempotency key.</summary>
     private static bool IsOfConsumer(ReadOnlySpan<byte> key) =>
         key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8) || key.StartsWith(QueueLimits.IdempotencyKeys);
 }

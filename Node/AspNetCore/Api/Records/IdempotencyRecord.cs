@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
@@ -9,7 +8,7 @@ using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Writes;
+namespace Wetware.AspNetCore.Api.Records;
 
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
 /// <param name="Revision">The revision of the record.</param>
@@ -18,19 +17,19 @@ namespace Wetware.AspNetCore.Api.Writes;
 internal sealed record Recorded(ulong Revision, Reply? Reply, ulong[] Intent);
 
 /// <summary>
-/// The reserved key that remembers a request. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
+/// A record that the node writes itself. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
 /// request and a status. The response follows, or for status 0 the intent. Nodes of all releases share this format.
 /// </summary>
 internal sealed class IdempotencyRecord
 {
-    private const int HashBytes = 16;
+    private const int HashBytes = Idempotency.HashBytes;
     private readonly ApiCall _call;
     private readonly byte[] _name;
     private readonly byte[] _request;
 
     private IdempotencyRecord(ApiCall call, string key)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(key)).AsSpan(0, HashBytes);
+        var hash = RequestHash.OfKey(key).Span;
         (_call, _request) = (call, HashOf(call));
         _name = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(call.Account.Rights) + Base64Url.EncodeToString(hash));
     }
@@ -39,7 +38,7 @@ internal sealed class IdempotencyRecord
     public TimeSpan IntentLifetime { get; set; } = HttpLimits.IdempotencyTime;
 
     /// <summary>Returns null if the request has no idempotency key.</summary>
-    public static IdempotencyRecord? Of(ApiCall call) => call.Get(Parameter.IdempotencyKey) is { } key ? new(call, key) : null;
+    public static IdempotencyRecord? Of(ApiCall call) => call.IdempotencyKey is { } key ? new(call, key) : null;
 
     /// <summary>The operations that create the record. The first fails if it exists.</summary>
     public QueueOperation[] Claim(GroupId group, params ulong[] intent) =>
@@ -52,10 +51,10 @@ internal sealed class IdempotencyRecord
     public QueueOperation[] Forget(ulong revision) => [QueueOperation.Expect(_name, revision), QueueOperation.Delete(_name)];
 
     /// <summary>Returns null if a placement group has no record.</summary>
-    /// <exception cref="BadHttpRequestException">The record is that of another request.</exception>
-    public async Task<Recorded?> ReadAsync(GroupId group)
+    /// <exception cref="KeyReusedException">The record is that of another request.</exception>
+    public async Task<Recorded?> ReadAsync(GroupId group, bool isStale = false)
     {
-        var answer = await _call.Commands.QueryAsync(QueueQuery.Get(_name).In(group), _call.Stop);
+        var answer = await _call.Commands.QueryAsync(QueueQuery.Get(_name).In(group) with { IsStale = isStale }, _call.Stop);
         QueueFailures.ThrowUnlessOk(answer.Status, "");
         if (answer.Keys is not [var found])
         {
@@ -64,7 +63,7 @@ internal sealed class IdempotencyRecord
 
         if (!found.Value.Span.StartsWith(_request))
         {
-            throw new BadHttpRequestException("the Idempotency-Key was used for another request", StatusCodes.Status422UnprocessableEntity);
+            throw new KeyReusedException(new() { Group = group });
         }
 
         using var input = new BinaryReader(new MemoryStream(found.Value[HashBytes..].ToArray()));

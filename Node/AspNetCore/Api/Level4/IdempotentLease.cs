@@ -1,30 +1,27 @@
 using System.Diagnostics;
 using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Writes;
+namespace Wetware.AspNetCore.Api.Level4;
 
 /// <summary>
 /// Leases messages once for all attempts of a request. The first attempt records a queue and a command place, and all send their lease
 /// there. A lease without messages had no effect, so its record is deleted.
 /// </summary>
 /// <param name="call">The request.</param>
+/// <param name="record">Its record.</param>
 /// <param name="deliver">Makes the response from a reply of a queue; null if there are no messages.</param>
-internal sealed class IdempotentLease(ApiCall call, Func<QueueId, QueueReply, Reply?> deliver)
+internal sealed class IdempotentLease(ApiCall call, IdempotencyRecord record, Func<QueueId, QueueReply, Reply?> deliver)
 {
-    /// <summary>Whether an attempt has leased messages, or is about to.</summary>
-    public async Task<bool> IsRecordedAsync() =>
-        IdempotencyRecord.Of(call) is { } record && await record.ReadAsync(GroupInfo.First) is not null;
-
     /// <summary>Returns null if no message is ready.</summary>
-    public async Task<Reply?> RunAsync(QueueId wanted, int max, uint visibility)
+    public async Task<Reply?> RunAsync(QueueCommand wanted)
     {
-        var record = IdempotencyRecord.Of(call);
-        record?.IntentLifetime = TimeSpan.FromMilliseconds(visibility);
-        for (var since = Stopwatch.GetTimestamp(); record is not null && await TryClaimAsync(record, wanted) is var (known, isOwn); )
+        record.IntentLifetime = TimeSpan.FromMilliseconds(wanted.VisibilityMilliseconds);
+        for (var since = Stopwatch.GetTimestamp(); await TryClaimAsync(wanted.Queue) is var (known, isOwn); )
         {
             if (known.Reply is { } stored)
             {
@@ -33,7 +30,10 @@ internal sealed class IdempotentLease(ApiCall call, Func<QueueId, QueueReply, Re
 
             var queue = new QueueId((uint)known.Intent[1]) { Group = new(known.Intent[0]) };
             var leased = await call.Commands.TryLeaseAtAsync(
-                QueueCommand.Lease(queue, max, visibility),
+                QueueCommand.Lease(queue, wanted.Count, wanted.VisibilityMilliseconds) with
+                {
+                    Sharing = wanted.Sharing,
+                },
                 PlaceOf(known.Intent),
                 since,
                 call.Stop
@@ -61,18 +61,18 @@ internal sealed class IdempotentLease(ApiCall call, Func<QueueId, QueueReply, Re
             }
         }
 
-        var unrecorded = await call.Commands.ExecuteAsync(QueueCommand.Lease(wanted, max, visibility), call.Stop);
-        return deliver(call.Commands.Moves.Follow(wanted), unrecorded);
+        var unrecorded = await call.Commands.ExecuteAsync(wanted, call.Stop);
+        return deliver(call.Commands.Moves.Follow(wanted.Queue), unrecorded);
     }
 
     private static CommandPlace PlaceOf(ulong[] intent) => new(intent[2], intent[3]);
 
     /// <summary>Returns null if there is no room for a record. Consumers must go on then, because they are what frees room.</summary>
-    private async Task<(Recorded Known, bool IsOwn)?> TryClaimAsync(IdempotencyRecord record, QueueId wanted)
+    private async Task<(Recorded Known, bool IsOwn)?> TryClaimAsync(QueueId wanted)
     {
         try
         {
-            return await Idempotency.ClaimAsync(call, record, TakeAsync, Release);
+            return await RecordedSteps.ClaimAsync(call, record, TakeAsync, Release);
         }
         catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
         {

@@ -1,0 +1,51 @@
+using System.ComponentModel;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Contracts;
+
+/// <summary>A message that was read without a lease.</summary>
+internal sealed record StoredMessage(
+    ulong Offset,
+    MessageState State,
+    uint Attempts,
+    int Priority,
+    IReadOnlyDictionary<string, string> Headers
+) : Content
+{
+    [Description("Where and why it has used all its attempts.")]
+    public DeadLetterOrigin? DeadLetter { get; init; }
+
+    public static StoredMessage Of(ScannedMessage message) =>
+        new(message.Offset, message.State, message.Attempts, message.Priority, QueueFailures.Headers(message.Headers))
+        {
+            Bytes = message.Payload,
+            DeadLetter = message.DeadLetter is { } letter
+                ? new(letter.Queue, letter.Offset, letter.Attempts, letter.Error, letter.Time)
+                : null,
+        };
+}
+
+internal sealed record DeadLetterOrigin(string Queue, ulong Offset, uint Attempts, string Error, DateTimeOffset Time);
+
+internal sealed record MessagePage(
+    IReadOnlyList<StoredMessage> Messages,
+    [property: Description("The parameter from for the messages after these.")] ulong Next
+);
+
+internal sealed record DeadLetterPage(IReadOnlyList<StoredMessage> Messages)
+{
+    [Description("The parameter skip for the next page; absent on the last one.")]
+    public int? Next { get; init; }
+}
+
+/// <summary>Messages that were removed before a reader reached them.</summary>
+internal sealed record Gap(ulong Offset, ulong Count);
+
+internal sealed record Removal(long Removed);
+
+internal sealed record RetrySummary(
+    long Retried,
+    [property: Description("Those that stay, because a consumer of the dead-letter queue holds them.")] long Leased,
+    [property: Description("Those that stay, because they have no source queue.")] long WithoutSource
+);

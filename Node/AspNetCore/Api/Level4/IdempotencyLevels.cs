@@ -1,0 +1,64 @@
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Records;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.AspNetCore.Api.Level4;
+
+/// <summary>
+/// Below cluster level 5, commands cannot record their replies, and a repeat can reach a node of release 0.3. So this folder keeps the
+/// protocols of that release. From level 5 on, they only answer for the records that they have written.
+/// </summary>
+internal static class IdempotencyLevels
+{
+    /// <param name="call">The request.</param>
+    /// <param name="serve">Serves it through the client, with its idempotency key if it has one.</param>
+    /// <param name="serveEarlier">Serves it with a protocol of this folder.</param>
+    public static async Task<Reply> ChooseAsync(
+        ApiCall call,
+        Func<string?, Task<Reply>> serve,
+        Func<IdempotencyRecord, Task<Reply>> serveEarlier
+    )
+    {
+        if (call.IdempotencyKey is not { } key)
+        {
+            return await serve(null);
+        }
+
+        var isFinalized = await call.Account.HasFifthLevelAsync();
+        try
+        {
+            if (isFinalized)
+            {
+                return await serve(key);
+            }
+        }
+        catch (KeyReusedException reused)
+        {
+            // These reads fail too, unless the record is that of this request.
+            foreach (var group in (await call.Account.FormerGroups.OfAsync(reused.Place, call.Stop)).Append(reused.Place.Group))
+            {
+                await IdempotencyRecord.Of(call)!.ReadAsync(group);
+            }
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
+        {
+            // The level has not reached its placement group yet.
+        }
+
+        try
+        {
+            return await serveEarlier(IdempotencyRecord.Of(call)!);
+        }
+        catch (KeyReusedException) when (!isFinalized)
+        {
+            if (!await call.Account.HasFifthLevelAsync())
+            {
+                throw;
+            }
+
+            // This node was behind the one of the first attempt.
+            return await serve(key);
+        }
+    }
+}

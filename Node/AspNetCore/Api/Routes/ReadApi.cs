@@ -1,0 +1,137 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Requests;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Text;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Routes;
+
+/// <summary>Reads messages in the order of their offsets, without leasing them.</summary>
+internal static class ReadApi
+{
+    private const int PageMessages = 100;
+
+    private static readonly Parameter<QueuePosition?> s_from = new(
+        "from",
+        "The first offset, or end for only new messages. The default is start.",
+        static text =>
+            text.ToUpperInvariant() switch
+            {
+                "START" => QueuePosition.Start,
+                "END" => QueuePosition.End,
+                _ => QueuePosition.At(NumberText.Whole<ulong>(text)),
+            }
+    );
+
+    private static readonly Parameter<DateTimeOffset?> s_since = new(
+        "since",
+        "In place of from: about the date of the first message.",
+        static text => Values.Date(text)
+    );
+
+    private static readonly Parameter<string> s_last = Parameter.Header("Last-Event-ID", "The id of the last event, to continue after it.");
+
+    public static Parameter<int?> Limit { get; } =
+        Parameter.Number("limit", "The most messages. The default is 100.", 1, QueueLimits.ScanCountMax);
+
+    public static Operation[] Operations =>
+        [
+            new("peek", HttpMethods.Get, "/v1/queues/{name}/messages", "Read a page of messages without leasing them.", PeekAsync)
+            {
+                Parameters = [s_from, s_since, Limit, PartitionChoice.Parameter],
+                Returns = typeof(MessagePage),
+            },
+            new(
+                "watchQueue",
+                HttpMethods.Get,
+                "/v1/watch/queues/{name}",
+                "Read messages, and wait for new ones. The events are start, message and skipped.",
+                static async call =>
+                    await EventStream.SendAsync(call, FollowAsync(call, await PartitionChoice.OneAsync(call), CancellationToken.None))
+            )
+            {
+                Parameters = [s_from, s_since, s_last, PartitionChoice.Parameter],
+                Returns = typeof(StoredMessage),
+                Time = OperationTime.Streaming,
+            },
+        ];
+
+    /// <summary>The first messages, up to the limit of the request and <see cref="HttpLimits.ValuesBytesMax"/>.</summary>
+    public static async Task<(List<StoredMessage> Messages, bool IsFull)> PageAsync(ApiCall call, IAsyncEnumerable<ScannedMessage> all)
+    {
+        var (page, bytes, limit) = (new List<StoredMessage>(), 0L, call.Get(Limit) ?? PageMessages);
+        await foreach (var message in all)
+        {
+            page.Add(StoredMessage.Of(message));
+            bytes += message.Payload.Length + message.Headers.Length;
+            if (page.Count == limit || bytes >= HttpLimits.ValuesBytesMax)
+            {
+                return (page, true);
+            }
+        }
+
+        return (page, false);
+    }
+
+    private static async Task<Reply> PeekAsync(ApiCall call)
+    {
+        var queue = await PartitionChoice.OneAsync(call);
+        var from = await queue.OffsetOfAsync(StartOf(call), call.Stop);
+        var (page, _) = await PageAsync(call, queue.ScanAsync(from, deadOnly: false, call.Stop));
+        return Reply.Json(new MessagePage(page, page is [.., var last] ? last.Offset + 1 : from));
+    }
+
+    private static async IAsyncEnumerable<ServerEvent> FollowAsync(
+        ApiCall call,
+        MessageQueue queue,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        call.Account.Rights.Require(ServiceNames.Queues, GrantText.Consume, queue.Name);
+
+        // An offset means another message after a restore, and in a later queue with this name.
+        var source = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
+        var next = call.Get(s_last) is { Length: > 0 } id
+            ? Resume(id, source)
+            : await queue.FirstOffsetAsync(queue.Binding, StartOf(call), stop);
+
+        // Its id keeps a reader from the end from missing what arrives while it reconnects.
+        yield return new("start", new { offset = next }, $"{source}{next}");
+        await foreach (var message in queue.FollowAsync(QueuePosition.At(next), stop))
+        {
+            if (message.Offset > next)
+            {
+                yield return new("skipped", new Gap(next, message.Offset - next), $"{source}{message.Offset}");
+            }
+
+            next = message.Offset + 1;
+            yield return new("message", StoredMessage.Of(message), $"{source}{next}");
+        }
+    }
+
+    private static ulong Resume(string id, string source)
+    {
+        if (id.Split('-') is not [_, _, var last] || !ulong.TryParse(last, CultureInfo.InvariantCulture, out var offset))
+        {
+            throw Values.Invalid($"'{s_last.Name}' must be the id of an event");
+        }
+
+        return id.StartsWith(source, StringComparison.Ordinal)
+            ? offset
+            : throw new WetwareException(FailureReason.Conflict, "the event is from another queue, or from before a restore");
+    }
+
+    private static QueuePosition StartOf(ApiCall call) =>
+        (call.Get(s_from), call.Get(s_since)) switch
+        {
+            (var from, null) => from ?? QueuePosition.Start,
+            (null, { } since) => QueuePosition.Since(since),
+            _ => throw Values.Invalid("'from' and 'since' exclude each other"),
+        };
+}

@@ -1,0 +1,161 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Level4;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Records;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Writes;
+
+/// <summary>A request that leases one batch of messages, from any partition of a queue.</summary>
+internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int max, uint visibility, TimeSpan wait)
+{
+    /// <summary>The least time that the partitions of a queue get to say that they have a message.</summary>
+    private static readonly TimeSpan s_searchMin = TimeSpan.FromMilliseconds(250);
+
+    private static Reply Nothing => Reply.Json(new Deliveries([]));
+
+    public Task<Reply> RunAsync() => IdempotencyLevels.ChooseAsync(call, ServeAsync, ServeEarlierAsync);
+
+    private async Task<Reply> ServeAsync(string? key)
+    {
+        var request = key is null
+            ? null
+            : RequestHash.Of(key, "receive", source.Name, $"{max} {visibility}") with
+            {
+                Lifetime = TimeSpan.FromMilliseconds(visibility),
+            };
+        var isSpread = source.Partitions.Any(partition => partition.Group != source.Partitions[0].Group);
+
+        // A lease sees only the record in its own group. And a message wakes only one of the waiting attempts of a request.
+        return await PollAsync(async partition => (isSpread ? await RecallAsync(request) : null) ?? await LeaseAsync(partition, request))
+            ?? await RecallAsync(request)
+            ?? Nothing;
+    }
+
+    private async Task<Reply> ServeEarlierAsync(IdempotencyRecord record)
+    {
+        var lease = new IdempotentLease(call, record, Respond);
+        return await PollAsync(partition => lease.RunAsync(CommandFor(partition.Id)))
+            ?? (await record.ReadAsync(GroupInfo.First) is null ? null : await lease.RunAsync(CommandFor(source.Partitions[0].Id)))
+            ?? Nothing;
+    }
+
+    /// <summary>If a worker dies with a batch, nobody knows which message has killed it. So each is then delivered alone.</summary>
+    private QueueCommand CommandFor(QueueId queue) => QueueCommand.Lease(queue, max, visibility) with { Sharing = LeaseSharing.Batch };
+
+    private async Task<Reply?> PollAsync(Func<MessageQueue, Task<Reply?>> lease)
+    {
+        MessageQueue[] partitions = [.. source.Partitions];
+        RandomNumberGenerator.Shuffle(partitions.AsSpan());
+        var time = partitions.Length > 1 && wait < s_searchMin ? s_searchMin : wait;
+        long? began = null;
+        for (var next = call.IdempotencyKey is { } key ? source.Choose(new() { IdempotencyKey = key }) : partitions[0]; next is not null; )
+        {
+            if (await lease(next) is { } reply)
+            {
+                return reply;
+            }
+
+            var left = time - Stopwatch.GetElapsedTime(began ??= Stopwatch.GetTimestamp());
+            next = left > TimeSpan.Zero ? await AwaitReadyAsync(partitions, left) : null;
+        }
+
+        return null;
+    }
+
+    private async Task<Reply?> LeaseAsync(MessageQueue partition, Idempotency? request)
+    {
+        var command = CommandFor(partition.Id);
+        if (request is null)
+        {
+            var leased = await call.Commands.ExecuteAsync(command, call.Stop);
+            return Respond(partition.Id, leased);
+        }
+
+        var note = QueueIdCodec.Encode(partition.Id);
+        return await CompleteAsync(
+            partition,
+            await IdempotentCommands.SendAsync(call.Commands, command, request with { Note = note }, call.Stop)
+        );
+    }
+
+    /// <summary>A group that does not answer must not stop the others. If it has leased messages, their leases expire.</summary>
+    private async Task<Reply?> RecallAsync(Idempotency? request)
+    {
+        if (request is null)
+        {
+            return null;
+        }
+
+        using var patience = call.BeginWaiting();
+        patience.CancelAfter(PartitionFeed.Patience);
+        var replies = await Task.WhenAll(source.Partitions.DistinctBy(static partition => partition.Group).Select(AskAsync));
+        return Array.Find(replies, static reply => reply.IsReplayed) is { } first ? await CompleteAsync(source.Partitions[0], first) : null;
+
+        async Task<QueueReply> AskAsync(MessageQueue partition)
+        {
+            try
+            {
+                return await call.Commands.ExecuteAsync(IdempotentCommands.Recall(request, partition.Id), patience.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                return new();
+            }
+        }
+    }
+
+    /// <summary>A record has no payloads, so they are read. The leases belong to the next attempt too, so none gives them back.</summary>
+    private async Task<Reply?> CompleteAsync(MessageQueue asked, QueueReply leased)
+    {
+        var queue = leased.IsReplayed ? QueueIdCodec.Decode(leased.Note.Span) : asked.Id;
+        var reply = Respond(queue, await call.Commands.FetchLeftOutAsync(CommandFor(queue), leased, call.Stop));
+        return reply is null && !leased.IsReplayed ? null : (reply ?? Nothing) with { Undo = null, IsReplayed = leased.IsReplayed };
+    }
+
+    private Reply? Respond(QueueId queue, QueueReply leased)
+    {
+        QueueFailures.ThrowUnlessOk(leased.Status, source.Name, source.Partitions[0].Options);
+        return leased.Messages.Count > 0 ? Deliver(queue, leased.Messages) with { Lifetime = TimeSpan.FromMilliseconds(visibility) }
+            : leased.Damaged is [var damage, ..] ? throw damage
+            : null;
+    }
+
+    /// <summary>Returns a partition that may have a message; null when the wait is over. Writes nothing to the log.</summary>
+    private async Task<MessageQueue?> AwaitReadyAsync(MessageQueue[] partitions, TimeSpan time)
+    {
+        using var waiting = call.BeginWaiting();
+        waiting.CancelAfter(time);
+        var rests = Array.ConvertAll(partitions, partition => partition.RestAsync(waiting.Token).AsTask());
+        var first = await Task.WhenAny(rests);
+        var isOver = waiting.IsCancellationRequested;
+        await waiting.CancelAsync();
+        // If a partition has failed, its lease tells why.
+        await Task.WhenAll(rests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return isOver ? null : partitions[Array.IndexOf(rests, first)];
+    }
+
+    private Reply Deliver(QueueId queue, IReadOnlyList<LeasedMessage> messages)
+    {
+        var deliveries = messages.Select(message => new Delivery(
+            new Receipt(queue, message.Token).Format(call.Account.Incarnation),
+            message.Token.Offset,
+            message.Attempts,
+            message.Priority,
+            DateTimeOffset.FromUnixTimeMilliseconds((long)message.Deadline),
+            queue.Group.Value,
+            QueueFailures.Headers(message.Headers)
+        )
+        {
+            Bytes = message.Payload,
+        });
+        var back = QueueCommand.Transact([.. messages.Select(message => QueueOperation.Nack(queue, message.Token, givesBack: true))]);
+        return Reply.Json(new Deliveries([.. deliveries])) with { Undo = async () => await call.Commands.ExecuteAsync(back, call.Stop) };
+    }
+}

@@ -1,0 +1,164 @@
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Acquires or renews the lease of a lock once for all attempts of a request. They wait with one ticket, and the renewal that starts its
+/// time to live records the result. Both that and a withdrawal expect the revision of the ticket, so only one of the two happens.
+/// </summary>
+internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupId group, string name, string key)
+{
+    private readonly TicketStore _store = new(keys, group, name);
+    private bool _hasCreated;
+
+    /// <summary>Whether the result is that of an earlier attempt.</summary>
+    public bool IsReplayed { get; private set; }
+
+    /// <summary>Returns null if others keep the lock for longer than the wait.</summary>
+    /// <param name="wait">How long to wait for others.</param>
+    /// <param name="options">The options. The owner can differ between attempts.</param>
+    /// <param name="willRepeat">Cancelled if another attempt is sure to follow, which then keeps the place.</param>
+    /// <param name="stop">Stops waiting.</param>
+    public async Task<LockLease?> TryLeaseAsync(TimeSpan wait, LockOptions options, CancellationToken willRepeat, CancellationToken stop)
+    {
+        options.Validate();
+        var request = RequestHash.Of(key, "acquire", name, $"{options.TimeToLive.Ticks} {options.Permits}");
+        using var timeout = new CancellationTokenSource(wait, time);
+        while (true)
+        {
+            if (await RecallAsync(request, stop).ConfigureAwait(false) is { } earlier)
+            {
+                return earlier;
+            }
+
+            var sent = time.GetTimestamp();
+            var keeper = new TicketKeeper(_store, await JoinAsync(request, options).ConfigureAwait(false), sent, time);
+            var granting = new LockWaiter(_store, time).AwaitGrantAsync(keeper, timeout.Token, stop);
+            await ((Task)granting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var isAlive = keeper.IsAlive;
+            await keeper.StopAsync().ConfigureAwait(false);
+            if (!granting.IsCompletedSuccessfully && !willRepeat.IsCancellationRequested)
+            {
+                await ((Task)WithdrawAsync(request, keeper.Ticket)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            var isHeld = await granting.ConfigureAwait(false);
+            var lease = await (
+                isHeld ? ConfirmAsync(request, keeper.Ticket, CancellationToken.None) : WithdrawAsync(request, keeper.Ticket)
+            ).ConfigureAwait(false);
+            if (lease is not null && lease.Id != keeper.Ticket.Lease.Id)
+            {
+                // Another attempt has acquired and released the lock meanwhile.
+                await _store.RemoveAsync(keeper.Ticket.Lease.Id, stop).ConfigureAwait(false);
+            }
+
+            if (lease is not null || (isAlive && !isHeld))
+            {
+                return lease;
+            }
+        }
+    }
+
+    /// <exception cref="WetwareException">The lease has ended.</exception>
+    public async Task<LockLease> RenewAsync(string id, CancellationToken stop)
+    {
+        var request = RequestHash.Of(key, "renew", name, id);
+        return await ConfirmAsync(request, await _store.FindAsync(id, stop).ConfigureAwait(false), stop).ConfigureAwait(false)
+            ?? await RecallAsync(request, stop).ConfigureAwait(false)
+            ?? throw LockConditions.Lost(name);
+    }
+
+    /// <summary>Takes the ticket of the request. The renewal of an existing one keeps earlier attempts from withdrawing it.</summary>
+    private async Task<Ticket> JoinAsync(Idempotency request, LockOptions options)
+    {
+        var joining = request with { Key = SHA256.HashData(request.Key.Span).AsMemory(0, Idempotency.HashBytes) };
+        while (true)
+        {
+            var ticket = Ticket.New(group, name, Guid.NewGuid().ToString("N"), options);
+            var reply = await WriteAsync(joining, ticket, CancellationToken.None).ConfigureAwait(false);
+            QueueFailures.ThrowUnlessOk(reply.Status, _store.Prefix);
+            _hasCreated = !reply.IsReplayed;
+            if (_hasCreated)
+            {
+                return ticket.At(reply.Outcomes[^1].Offset);
+            }
+
+            var first = TicketOf(reply);
+            if (await _store.RenewAsync(first, CancellationToken.None).ConfigureAwait(false) is { } renewed)
+            {
+                return renewed;
+            }
+
+            joining = joining with { Replaces = first.Revision };
+        }
+    }
+
+    /// <summary>Renews a ticket, and records it as the result. Returns null if it is gone.</summary>
+    private async Task<LockLease?> ConfirmAsync(Idempotency request, Ticket? ticket, CancellationToken stop)
+    {
+        for (; ticket is not null; ticket = await _store.FindAsync(ticket.Lease, stop).ConfigureAwait(false))
+        {
+            var reply = await WriteAsync(request with { Lifetime = ticket.Lease.TimeToLive }, ticket, stop).ConfigureAwait(false);
+            if (reply.Status != QueueStatus.KeyChanged)
+            {
+                QueueFailures.ThrowUnlessOk(reply.Status, _store.Prefix);
+                return ResultOf(reply) ?? ticket.Lease;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes a ticket, unless another attempt has renewed it. Returns the result if one has recorded it.</summary>
+    private async Task<LockLease?> WithdrawAsync(Idempotency request, Ticket ticket)
+    {
+        // A holder can outlive its record, so a ticket that may have been confirmed so long ago stays.
+        if (
+            !_hasCreated
+            && Ticket
+                .HoldersOf((await _store.ListAsync(CancellationToken.None).ConfigureAwait(false)).Tickets.Values)
+                .Exists(one => one.Token == ticket.Token)
+        )
+        {
+            return await ConfirmAsync(request, ticket, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        var remove = QueueCommand.Transact(ticket.Condition, QueueOperation.Delete(KeyNames.Encode(ticket.Key)).In(group)) with
+        {
+            Idempotency = request with { Lifetime = TimeSpan.Zero },
+        };
+        return ResultOf(await keys.ExecuteAsync(remove, CancellationToken.None).ConfigureAwait(false));
+    }
+
+    private async Task<LockLease?> RecallAsync(Idempotency request, CancellationToken stop) =>
+        ResultOf(await keys.ExecuteAsync(IdempotentCommands.Recall(request, new() { Group = group }), stop).ConfigureAwait(false));
+
+    /// <summary>The note has the id and the value of the ticket.</summary>
+    private ValueTask<QueueReply> WriteAsync(Idempotency request, Ticket ticket, CancellationToken stop)
+    {
+        var write = ticket.Write;
+        byte[] note = [.. Encoding.ASCII.GetBytes(ticket.Lease.Id), .. write.Operations[^1].Payload.Span];
+        return keys.ExecuteAsync(write with { Idempotency = request with { Note = note, Provisional = [0] } }, stop);
+    }
+
+    private Ticket TicketOf(QueueReply replayed)
+    {
+        var note = replayed.Note.Span;
+        return Ticket.Decode(
+            group,
+            name,
+            Ticket.KeyOf(name, Encoding.ASCII.GetString(note[..Ticket.IdLength])),
+            note[Ticket.IdLength..],
+            replayed.Outcomes[^1].Offset
+        )!;
+    }
+
+    private LockLease? ResultOf(QueueReply reply)
+    {
+        IsReplayed = reply.IsReplayed;
+        return IsReplayed ? TicketOf(reply).Lease : null;
+    }
+}

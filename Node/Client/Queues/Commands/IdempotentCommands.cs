@@ -1,0 +1,86 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Sends commands with idempotency keys. A repeat from any client gets the reply to the first.</summary>
+internal static class IdempotentCommands
+{
+    /// <summary>A command that writes nothing. Its reply is that of an earlier one, if it <see cref="QueueReply.IsReplayed"/>.</summary>
+    public static QueueCommand Recall(Idempotency key, QueueId place) =>
+        QueueCommand.Tick.In(place.Group) with
+        {
+            Idempotency = key with { Queue = place.Value },
+        };
+
+    /// <summary>The queue that decides about the placement group of a command. For keys, it has no number.</summary>
+    public static QueueId PlaceOf(QueueCommand command) =>
+        command.Operations is [var first, ..] all
+            ? all.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, first).Queue
+            : command.Queue;
+
+    /// <summary>Whether a command only ends or extends leases. Their tokens already keep a repeat from doing harm.</summary>
+    public static bool IsSettlement(QueueCommand command) =>
+        command.Kind == CommandKind.Transact
+        && command.Operations.All(static one => one.Kind is OperationKind.Ack or OperationKind.Nack or OperationKind.Extend);
+
+    /// <exception cref="KeyReusedException">The key belongs to another request.</exception>
+    public static async ValueTask<QueueReply> SendAsync(
+        PinnedCommands commands,
+        QueueCommand command,
+        Idempotency key,
+        CancellationToken stop
+    )
+    {
+        var isConsuming = command.Kind == CommandKind.Lease || IsSettlement(command);
+        try
+        {
+            var reply = await RouteAsync(commands, command, key, stop).ConfigureAwait(false);
+            if (!isConsuming || reply.Status is not (QueueStatus.Full or QueueStatus.AccountFull))
+            {
+                return reply;
+            }
+        }
+        catch (WetwareException failure) when (isConsuming && failure.Reason == FailureReason.Exhausted)
+        {
+            // Consumers are what frees room, so they go on without a record.
+        }
+
+        return await RouteAsync(commands, command, key with { Lifetime = TimeSpan.Zero }, stop).ConfigureAwait(false);
+    }
+
+    private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
+    {
+        // An ack must not wait for another group. If it has a record there, its lease has ended.
+        var searchesFormerGroups = !IsSettlement(given);
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            var command = await commands.RouteAsync(given, stop).ConfigureAwait(false);
+            var place = given.Kind == CommandKind.Tick ? new QueueId(key.Queue) { Group = command.Group } : PlaceOf(command);
+            command = command with { Idempotency = key with { Queue = searchesFormerGroups ? place.Value : 0 } };
+            var reply = await commands.TrySendAsync(command, since, stop).ConfigureAwait(false);
+            switch (reply)
+            {
+                case { Status: QueueStatus.Repeated, Record.IsEmpty: false }:
+                    return (IdempotencyCodec.DecodeRecord(key, reply.Record) ?? throw new KeyReusedException(place)) with
+                    {
+                        Across = reply.Across,
+                    };
+                case { Status: QueueStatus.Malformed }:
+                    throw new WetwareException(
+                        FailureReason.Unsupported,
+                        "an idempotency key needs cluster level 5; run 'ww upgrade finalize'"
+                    );
+                case { Status: QueueStatus.LeaseLost } when !searchesFormerGroups && place.Group != Protocol.Members.GroupInfo.First:
+                    searchesFormerGroups = true;
+                    break;
+                case null:
+                case { Status: QueueStatus.Repeated } when given.Kind != CommandKind.Tick:
+                    // The queue has moved, or the record has just expired.
+                    break;
+                default:
+                    return reply;
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Identifies a request by what its caller has asked for, whatever the entry. Clients of all releases must compute the same.</summary>
+internal sealed class RequestHash : IDisposable
+{
+    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+    /// <summary>The key for a request that consists of some texts.</summary>
+    /// <inheritdoc cref="OfKey" path="/exception"/>
+    public static Idempotency Of(string key, params ReadOnlySpan<string> parts)
+    {
+        using var hash = new RequestHash();
+        foreach (var part in parts)
+        {
+            hash.Add(part);
+        }
+
+        return new(OfKey(key), hash.Finish());
+    }
+
+    /// <exception cref="WetwareException">The key is empty or too long.</exception>
+    public static ReadOnlyMemory<byte> OfKey(string key) =>
+        key.Length is > 0 and <= MachineLimits.IdempotencyKeyCharsMax
+            ? SHA256.HashData(Encoding.UTF8.GetBytes(key)).AsMemory(0, Idempotency.HashBytes)
+            : throw new WetwareException(
+                FailureReason.Invalid,
+                $"an idempotency key has 1 to {MachineLimits.IdempotencyKeyCharsMax} characters"
+            );
+
+    public void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Adds an operation without its placement group, which a split changes.</summary>
+    public void Add(in QueueOperation operation)
+    {
+        AddNumbers((ulong)operation.Kind, operation.Queue.Value, operation.Token.Offset, operation.Token.Lease, operation.Revision);
+        AddNumbers(operation.Milliseconds, operation.TimeToLiveMilliseconds, operation.Priority, operation.Group);
+        AddNumbers(operation.IsScheduled ? 1UL : 0, operation.GivesBack ? 1UL : 0);
+        Add(operation.Key.GetValueOrDefault().Span);
+        Add(operation.Payload.Span);
+        Add(operation.Error ?? "");
+
+        // The order of a dictionary can differ from process to process.
+        var headers = QueueFailures.Headers(operation.Headers);
+        AddNumbers((ulong)headers.Count);
+        foreach (var (name, value) in headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
+        {
+            Add(name);
+            Add(value);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Finish() => _hash.GetHashAndReset().AsMemory(0, Idempotency.HashBytes);
+
+    public void Dispose() => _hash.Dispose();
+
+    private void Add(ReadOnlySpan<byte> bytes)
+    {
+        AddNumbers((ulong)bytes.Length);
+        _hash.AppendData(bytes);
+    }
+
+    private void AddNumbers(params ReadOnlySpan<ulong> numbers)
+    {
+        Span<byte> bytes = stackalloc byte[numbers.Length * sizeof(ulong)];
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[(i * sizeof(ulong))..], numbers[i]);
+        }
+
+        _hash.AppendData(bytes);
+    }
+}

@@ -1,0 +1,41 @@
+using Wetware.Core;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>The placement groups from which splits have moved queues to their present ones. Safe for concurrent use.</summary>
+internal sealed class FormerGroups(IGroupQueues queues)
+{
+    private readonly Lock _lock = new();
+    private readonly LruCache<QueueId, GroupId[]> _known = new(QueueLimits.QueuesMax);
+
+    public async ValueTask<GroupId[]> OfAsync(QueueId queue, CancellationToken stop)
+    {
+        if (queue.Value == 0 || queue.Group == GroupInfo.First)
+        {
+            return [];
+        }
+
+        lock (_lock)
+        {
+            if (_known.TryGet(queue, out var known))
+            {
+                return known;
+            }
+        }
+
+        var (moves, groups) = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false), new List<GroupId>());
+        for (var place = queue; moves.Find(move => move.To == place) is { } last; place = last.From)
+        {
+            groups.Add(last.From.Group);
+        }
+
+        lock (_lock)
+        {
+            _known.Set(queue, [.. groups], 1);
+        }
+
+        return [.. groups];
+    }
+}

@@ -1,0 +1,96 @@
+using System.Buffers.Text;
+using System.Text;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>Names the records for the idempotency keys of a session, and answers repeats with them. Safe for concurrent use.</summary>
+/// <param name="queues">The groups.</param>
+/// <param name="owner">The account whose records the session uses.</param>
+/// <param name="limiter">Limits the reads.</param>
+internal sealed class IdempotentProposals(IGroupQueues queues, PeerId owner, AccountLimiter limiter)
+{
+    private readonly FormerGroups _former = new(queues);
+
+    /// <param name="group">The group of the command.</param>
+    /// <param name="sent">The command with its key.</param>
+    /// <param name="propose">Checks the inner command, and proposes it with the name of its record.</param>
+    /// <param name="stop">Stops waiting.</param>
+    public async ValueTask<Outcome> ProposeAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> sent,
+        Func<byte[], Idempotency, ValueTask<Outcome>> propose,
+        CancellationToken stop
+    )
+    {
+        var (key, command) = IdempotencyCodec.Unwrap(sent);
+        key = key with { Key = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(owner) + Base64Url.EncodeToString(key.Key.Span)) };
+        if (await FindBeforeSplitsAsync(group, key, stop).ConfigureAwait(false) is { } earlier)
+        {
+            return earlier;
+        }
+
+        if (command is null)
+        {
+            return await FindAsync(group, key, stop).ConfigureAwait(false) ?? Outcome.Committed(default, IdempotencyCodec.EncodeRepeat([]));
+        }
+
+        try
+        {
+            var outcome = await propose(command, key).ConfigureAwait(false);
+            var isRepeat = outcome.Kind == OutcomeKind.Committed && IdempotencyCodec.IsRepeat(outcome.Reply);
+            return isRepeat || outcome.IsFull ? await FindAsync(group, key, stop).ConfigureAwait(false) ?? outcome : outcome;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
+        {
+            // The first attempt may be what has used up the room.
+            if (await FindAsync(group, key, stop).ConfigureAwait(false) is { } first)
+            {
+                return first;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Keys do not move with a queue. No attempt can succeed in a group that the queue has left, so a read is enough.</summary>
+    private async Task<Outcome?> FindBeforeSplitsAsync(GroupId group, Idempotency key, CancellationToken stop)
+    {
+        try
+        {
+            foreach (var former in await _former.OfAsync(new QueueId(key.Queue) { Group = group }, stop).ConfigureAwait(false))
+            {
+                if (await FindAsync(former, key, stop).ConfigureAwait(false) is { } found)
+                {
+                    return found;
+                }
+            }
+
+            return null;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+        {
+            return Outcome.Dropped(failure.Message);
+        }
+    }
+
+    /// <summary>Returns null if a group has no record.</summary>
+    private async Task<Outcome?> FindAsync(GroupId group, Idempotency key, CancellationToken stop)
+    {
+        try
+        {
+            using var permit = await limiter.ForItemAsync(stop).ConfigureAwait(false);
+            var answer = await queues.AskAsync(QueueQuery.Get(key.Key).In(group), stop).ConfigureAwait(false);
+            return answer.Keys is [var record] && record.Revision != key.Replaces
+                ? Outcome.Committed(default, IdempotencyCodec.EncodeRepeat(record.Value.Span))
+                : null;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+        {
+            return Outcome.Dropped(failure.Message);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Buffers.Binary;
+using Wetware.Capnp;
+
+namespace Wetware.Protocol.Queues;
+
+/// <summary>Encodes commands with idempotency keys, and their records.</summary>
+internal static class IdempotencyCodec
+{
+    private const int NoteAt = Idempotency.HashBytes + sizeof(ushort);
+
+    /// <exception cref="DecodeException">The command is malformed.</exception>
+    public static bool IsIn(ReadOnlyMemory<byte> command)
+    {
+        using var message = new ScratchReader(command);
+        return message.GetRoot<Generated.Command.Reader>().Which == Generated.Command.Which.Idempotent;
+    }
+
+    /// <summary>The command that is executed.</summary>
+    public static Generated.Command.Reader Inner(Generated.Command.Reader wire) =>
+        wire.Which == Generated.Command.Which.Idempotent ? wire.Idempotent.Command : wire;
+
+    /// <summary>Writes a key, and returns the place for its command.</summary>
+    public static Generated.Command.Builder Write(Generated.Command.Builder outer, Idempotency key)
+    {
+        var wire = outer.InitIdempotent();
+        wire.SetKey(key.Key.Span);
+        wire.SetRequest(key.Request.Span);
+        wire.SetNote(key.Note.Span);
+        wire.Lifetime = (uint)Math.Ceiling(key.Lifetime.TotalMilliseconds);
+        wire.Replaces = key.Replaces;
+        wire.Queue = key.Queue;
+        var provisional = wire.InitProvisional(key.Provisional.Count);
+        for (var i = 0; i < key.Provisional.Count; i++)
+        {
+            provisional[i] = (ushort)key.Provisional[i];
+        }
+
+        return wire.InitCommand();
+    }
+
+    /// <exception cref="DecodeException">A field exceeds its limit.</exception>
+    public static Idempotency Read(Generated.Idempotent.Reader wire)
+    {
+        var lifetime = TimeSpan.FromMilliseconds(wire.Lifetime);
+        if (
+            wire.Request.Span.Length != Idempotency.HashBytes
+            || wire.Key.Span.Length > QueueLimits.KeyNameBytesMax
+            || wire.Note.Span.Length > Idempotency.NoteBytesMax
+            || wire.Provisional.Count > QueueLimits.OperationsMax
+            || lifetime > Idempotency.LifetimeMax
+        )
+        {
+            throw new DecodeException("the idempotency key of the command is malformed");
+        }
+
+        var conditions = wire.Provisional;
+        var provisional = new int[conditions.Count];
+        for (var i = 0; i < provisional.Length; i++)
+        {
+            provisional[i] = conditions[i];
+        }
+
+        return new(wire.Key.ToArray(), wire.Request.ToArray())
+        {
+            Note = wire.Note.ToArray(),
+            Lifetime = lifetime,
+            Replaces = wire.Replaces,
+            Provisional = provisional,
+            Queue = wire.Queue,
+        };
+    }
+
+    /// <summary>Separates a key from its command, which gets the session. The command is null if it only asks for the record.</summary>
+    /// <exception cref="DecodeException">They are malformed.</exception>
+    public static (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> command)
+    {
+        using var reader = new ScratchReader(command);
+        var outer = reader.GetRoot<Generated.Command.Reader>();
+        var (key, inner) = (Read(outer.Idempotent), outer.Idempotent.Command);
+        if (
+            key.Key.Length != Idempotency.HashBytes
+            || inner.Which
+                is not (
+                    Generated.Command.Which.Tick
+                    or Generated.Command.Which.Transact
+                    or Generated.Command.Which.Across
+                    or Generated.Command.Which.Lease
+                )
+        )
+        {
+            throw new DecodeException("an idempotency key has 16 bytes, and is for a transaction or a lease");
+        }
+
+        using var message = new MessageBuilder();
+        var wire = message.InitRoot<Generated.Command.Builder>();
+        wire.Raw.CopyFrom(inner.Raw);
+        (wire.Session, wire.Sequence) = (outer.Session, outer.Sequence);
+        return (key, inner.Which == Generated.Command.Which.Tick ? null : message.ToArray());
+    }
+
+    /// <summary>Undoes <see cref="Unwrap"/>, and names the account.</summary>
+    /// <exception cref="Core.WetwareException">The result is too large.</exception>
+    public static byte[] Wrap(Idempotency key, ReadOnlyMemory<byte> command, uint account)
+    {
+        using var reader = new ScratchReader(command);
+        using var message = new MessageBuilder();
+        var inner = reader.GetRoot<Generated.Command.Reader>();
+        var outer = message.InitRoot<Generated.Command.Builder>();
+        (outer.Session, outer.Sequence, outer.Account) = (inner.Session, inner.Sequence, account);
+        Write(outer, key).Raw.CopyFrom(inner.Raw);
+        var wrapped = message.ToArray();
+        PeerText.Require("a command", wrapped.Length, Core.ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        return wrapped;
+    }
+
+    public static byte[] EncodeRecord(Idempotency key, ReadOnlySpan<byte> reply)
+    {
+        byte[] record = [.. key.Request.Span, 0, 0, .. key.Note.Span, .. reply];
+        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(Idempotency.HashBytes), (ushort)key.Note.Length);
+        return record;
+    }
+
+    /// <summary>Returns the first reply; null if the record is that of another request.</summary>
+    public static QueueReply? DecodeRecord(Idempotency key, ReadOnlyMemory<byte> record)
+    {
+        if (!record.Span.StartsWith(key.Request.Span))
+        {
+            return null;
+        }
+
+        var replyAt = NoteAt + BinaryPrimitives.ReadUInt16LittleEndian(record.Span[Idempotency.HashBytes..]);
+        return QueueCodec.DecodeReply(record[replyAt..].ToArray()) with { IsReplayed = true, Note = record[NoteAt..replyAt] };
+    }
+
+    /// <summary>The reply to a repeat. An empty record stands for none.</summary>
+    public static byte[] EncodeRepeat(ReadOnlySpan<byte> record)
+    {
+        using var message = new MessageBuilder();
+        var wire = message.InitRoot<Generated.Reply.Builder>();
+        wire.Status = Generated.Status.Repeated;
+        wire.SetRecord(record);
+        return message.ToArray();
+    }
+
+    public static bool IsRepeat(ReadOnlyMemory<byte> reply)
+    {
+        using var message = new ScratchReader(reply);
+        return message.GetRoot<Generated.Reply.Reader>().Status == Generated.Status.Repeated;
+    }
+}

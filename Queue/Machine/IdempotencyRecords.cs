@@ -1,0 +1,62 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Keys;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Remembers the replies to commands with idempotency keys, in reserved keys with a time to live. A command sees only whether a record
+/// exists: its value can be damaged on one replica, so the client's node reads that with a query.
+/// </summary>
+internal sealed class IdempotencyRecords(QueueState state)
+{
+    private readonly KeyOperations _keys = new(state, KeyLimits.Account);
+
+    /// <summary>Returns Ok if the command is to be executed.</summary>
+    public QueueStatus Check(scoped in CommandReader command, Idempotency key)
+    {
+        // Only with a session does the reply to a lease leave the payloads out.
+        var isSupported = command.Kind == CommandKind.Transact || (command.Kind == CommandKind.Lease && command.Session != 0);
+        if (!isSupported || !key.Key.Span.StartsWith(QueueLimits.IdempotencyKeys))
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if (state.Keys.Find(key.Key.Span, state.Clock) is { Exists: true } record && record.Revision != key.Replaces)
+        {
+            return QueueStatus.Repeated;
+        }
+
+        if (key.Lifetime == TimeSpan.Zero)
+        {
+            return QueueStatus.Ok;
+        }
+
+        // The record needs room after whatever the command adds.
+        if (
+            state.Keys.Count + QueueLimits.OperationsMax >= QueueLimits.KeyValuesMax
+            || state.Keys.Bytes + (2L * QueueLimits.CommandBytesMax) > QueueLimits.KeyValueBytesTotalMax
+        )
+        {
+            return QueueStatus.Full;
+        }
+
+        _keys.Begin(command.Account);
+        return _keys.CheckPut(key.Key.Span, QueueLimits.SmallValueBytesMax, (ulong)key.Lifetime.TotalMilliseconds);
+    }
+
+    /// <summary>Records the reply to the checked command, unless a repeat should be executed: after a full queue, or an empty lease.</summary>
+    public void Keep(CommandKind kind, Idempotency key, ReadOnlySpan<byte> encoded)
+    {
+        var reply = QueueCodec.DecodeReply(encoded.ToArray());
+        var isFinal = reply.Status switch
+        {
+            QueueStatus.Ok => kind == CommandKind.Transact || reply.Messages.Count > 0,
+            QueueStatus.KeyChanged or QueueStatus.OffsetDiffers => !key.Provisional.Contains(reply.Failed),
+            _ => false,
+        };
+        if (isFinal && key.Lifetime > TimeSpan.Zero)
+        {
+            _keys.Put(key.Key.Span, IdempotencyCodec.EncodeRecord(key, encoded), (ulong)key.Lifetime.TotalMilliseconds, out _);
+        }
+    }
+}
