@@ -136,6 +136,31 @@ public sealed class ApiAccessTests
         await web.ExpectAsync(200, "GET /peers", login);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task A_worker_with_idempotency_keys_drains_a_queue_far_beyond_its_quota(int level)
+    {
+        using var folder = new Folder();
+        using var worker = PeerKey.Create();
+        var policy = folder.File("policy.toml");
+        await File.WriteAllTextAsync(
+            policy,
+            $"[peer.{worker.Peer}]\nqueues = {{ publish = 'q', consume = 'q', write = 'k/*', bytes-max = '4KiB' }}"
+        );
+        var options = Options(folder) with { Allow = [$"{worker.Peer}"], PolicyFile = policy, Release = new("0.3.9", "", 1, level) };
+        await using var web = await ApiApp.StartAsync(services => services.AddWetware(_ => options), static app => app.MapWetware());
+        var node = web.Host.Services.GetRequiredService<WetwareNode>();
+        await (await node.Session.Queues.OpenAsync("q")).PublishAsync(new byte[1]);
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(i => node.Session.Keys.PutAsync($"k/{i}", new byte[200_000])));
+        await node.WhenReadyAsync();
+        var login = Login(worker);
+        await web.ExpectAsync(429, "POST /queues/q/messages x", login, "Idempotency-Key: 1");
+        var receipt = (await web.ExpectAsync(200, "POST /queues/q/receive", login, "Idempotency-Key: 2"))["messages"][0]!["receipt"];
+        await web.ExpectAsync(204, $"POST /receipts/{receipt}/extend", login, "Idempotency-Key: 3");
+        await web.ExpectAsync(204, $"POST /receipts/{receipt}/ack", login, "Idempotency-Key: 4");
+    }
+
     private static WetwareOptions Options(Folder folder) =>
         WetwareOptions.Default with
         {

@@ -9,7 +9,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>An open cluster with the queue "q" and the machine "length". Two of its nodes serve the API, one below a prefix.</summary>
-public sealed class ApiCluster : IAsyncLifetime
+public class ApiCluster : IAsyncLifetime
 {
     internal static MachineRegistration Machine { get; } = new("length", static () => new Length());
 
@@ -19,9 +19,11 @@ public sealed class ApiCluster : IAsyncLifetime
 
     internal ApiApp B { get; private set; } = null!;
 
+    private protected virtual Protocol.Release Release => Protocol.Release.Current;
+
     public async ValueTask InitializeAsync()
     {
-        Nodes = await TestCluster.StartAsync(3, static (options, _) => options with { Machines = [Machine] });
+        Nodes = await TestCluster.StartAsync(3, (options, _) => options with { Machines = [Machine], Release = Release });
         A = await ApiApp.StartAsync(
             services => services.AddSingleton(Nodes.Nodes[0]),
             static app => app.MapWetware(new() { AllowAnonymous = true })
@@ -39,6 +41,7 @@ public sealed class ApiCluster : IAsyncLifetime
         await A.DisposeAsync();
         await B.DisposeAsync();
         await Nodes.DisposeAsync();
+        GC.SuppressFinalize(this);
     }
 
     /// <summary>Adds up the lengths of its commands.</summary>

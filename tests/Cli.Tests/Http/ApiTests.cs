@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Client;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
 
@@ -8,11 +9,13 @@ namespace Wetware.Cli.Tests.Http;
 
 /// <summary>The routes under /v1, through two nodes.</summary>
 [Long]
-public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
+public abstract class ApiTests(ApiCluster cluster)
 {
-    private ApiApp A => cluster.A;
+    private protected WetwareSession Session => cluster.Nodes.Session;
 
-    private ApiApp B => cluster.B;
+    private protected ApiApp A => cluster.A;
+
+    private protected ApiApp B => cluster.B;
 
     [Theory]
     [InlineData(404, "%2F", "POST /queues/a/b/messages x")]
@@ -164,6 +167,8 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
         await Task.WhenAll(Both(2).Select(static node => node.ExpectAsync(409, "POST /locks/shared?ttl=1h", "Idempotency-Key: late")));
         await A.ExpectAsync(204, $"DELETE /locks/shared/{holder["id"]}");
         Assert.Empty((await B.ExpectAsync(200, "GET /locks/shared"))["holders"].AsArray());
+        var late = await A.ExpectAsync(201, "POST /locks/shared?ttl=1h", "Idempotency-Key: late");
+        await OnceAsync(200, $"POST /locks/shared/{late["id"]}/renew");
     }
 
     [Fact]
@@ -178,30 +183,6 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
                 )
         );
         Assert.All(answers, static answer => Assert.Equal("late", (string?)Assert.Single(answer["messages"].AsArray())!["text"]));
-    }
-
-    [Fact]
-    public async Task An_acquisition_whose_response_was_never_stored_gets_its_own_lock()
-    {
-        var first = await A.ExpectAsync(201, "POST /locks/resumed?ttl=1h", "Idempotency-Key: resumed");
-        await LoseResponseAsync(Convert.FromHexString((string)first["id"]!));
-        Assert.Equal(first.Text, (await B.ExpectAsync(201, "POST /locks/resumed?ttl=1h", "Idempotency-Key: resumed")).Text);
-    }
-
-    [Fact]
-    public async Task A_receive_whose_response_was_never_stored_gets_its_own_messages()
-    {
-        var (queues, stop) = (cluster.Nodes.Session.Queues, TestContext.Current.CancellationToken);
-        var queue = (await queues.OpenAsync("unanswered", cancellationToken: stop)).Id;
-        await A.ExpectAsync(200, """POST /queues/unanswered/batch {"messages":[{"text":"lost"},{"text":"b"},{"text":"c"}]}""");
-        var session = await queues.Commands.Current.OpenSessionAsync(queue.Group, 7, stop);
-        await queues.Commands.Current.TryLeaseAtAsync(QueueCommand.Lease(queue, 1, 3_600_000), new(session, 1), 0, stop);
-
-        await A.ExpectAsync(200, "POST /queues/unanswered/receive?visibility=1h", "Idempotency-Key: unanswered");
-        await LoseResponseAsync([.. new[] { queue.Group.Value, queue.Value, session, 1UL }.SelectMany(BitConverter.GetBytes)]);
-        var repeat = await B.ExpectAsync(200, "POST /queues/unanswered/receive?visibility=1h", "Idempotency-Key: unanswered");
-        Assert.Equal("lost", (string?)repeat["messages"][0]!["text"]);
-        await A.ExpectAsync(204, $"POST /receipts/{repeat["messages"][0]!["receipt"]}/ack");
     }
 
     [Fact]
@@ -309,6 +290,62 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
         Assert.Null(last["next"]);
     }
 
+    [Theory]
+    [InlineData(412, "PUT /keys/r1 x", "PUT /keys/r1 y", "If-Match: *")]
+    [InlineData(404, "DELETE /keys/r2", "PUT /keys/r2 y")]
+    [InlineData(404, "DELETE /queues/r3", "PUT /queues/r3")]
+    [InlineData(409, "POST /queues/q/messages?offset=1 x", "POST /queues/q/messages y")]
+    public async Task A_refusal_is_repeated_after_its_cause_has_gone(int status, string line, string cure, params string[] headers)
+    {
+        headers = [.. headers, "Idempotency-Key: " + line];
+        var first = await A.ExpectAsync(status, line, headers);
+        Assert.InRange((await A.SendAsync(cure)).Status, 200, 201);
+        var repeat = await B.ExpectAsync(status, line, headers);
+        Assert.Equal((first.Text, true), (repeat.Text, repeat.Headers.Contains("Idempotent-Replayed")));
+    }
+
+    [Fact]
+    public async Task A_queue_is_read_in_pages_and_as_a_stream_that_names_its_gaps()
+    {
+        await A.ExpectAsync(200, "PUT /queues/read");
+        var start = "Last-Event-ID: " + (await A.EventsAsync(1, "/watch/queues/read?from=end"))[0].EventId;
+        await A.ExpectAsync(200, """POST /queues/read/batch {"messages":[{"text":"a"},{"text":"b"},{"text":"c"}]}""");
+        var page = await B.ExpectAsync(
+            200,
+            $"GET /queues/read/messages?from={(await A.ExpectAsync(200, "GET /queues/read/messages?limit=2"))["next"]}"
+        );
+        Assert.Equal("c ready 3", $"{page["messages"][0]!["text"]} {page["messages"][0]!["state"]} {page["next"]}");
+        await RepeatAsync(200, "POST /queues/read/purge?before=2");
+        var events = await B.EventsAsync(3, "/watch/queues/read?from=end", start);
+        Assert.Equal(
+            ["start 0", "skipped 0", "message 2"],
+            events.Select(static one => $"{one.EventType} {JsonNode.Parse(one.Data)!["offset"]}")
+        );
+        await A.ExpectAsync(409, "GET /watch/queues/q", start);
+
+        await A.ExpectAsync(200, "POST /queues/read/purge", "Idempotency-Key: purge");
+        await A.ExpectAsync(201, "POST /queues/read/messages later");
+        Assert.Equal(1, (int)(await B.ExpectAsync(200, "POST /queues/read/purge", "Idempotency-Key: purge"))["removed"]);
+        Assert.Equal(1, (int)(await B.ExpectAsync(200, "GET /queues/read"))["ready"]);
+    }
+
+    [Fact]
+    public async Task A_patch_changes_only_its_settings_in_all_partitions()
+    {
+        await A.ExpectAsync(200, """PUT /queues/patched {"partitions":2,"messages":5,"retention":"1h"}""");
+        var settings = (await RepeatAsync(200, """PATCH /queues/patched {"attempts":1,"retention":null}"""))["settings"];
+        Assert.Equal("1 5 ", $"{settings["attempts"]} {settings["messages"]} {settings["retention"]}");
+        await A.ExpectAsync(400, """PATCH /queues/patched {"partitions":3}""");
+        await A.ExpectAsync(400, "GET /queues/patched/messages");
+        await A.ExpectAsync(201, "POST /queues/patched/messages x");
+        var receipt = (await RepeatAsync(200, "POST /queues/patched/receive?wait=1m"))["messages"][0]!["receipt"];
+        await A.ExpectAsync(204, $"POST /receipts/{receipt}/nack?error=boom");
+        var letter = Assert.Single((await B.ExpectAsync(200, "GET /queues/patched/dead"))["messages"].AsArray())!["deadLetter"]!;
+        Assert.Equal("boom", (string?)letter["error"]);
+        await RepeatAsync(204, $"DELETE /queues/patched/dead/0?partition={$"{letter["queue"]}"["patched#".Length]}");
+        Assert.Empty((await B.ExpectAsync(200, "GET /queues/patched/dead"))["messages"].AsArray());
+    }
+
     [Fact]
     public async Task Peers_are_listed_and_watched()
     {
@@ -339,7 +376,7 @@ public sealed class ApiTests(ApiCluster cluster) : IClassFixture<ApiCluster>
         (await node.ExpectAsync(200, $"POST /queues/{queue}/receive?{query}"))["messages"].AsArray();
 
     /// <summary>Returns the newest record, and leaves what a node that dies would: the request's hash, status 0 and an intent.</summary>
-    private async Task<KeyValue> LoseResponseAsync(byte[] intent)
+    private protected async Task<KeyValue> LoseResponseAsync(byte[] intent)
     {
         var (router, stop) = (cluster.Nodes.Nodes[0].Running!.Services.Router, TestContext.Current.CancellationToken);
         var records = await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop);

@@ -28,6 +28,7 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         await WriteOptionsAsync();
         await WriteDeadLettersAsync();
         await WriteKeysAsync();
+        await WriteIdempotencyKeysAsync();
         await WriteGroupsAsync();
         await WriteCrawlsAsync();
         await WriteScrapesAsync();
@@ -134,6 +135,17 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
             await keys.PutAsync($"{prefix}/expiring", Utf8("later"), new() { TimeToLive = s_lifetime }, limit);
             await keys.PutAsync($"{prefix}/deleted", Utf8("gone"), cancellationToken: limit);
             await keys.DeleteAsync($"{prefix}/deleted", cancellationToken: limit);
+        }
+    }
+
+    /// <summary>A replay of the log that missed a record would publish twice.</summary>
+    private async Task WriteIdempotencyKeysAsync()
+    {
+        var queue = await OpenAsync("once");
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            await queue.PublishAsync(Utf8("once"), new() { IdempotencyKey = $"{prefix}/small" }, limit);
+            await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[40], default, new() { IdempotencyKey = $"{prefix}/large" }, limit);
         }
     }
 
