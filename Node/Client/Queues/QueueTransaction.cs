@@ -303,7 +303,8 @@ public sealed class QueueTransaction
 
     private void TieLeases()
     {
-        if (_leases.Count > 1 && _leases.Exists(lease => lease.Binding.Id != _leases[0].Binding.Id))
+        var settled = _operations.Where(static one => one.Kind is OperationKind.Ack or OperationKind.Nack);
+        if (_operations.Count > 1 && settled.DistinctBy(static one => one.Queue).Skip(1).Any())
         {
             for (var i = 0; i < _operations.Count; i++)
             {

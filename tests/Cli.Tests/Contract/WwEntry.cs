@@ -24,7 +24,7 @@ internal sealed class WwEntry(string address, string ns) : Entry
 
     public override Task SetAttemptsAsync(string queue, uint attempts) => RunAsync("queue", "update", queue, "--attempts", $"{attempts}");
 
-    public override Task<string> DeadLettersAsync(string queue) => RunAsync("queue", "dead", "ls", queue);
+    public override Task<string> DeadLettersAsync(string queue) => RunAsync("queue", "dead", "ls", queue, "--json");
 
     public override Task RetryDeadLettersAsync(string queue) => RunAsync("queue", "dead", "retry", queue);
 

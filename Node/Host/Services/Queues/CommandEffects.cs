@@ -52,7 +52,7 @@ internal static class CommandEffects
                 case Wire.Operation.Which.Put
                     when operation.Put.Key.Span.StartsWith(QueueLimits.IdempotencyKeys)
                         && operation.Put.Value.Span.Length <= QueueLimits.SmallValueBytesMax:
-                    // The record of an ack or a purge must not block it.
+                    // The record of an idempotency key must not block an ack or a purge either.
                     endsCrawl = false;
                     break;
                 case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put:
