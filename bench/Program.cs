@@ -26,6 +26,7 @@ Area[] areas =
     new(Wetware.Bench.Crawls.FirstPageBench.Command(), "--delayed 1 --silent 1 --runs 1"),
     new(Wetware.Bench.Log.LogBench.Command(), "--smoke"),
     new(Wetware.Bench.Checker.CheckerBench.Command(), "--smoke"),
+    new(Wetware.Bench.Checker.SimulatorBench.Command(), "--runs 1"),
     new(Wetware.Bench.Pages.LinkBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),
     new(Wetware.Bench.Suites.Suites.Command(), "--smoke"),

@@ -26,4 +26,13 @@ public enum SimulationProblem
 
     /// <summary>The machine behaves differently from a recorded earlier build, or has another snapshot format, at the same version.</summary>
     IncompatibleBuild,
+
+    /// <summary>A scenario of the cluster simulator or one of its programs has thrown, or the simulator's process has died.</summary>
+    ScenarioFailed,
+
+    /// <summary>The scenario does not end, or the cluster does not become ready.</summary>
+    Hang,
+
+    /// <summary>Code uses something outside the simulation, such as a real socket or a native wait.</summary>
+    Escape,
 }

@@ -68,7 +68,12 @@ public class StaticStateTests
             from method in CodeGraph.Instance.Methods
             where CodeGraph.Instance.UsesOf(method).Any(ChangesProcess)
             select CodeGraph.Outermost(method.DeclaringType!).FullName;
-        Assert.Equal(["Wetware.Host.Loops.Heap"], users.Distinct(StringComparer.Ordinal));
+
+        // The worker of the cluster simulator has a process of its own.
+        Assert.Equal(
+            ["Wetware.Host.Loops.Heap", "Wetware.Testing.Deterministic.Runs.Isolation", "Wetware.Testing.Deterministic.Runs.Worker"],
+            users.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
+        );
     }
 
     /// <summary>A field of all threads that can be assigned, or that holds a lock, a pool or a concurrent collection.</summary>

@@ -20,6 +20,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Whether it is a work item, which takes any free carrier.</summary>
     public bool IsPooled { get; init; }
 
+    /// <summary>The simulated process that it belongs to, if the run has processes.</summary>
+    public object? Owner { get; init; }
+
     public Carrier? Carrier { get; set; }
 
     public bool HasStarted { get; set; }

@@ -125,6 +125,18 @@ internal sealed class Scheduler : IDisposable
         return thread;
     }
 
+    /// <summary>Adds a thread whose real thread someone else starts. Returns what that real thread must run.</summary>
+    public Action Adopt(ControlledThread thread)
+    {
+        thread.Carrier = new(-1) { Assigned = thread };
+        Threads.Add(thread);
+        return () =>
+        {
+            thread.Carrier.Park(Timeout.InfiniteTimeSpan);
+            Execute(thread);
+        };
+    }
+
     /// <summary>Adds an item of the thread pool.</summary>
     public void Queue(Action body) => Threads.Add(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
 

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>A timer in the time of one run. After that run, it does nothing.</summary>
@@ -43,11 +45,27 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire) : ITimer
 
     private void Arm(TimeSpan delay)
     {
-        scheduler.Timers.Remove(this);
+        var timers = scheduler.Timers;
+        for (var at = CountDueBy(Due) - 1; at >= 0 && timers[at].Due == Due; at--)
+        {
+            if (timers[at] == this)
+            {
+                timers.RemoveAt(at);
+                break;
+            }
+        }
+
         if (delay >= TimeSpan.Zero)
         {
             Due = scheduler.Host.Elapsed + delay;
-            scheduler.Timers.Insert(scheduler.Timers.FindLastIndex(other => other.Due <= Due) + 1, this);
+            timers.Insert(CountDueBy(Due), this);
         }
+    }
+
+    private int CountDueBy(TimeSpan time) => ~CollectionsMarshal.AsSpan(scheduler.Timers).BinarySearch(new JustAfter(time));
+
+    private readonly struct JustAfter(TimeSpan time) : IComparable<VirtualTimer>
+    {
+        public int CompareTo(VirtualTimer? other) => other!.Due <= time ? 1 : -1;
     }
 }

@@ -5,10 +5,12 @@ namespace Wetware.Testing.Disks;
 /// <summary>The content of a file, as programs see it and as it is on the disk.</summary>
 internal sealed class SimulatedInode(int sectorBytes)
 {
+    private const int SectorsPerPage = 8;
+
     // The numbers of the unsynced sectors, ascending.
     private readonly List<int> _dirty = [];
-    private byte[] _visible = [];
-    private byte[] _durable = [];
+    private SparseBytes _visible = new(SectorsPerPage * sectorBytes);
+    private SparseBytes _durable = new(SectorsPerPage * sectorBytes);
     private long _durableLength;
     private (int First, int Last) _lastSync = (0, -1);
 
@@ -20,7 +22,7 @@ internal sealed class SimulatedInode(int sectorBytes)
     public SimulatedInode Copy()
     {
         var copy = new SimulatedInode(sectorBytes) { Name = Name, Length = Length };
-        (copy._visible, copy._durable, copy._durableLength, copy._lastSync) = ([.. _visible], [.. _durable], _durableLength, _lastSync);
+        (copy._visible, copy._durable, copy._durableLength, copy._lastSync) = (_visible.Copy(), _durable.Copy(), _durableLength, _lastSync);
         copy._dirty.AddRange(_dirty);
         return copy;
     }
@@ -28,7 +30,7 @@ internal sealed class SimulatedInode(int sectorBytes)
     public int Read(Span<byte> destination, long offset)
     {
         var read = (int)Math.Clamp(Length - offset, 0, destination.Length);
-        _visible.AsSpan((int)Math.Min(offset, Length), read).CopyTo(destination);
+        _visible.Read(destination[..read], offset);
         return read;
     }
 
@@ -40,34 +42,32 @@ internal sealed class SimulatedInode(int sectorBytes)
         }
 
         var end = offset + source.Length;
-        Reserve(end);
-        source.CopyTo(_visible.AsSpan((int)offset));
+        _visible.Write(source, offset);
         Length = Math.Max(Length, end);
         for (var sector = (int)(offset / sectorBytes); sector * (long)sectorBytes < end; sector++)
         {
-            if (_dirty.BinarySearch(sector) is < 0 and var missing)
+            if (_dirty.Count == 0 || _dirty[^1] < sector)
+            {
+                _dirty.Add(sector);
+            }
+            else if (_dirty.BinarySearch(sector) is < 0 and var missing)
             {
                 _dirty.Insert(~missing, sector);
             }
         }
     }
 
-    public void Reserve(long length)
-    {
-        var bytes = (int)((length + sectorBytes - 1) / sectorBytes * sectorBytes);
-        if (_visible.Length < bytes)
-        {
-            bytes = Math.Max(bytes, _visible.Length * 2);
-            Array.Resize(ref _visible, bytes);
-            Array.Resize(ref _durable, bytes);
-        }
-    }
-
     /// <summary>Makes a length visible and durable without writing, like preallocation.</summary>
-    public void Allocate(long length)
+    public void Allocate(long length) => Length = Math.Max(Length, length);
+
+    /// <summary>Sets the length. What is cut off is gone at once, also after a crash.</summary>
+    public void Truncate(long length)
     {
-        Reserve(length);
-        Length = Math.Max(Length, length);
+        _visible.ClearFrom(length);
+        _durable.ClearFrom(length);
+        _dirty.RemoveAll(sector => sector * (long)sectorBytes >= length);
+        _durableLength = Math.Min(_durableLength, length);
+        Length = length;
     }
 
     /// <summary>Whether the last nonempty sync wrote the sector.</summary>
@@ -106,7 +106,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         {
             if (prng.Chance(faults.GarbageChance) && (faults.GarbageFile ?? Name) == Name)
             {
-                prng.Fill(_visible.AsSpan(sector * sectorBytes, sectorBytes));
+                prng.Fill(_visible.At(sector * sectorBytes, sectorBytes));
                 Persist(sector);
             }
             else if (prng.Chance(faults.SurviveChance))
@@ -116,16 +116,15 @@ internal sealed class SimulatedInode(int sectorBytes)
         }
 
         _dirty.Clear();
-        _durable.CopyTo(_visible, 0);
         Length = _durableLength;
-        _visible.AsSpan((int)Length).Clear();
-        _durable.AsSpan((int)Length).Clear();
+        _durable.ClearFrom(Length);
+        _visible = _durable.Copy();
     }
 
     /// <summary>Damages a sector: some bits, or all of it.</summary>
     public void Corrupt(int sector, ref Prng prng)
     {
-        var bytes = _visible.AsSpan(sector * sectorBytes, (int)Math.Min(sectorBytes, Length - (sector * (long)sectorBytes)));
+        var bytes = _visible.At(sector * sectorBytes, (int)Math.Min(sectorBytes, Length - (sector * (long)sectorBytes)));
         if (prng.Chance(0.5))
         {
             prng.Fill(bytes);
@@ -135,20 +134,20 @@ internal sealed class SimulatedInode(int sectorBytes)
             bytes[(int)prng.Below((ulong)bytes.Length)] ^= (byte)(1 << (int)prng.Below(8));
         }
 
-        bytes.CopyTo(_durable.AsSpan(sector * sectorBytes));
+        _durable.Write(bytes, sector * sectorBytes);
     }
 
     /// <summary>Flips a bit at rest.</summary>
     public void Flip(long offset)
     {
-        _visible[(int)offset] ^= 1;
-        _durable[(int)offset] = _visible[(int)offset];
+        _visible.At(offset, 1)[0] ^= 1;
+        _visible.CopyTo(_durable, offset, 1);
     }
 
     private void Persist(int sector)
     {
         var at = sector * sectorBytes;
-        _visible.AsSpan(at, sectorBytes).CopyTo(_durable.AsSpan(at));
+        _visible.CopyTo(_durable, at, sectorBytes);
         _durableLength = Math.Max(_durableLength, Math.Min(Length, at + sectorBytes));
     }
 }

@@ -1,0 +1,8 @@
+namespace Wetware.Testing;
+
+/// <summary>A run of <see cref="ClusterSimulator"/>.</summary>
+/// <param name="Seed">Its seed.</param>
+/// <param name="Schedule">A hash of which thread ran at which time. Equal runs have equal hashes.</param>
+/// <param name="Steps">How often the scheduler chose a thread.</param>
+/// <param name="Elapsed">Its virtual time.</param>
+public sealed record ClusterRun(ulong Seed, ulong Schedule, long Steps, TimeSpan Elapsed);

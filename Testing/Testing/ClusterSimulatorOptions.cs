@@ -1,0 +1,62 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using Microsoft.Extensions.Logging;
+using Wetware.Linearizability;
+
+namespace Wetware.Testing;
+
+/// <summary>The number, the seeds and the limits of the runs of <see cref="ClusterSimulator"/>.</summary>
+public sealed record ClusterSimulatorOptions
+{
+    /// <summary>The defaults.</summary>
+    public static ClusterSimulatorOptions Default { get; } = new();
+
+    /// <summary>The number of seeds.</summary>
+    public int Runs { get; init; } = 20;
+
+    /// <summary>The first seed; the others follow it. By default it is <c>WW_SEED</c>, or a new one.</summary>
+    public ulong? Seed { get; init; }
+
+    /// <summary>Repeats only the shrunk run of a report. By default it is <c>WW_REPLAY</c>.</summary>
+    public string? Replay { get; init; }
+
+    /// <summary>Becomes <see cref="SimulatedCluster.Argument"/>. The scenario runs in another process, so it can capture nothing.</summary>
+    public string Argument { get; init; } = "";
+
+    /// <summary>The virtual time after which a run hangs.</summary>
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>The thread switches after which a run hangs, as in a livelock or a storm of retries.</summary>
+    public long StepsMax { get; init; } = 2_000_000;
+
+    /// <summary>The real time that a thread can run or wait without returning to the scheduler.</summary>
+    public TimeSpan Watchdog { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>The most runs that shrinking a failure takes.</summary>
+    public int ShrinksMax { get; init; } = 100;
+
+    /// <summary>The lowest level of the messages in the merged log.</summary>
+    public LogLevel LogLevel { get; init; } = LogLevel.Information;
+
+    /// <summary>The folder for the log and the timeline of a failure; null for none.</summary>
+    public string? ReportFolder { get; init; } = FuzzOptions.Default.ReportFolder;
+
+    /// <summary>Whether the child process, <c>Wetware.Testing.Worker</c>, waits up to five minutes for a debugger to attach.</summary>
+    public bool WaitsForDebugger { get; init; }
+
+    /// <summary>Called in this process after each run that has passed.</summary>
+    [JsonIgnore]
+    public Action<ClusterRun>? OnRun { get; init; }
+
+    [SuppressMessage("Usage", "MA0015", Justification = "The message names the option.")]
+    internal void Validate()
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Runs);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(StepsMax);
+        ArgumentOutOfRangeException.ThrowIfNegative(ShrinksMax);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(TimeLimit, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Watchdog, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Watchdog, TimeSpan.FromDays(1));
+        ArgumentNullException.ThrowIfNull(Argument);
+    }
+}

@@ -1,0 +1,164 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Deterministic.Patching;
+using static Wetware.Testing.Deterministic.Hooks.SystemCall;
+
+namespace Wetware.Testing.Deterministic.Hooks;
+
+/// <summary>The functions that take the descriptor of a file.</summary>
+internal static unsafe class FileHooks
+{
+    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, DT_DIR and DT_REG.
+    private const int Ext4 = 0xEF53;
+    private const int LockExclusive = 2;
+    private const int Unlock = 8;
+    private const long FolderEntry = 4;
+    private const long FileEntry = 8;
+
+    [Hook("Close", "CloseDir", "libc.close")]
+    public static long Close(long descriptor) => Kernel.Current.Descriptors.TryClose(descriptor) ? 0 : Hook.Real;
+
+    [Hook("FStat")]
+    public static long Status(int descriptor, long* status) => With(descriptor, file => FileStatus.Write(status, file.Node));
+
+    [Hook("FChMod")]
+    public static long SetPermissions(int descriptor, int permissions) => With(descriptor, file => file.Node.Permissions = permissions);
+
+    [Hook("FUTimens")]
+    public static long SetTimes(int descriptor, long* times) =>
+        With(descriptor, file => file.Node.Modified = TimeSpan.FromSeconds(times[2]));
+
+    [Hook("PosixFAdvise", "LockFileRegion")]
+    public static long Ignore(int descriptor) => With(descriptor, static _ => { });
+
+    [Hook("GetFileSystemType")]
+    public static long FileSystemType(int descriptor) => Find(descriptor) is OpenFile ? Ext4 : Hook.Real;
+
+    [Hook("FLock")]
+    public static long Lock(int descriptor, int operation) =>
+        (operation & Unlock) == 0 && Find(descriptor) is OpenFile file
+            ? Result(file.Lock((operation & LockExclusive) != 0))
+            : With(descriptor, static held => held.Unlock());
+
+    [Hook("FSync")]
+    public static long Sync(int descriptor) => Find(descriptor) is OpenFile file ? Result(file.Sync()) : Hook.Real;
+
+    /// <summary>Wetware calls <c>fsync</c> and <c>fdatasync</c> through pointers.</summary>
+    [Hook("DiskSync::Call(IntPtr,SafeFileHandle)")]
+    public static long SyncByPointer(nint _, SafeHandle handle)
+    {
+        if (handle.IsClosed || Find(handle.DangerousGetHandle()) is not OpenFile file)
+        {
+            return Hook.Real;
+        }
+
+        var isHeld = false;
+        handle.DangerousAddRef(ref isHeld);
+        var error = file.Sync();
+        handle.DangerousRelease();
+        if (handle.IsClosed)
+        {
+            // The release has closed it while hooks were off.
+            Close(handle.DangerousGetHandle());
+        }
+
+        Marshal.SetLastPInvokeError((int)error);
+        return Result(error);
+    }
+
+    [Hook("FTruncate")]
+    public static long Truncate(int descriptor, long length) =>
+        Find(descriptor) is OpenFile file ? Result(file.Truncate(length)) : Hook.Real;
+
+    [Hook("FAllocate")]
+    public static long Reserve(int descriptor, long offset, long length) =>
+        Find(descriptor) is OpenFile file ? Result(file.Reserve(offset + length)) : Hook.Real;
+
+    [Hook("LSeek")]
+    public static long Seek(int descriptor, long offset, SeekOrigin origin)
+    {
+        if (Find(descriptor) is not OpenFile file)
+        {
+            return Hook.Real;
+        }
+
+        return file.Position = origin switch
+        {
+            SeekOrigin.Begin => offset,
+            SeekOrigin.Current => file.Position + offset,
+            _ => file.Node.Content!.Length + offset,
+        };
+    }
+
+    [Hook("PRead")]
+    public static long Read(int descriptor, byte* room, int length, long offset) =>
+        Find(descriptor) is OpenFile file ? file.Node.Content!.Read(new(room, length), offset) : Hook.Real;
+
+    [Hook("PReadV")]
+    public static long ReadMany(int descriptor, IoVector* vectors, int count, long offset)
+    {
+        if (Find(descriptor) is not OpenFile file)
+        {
+            return Hook.Real;
+        }
+
+        var total = 0L;
+        for (var i = 0; i < count; i++)
+        {
+            total += file.Node.Content!.Read(vectors[i].Span, offset + total);
+        }
+
+        return total;
+    }
+
+    [Hook("PWrite")]
+    public static long Write(int descriptor, byte* bytes, int length, long offset) => Write(descriptor, new(bytes, length), offset);
+
+    [Hook("PWriteV")]
+    public static long WriteMany(int descriptor, IoVector* vectors, int count, long offset) =>
+        Write(descriptor, Gather(vectors, count), offset);
+
+    [Hook("CopyFile")]
+    public static long Copy(int from, int to, long length)
+    {
+        var bytes = new byte[length];
+        using var real = new SafeFileHandle(from, ownsHandle: false);
+        var count = Find(from) is OpenFile file ? file.Node.Content!.Read(bytes, 0) : RandomAccess.Read(real, bytes, 0);
+        return Math.Min(0, Write(to, bytes.AsSpan(0, count), 0));
+    }
+
+    /// <summary>An entry has a pointer to its name, then its length and its type.</summary>
+    [Hook("ReadDir")]
+    public static long ReadFolder(long descriptor, long* entry)
+    {
+        if (Find(descriptor) is not OpenFile folder)
+        {
+            return Hook.Real;
+        }
+
+        if (!folder.Entries.TryDequeue(out var next))
+        {
+            return -1;
+        }
+
+        entry[0] = Marshal.UnsafeAddrOfPinnedArrayElement(folder.EntryName, 0);
+        entry[1] = ((next.IsFolder ? FolderEntry : FileEntry) << 32) | uint.MaxValue;
+        WriteText(next.Name, (byte*)entry[0], folder.EntryName.Length);
+        return 0;
+    }
+
+    private static long Write(int descriptor, ReadOnlySpan<byte> bytes, long offset) =>
+        Find(descriptor) is OpenFile file ? Result(file.Write(bytes, offset), bytes.Length) : Hook.Real;
+
+    private static long With(int descriptor, Action<OpenFile> use)
+    {
+        if (Find(descriptor) is not OpenFile file)
+        {
+            return Hook.Real;
+        }
+
+        use(file);
+        return 0;
+    }
+}

@@ -1,0 +1,26 @@
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Testing.Deterministic.Hooks;
+
+/// <summary>The runtime's <c>FileStatus</c>, as 64-bit words.</summary>
+internal static unsafe class FileStatus
+{
+    private const int Words = 15;
+    private const int FlagsAndMode = 0;
+    private const int Size = 2;
+    private const int ModifiedSeconds = 5;
+    private const int ModifiedNanoseconds = 6;
+    private const int Inode = 13;
+    private const int FolderMode = 0x4000;
+    private const int FileMode = 0x8000;
+
+    public static void Write(long* status, FileNode node)
+    {
+        new Span<long>(status, Words).Clear();
+        status[FlagsAndMode] = (long)((node.Content is null ? FolderMode : FileMode) | node.Permissions) << 32;
+        status[Size] = node.Content?.Length ?? 0;
+        status[ModifiedSeconds] = node.Modified.Ticks / TimeSpan.TicksPerSecond;
+        status[ModifiedNanoseconds] = node.Modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
+        status[Inode] = node.Number;
+    }
+}

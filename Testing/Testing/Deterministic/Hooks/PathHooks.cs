@@ -1,0 +1,186 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Deterministic.Patching;
+using static Wetware.Testing.Deterministic.Hooks.SystemCall;
+
+namespace Wetware.Testing.Deterministic.Hooks;
+
+/// <summary>The functions that take a path. Real files can be read, but not changed.</summary>
+internal static unsafe class PathHooks
+{
+    private const string OwnDescriptors = "/proc/self/fd/";
+    private const int Umask = 0b000_010_010;
+    private const int PrivateFile = 0b110_000_000;
+    private const int PrivateFolder = 0b111_000_000;
+
+    private static FileSystem Disk => OsProcess.Current.Computer.Disk;
+
+    [Hook("GetCwd")]
+    public static long CurrentFolder(byte* room, int length)
+    {
+        WriteText(FileSystem.MountPoint, room, length);
+        return (long)room;
+    }
+
+    [Hook("Open")]
+    public static long Open(byte* name, OpenFlags flags, int permissions)
+    {
+        if (PathOf(name) is not { } path)
+        {
+            return (flags & (OpenFlags.Write | OpenFlags.Create)) == 0 ? Hook.Real : Refuse(name);
+        }
+
+        var error = flags.HasFlag(OpenFlags.Create) ? Disk.Create(path, isFolder: false, permissions & ~Umask) : Errno.None;
+        if (Disk.Find(path) is not { } node)
+        {
+            return Result(Errno.NoEntry);
+        }
+
+        if ((error != Errno.None && flags.HasFlag(OpenFlags.Exclusive)) || (node.Content is null && (flags & OpenFlags.Write) != 0))
+        {
+            return Result(node.Content is null ? Errno.IsFolder : error);
+        }
+
+        var file = new OpenFile(Disk, node, flags.HasFlag(OpenFlags.Sync));
+        return Result(flags.HasFlag(OpenFlags.Truncate) ? file.Truncate(0) : Errno.None, Kernel.Current.Descriptors.Add(file));
+    }
+
+    /// <summary>Wetware opens a folder to sync it, and an open file again for synchronous writes.</summary>
+    [Hook("libc.open")]
+    public static long OpenDirectly(byte* name) =>
+        ReadText(name).Split(OwnDescriptors) is ["", var number] && Find(long.Parse(number, CultureInfo.InvariantCulture)) is OpenFile file
+            ? Kernel.Current.Descriptors.Add(new OpenFile(Disk, file.Node, syncsWrites: true))
+            : Open(name, default, 0);
+
+    /// <summary>Wetware has a fallback for each call that old kernels lack.</summary>
+    [Hook("libc.syscall", "Link")]
+    public static long NotImplemented() => Result(Errno.NotImplemented);
+
+    [Hook("OpenDir")]
+    public static long OpenFolder(byte* name) => Open(name, default, 0) is var result && result == -1 ? 0 : result;
+
+    [Hook("Stat", "LStat")]
+    public static long Status(byte* name, long* status) => With(name, node => FileStatus.Write(status, node));
+
+    [Hook("libc.statx")]
+    public static long ExtendedStatus(int descriptor, byte* name, int _1, int _2, long* status)
+    {
+        if (Find(descriptor) is not OpenFile file)
+        {
+            return *name == 0 ? Hook.Real : With(name, Describe);
+        }
+
+        Describe(file.Node);
+        return 0;
+
+        void Describe(FileNode node)
+        {
+            // stx_nlink and stx_ino.
+            status[2] = node.IsDeleted ? 0 : 1;
+            status[4] = node.Number;
+        }
+    }
+
+    [Hook("Access")]
+    public static long Access(byte* name) => With(name, static _ => { });
+
+    [Hook("ChMod")]
+    public static long SetPermissions(byte* name, int permissions) =>
+        PathOf(name) is null ? Refuse(name) : With(name, node => node.Permissions = permissions);
+
+    [Hook("UTimensat")]
+    public static long SetTimes(byte* name, long* times) =>
+        PathOf(name) is null ? Refuse(name) : With(name, node => node.Modified = TimeSpan.FromSeconds(times[2]));
+
+    [Hook("ReadLink")]
+    public static long ReadLink(byte* name) =>
+        PathOf(name) is { } path ? Result(Disk.Find(path) is null ? Errno.NoEntry : Errno.Invalid) : Hook.Real;
+
+    [Hook("MkDir")]
+    public static long CreateFolder(byte* name, int permissions) =>
+        PathOf(name) is { } path ? Result(Disk.Create(path, isFolder: true, permissions & ~Umask))
+        : Path.Exists(ReadText(name)) ? Result(Errno.Exists)
+        : Refuse(name);
+
+    [Hook("MkdTemp")]
+    public static long CreateTemporaryFolder(byte* template) =>
+        CreateFolder(Randomize(template, 0), PrivateFolder) == 0 ? (long)template : 0;
+
+    [Hook("MksTemps")]
+    public static long CreateTemporaryFile(byte* template, int suffixLength) =>
+        Open(Randomize(template, suffixLength), OpenFlags.Create, PrivateFile);
+
+    [Hook("RmDir")]
+    public static long DeleteFolder(byte* name) => PathOf(name) is { } path ? Result(Disk.Delete(path, isFolder: true)) : Refuse(name);
+
+    [Hook("Unlink")]
+    public static long Delete(byte* name) => PathOf(name) is { } path ? Result(Disk.Delete(path, isFolder: false)) : Refuse(name);
+
+    [Hook("Rename")]
+    public static long Rename(byte* from, byte* to) =>
+        PathOf(from) is not { } source ? Refuse(from) : Result(PathOf(to) is { } target ? Disk.Rename(source, target) : Errno.CrossDevice);
+
+    [Hook("GetSpaceInfoForMountPoint")]
+    public static long Space(byte* _, long* availableFreeAndTotal)
+    {
+        availableFreeAndTotal[0] = availableFreeAndTotal[1] = Disk.FreeBytes;
+        availableFreeAndTotal[2] = Disk.Capacity;
+        return 0;
+    }
+
+    /// <summary>Null for a real file.</summary>
+    private static string? PathOf(byte* name)
+    {
+        var path = Path.GetFullPath(ReadText(name), FileSystem.MountPoint);
+        return path == "/proc/sys/kernel/hostname" ? FileSystem.HostNameFile
+            : FileSystem.Contains(path) ? path
+            : null;
+    }
+
+    private static long With(byte* name, Action<FileNode> use)
+    {
+        if (PathOf(name) is not { } path)
+        {
+            return Hook.Real;
+        }
+
+        if (Disk.Find(path) is not { } node)
+        {
+            return Result(Errno.NoEntry);
+        }
+
+        use(node);
+        return 0;
+    }
+
+    private static byte* Randomize(byte* template, int suffixLength)
+    {
+        var end = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(template).Length - suffixLength;
+        for (var at = end - "XXXXXX".Length; at < end; at++)
+        {
+            template[at] = (byte)Kernel.Current.Entropy.Between('a', 'z');
+        }
+
+        return template;
+    }
+
+    private static long Refuse(byte* name)
+    {
+        Kernel.Current.Escape($"it tried to change the real file {ReadText(name)}; use a relative path or the temporary folder");
+        return Result(Errno.ReadOnly);
+    }
+
+    /// <summary>The runtime's portable flags.</summary>
+    [Flags]
+    internal enum OpenFlags
+    {
+        WriteOnly = 1,
+        ReadWrite = 2,
+        Write = WriteOnly | ReadWrite,
+        Create = 32,
+        Exclusive = 64,
+        Truncate = 128,
+        Sync = 256,
+    }
+}

@@ -1,0 +1,121 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Deterministic.Patching;
+
+namespace Wetware.Testing.Deterministic.Hooks;
+
+/// <summary>Gives threads and the items of the thread pool to the scheduler, each with its process.</summary>
+internal static class ThreadHooks
+{
+    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+
+    [Hook("ThreadPoolWorkQueue::Enqueue(Object,Boolean)", "ThreadPoolWorkQueue::EnqueueAtHighPriority(Object)")]
+    public static long Enqueue(object _, object item)
+    {
+        Queue((item is Task task ? OwnerOf(task) : null) ?? OsProcess.Current, item);
+        Kernel.Current.Point();
+        return 0;
+    }
+
+    /// <summary>An async method does not continue on a thread of another process, with which it would pause or die.</summary>
+    [Hook("AsyncStateMachineBox`1::MoveNext(Thread)")]
+    public static long Continue(Task method)
+    {
+        if (OwnerOf(method) is not { } owner || owner == OsProcess.Current)
+        {
+            return Hook.Real;
+        }
+
+        Queue(owner, method);
+        return 0;
+    }
+
+    [Hook("ThreadPool::NotifyThreadBlocked()", "ThreadPool::NotifyWorkItemProgress()", "ThreadPool::get_PendingWorkItemCount()")]
+    public static long IgnoreRealPool() => 0;
+
+    [Hook("Thread::get_IsThreadPoolThread()")]
+    public static long IsPooled(Thread thread) => thread == Thread.CurrentThread && ControlledThread.Current!.IsPooled ? 1 : 0;
+
+    [Hook("Thread::StartCore()")]
+    public static void Start(Thread thread)
+    {
+        if (typeof(Thread).GetField("_startHelper", Private)!.GetValue(thread) is not { } helper)
+        {
+            return;
+        }
+
+        var kernel = Kernel.Current;
+        var start = helper.GetType().GetField("_start", Private)!;
+        var argument = helper.GetType().GetField("_startArg", Private)!.GetValue(helper);
+        var body = start.GetValue(helper);
+        Action run = body is ThreadStart plain ? plain.Invoke : () => ((ParameterizedThreadStart)body!)(argument);
+        var controlled = kernel.NewThread(OsProcess.Current, thread.Name ?? ((Delegate)body!).Method.Name, run, isPooled: false);
+        kernel.Runtime.Threads[thread] = controlled;
+        start.SetValue(helper, new ThreadStart(kernel.Scheduler.Adopt(controlled)));
+    }
+
+    [Hook("Thread::get_IsAlive()")]
+    public static long IsAlive(Thread thread) =>
+        Kernel.Current.Runtime.Threads.TryGetValue(thread, out var controlled) ? Convert.ToInt64(!controlled.HasEnded) : Hook.Real;
+
+    [Hook("Thread::Join(Int32)")]
+    public static long Join(Thread thread, int milliseconds) =>
+        Kernel.Current.Runtime.Threads.TryGetValue(thread, out var controlled)
+            ? Convert.ToInt64(Kernel.Current.Wait(() => controlled.HasEnded, milliseconds))
+            : Hook.Real;
+
+    [Hook("Thread::Sleep(Int32)")]
+    public static long Sleep(int milliseconds)
+    {
+        if (milliseconds <= 0 && milliseconds != Timeout.Infinite)
+        {
+            return milliseconds == 0 ? Yield() : Hook.Real;
+        }
+
+        Kernel.Current.Sleep(milliseconds);
+        return 0;
+    }
+
+    [Hook("Thread::Yield()", "Thread::SpinWait(Int32)")]
+    public static long Yield()
+    {
+        Kernel.Current.Yield();
+        return 1;
+    }
+
+    internal static void Queue(OsProcess process, object item) =>
+        process.Queue(
+            item.GetType().ToString(),
+            item is Task task ? () => Execute(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute
+        );
+
+    private static OsProcess? OwnerOf(Task task)
+    {
+        if (StateOf(task) is not ExecutionContext context || IsDefault(context))
+        {
+            return null;
+        }
+
+        // Running in the context would tell its listeners of a change.
+        ref var current = ref ContextOf(Thread.CurrentThread);
+        var before = current;
+        current = context;
+        var owner = Kernel.Current.Runtime.Owner.Value;
+        current = before;
+        return owner;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
+    private static extern void Execute(Task task, Thread thread);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "m_stateObject")]
+    private static extern ref object? StateOf(Task task);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_executionContext")]
+    private static extern ref ExecutionContext? ContextOf(Thread thread);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_IsDefault")]
+    private static extern bool IsDefault(ExecutionContext context);
+}

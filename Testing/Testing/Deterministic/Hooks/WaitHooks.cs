@@ -1,0 +1,130 @@
+using System.Runtime.CompilerServices;
+using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Deterministic.Patching;
+
+namespace Wetware.Testing.Deterministic.Hooks;
+
+/// <summary>Locks and signals stay real, but a thread waits for them in the scheduler.</summary>
+internal static class WaitHooks
+{
+    [Hook("Monitor::Enter_Slowpath(Object)")]
+    public static void Enter(object monitor) => TryEnter(monitor, Timeout.Infinite);
+
+    [Hook("Monitor::TryEnter_Slowpath(Object,Int32)")]
+    public static long TryEnter(object monitor, int milliseconds) =>
+        Monitor.IsEntered(monitor) || Kernel.Current.Wait(() => IsFree(monitor), milliseconds) ? Hook.Real : 0;
+
+    [Hook("Lock::TryEnterSlow(Int32,ThreadId)")]
+    public static long TryEnterLock(Lock gate, int milliseconds) =>
+        gate.IsHeldByCurrentThread || Kernel.Current.Wait(() => OwnerOf(gate) == 0, milliseconds) ? Hook.Real : 0;
+
+    [Hook("Monitor::Wait(Object,Int32)")]
+    public static long Wait(object? monitor, int milliseconds)
+    {
+        if (monitor is null || !Monitor.IsEntered(monitor))
+        {
+            return Hook.Real;
+        }
+
+        var depth = 0;
+        for (; Monitor.IsEntered(monitor); depth++)
+        {
+            Monitor.Exit(monitor);
+        }
+
+        var isPulsed = WaitFor(monitor, milliseconds);
+        Enter(monitor);
+        for (; depth > 0; depth--)
+        {
+            Monitor.Enter(monitor);
+        }
+
+        return Convert.ToInt64(isPulsed);
+    }
+
+    [Hook("Monitor::Pulse(Object)")]
+    public static void WakeOne(object monitor) => Kernel.Current.Runtime.Waiters.Find(waiter => waiter.Value == monitor)?.Value = null;
+
+    [Hook(
+        "Monitor::PulseAll(Object)",
+        "Kernel32::SetEvent(SafeWaitHandle)",
+        "Kernel32::ReleaseSemaphore(SafeWaitHandle,Int32,Int32&)",
+        "Kernel32::ReleaseMutex(SafeWaitHandle)"
+    )]
+    public static void WakeAll(object signal)
+    {
+        foreach (var waiter in Kernel.Current.Runtime.Waiters)
+        {
+            waiter.Value = waiter.Value == signal ? null : waiter.Value;
+        }
+    }
+
+    [Hook("WaitHandle::WaitOneNoCheck(Int32,Boolean,Object,WaitHandleWaitSourceMap)")]
+    public static long WaitOne(WaitHandle handle, int milliseconds)
+    {
+        var began = Kernel.Current.Now;
+        while (milliseconds != 0 && !handle.SafeWaitHandle.IsClosed)
+        {
+            if (handle.WaitOne(0))
+            {
+                return 1;
+            }
+
+            if (!WaitFor(handle.SafeWaitHandle, Left(began, milliseconds)))
+            {
+                return 0;
+            }
+        }
+
+        return Hook.Real;
+    }
+
+    [Hook("WaitHandle::WaitMultiple(WaitHandle[],Boolean,Int32)")]
+    public static long WaitMany(WaitHandle[]? handles, int waitsForAll, int milliseconds)
+    {
+        var began = Kernel.Current.Now;
+        while (handles is { Length: > 0 } && Array.TrueForAll(handles, static handle => handle is { SafeWaitHandle.IsClosed: false }))
+        {
+            var result =
+                waitsForAll == 0 ? WaitHandle.WaitAny(handles, 0)
+                : WaitHandle.WaitAll(handles, 0) ? 0
+                : WaitHandle.WaitTimeout;
+            if (result != WaitHandle.WaitTimeout || Left(began, milliseconds) == 0)
+            {
+                return result;
+            }
+
+            Kernel.Current.Sleep(1);
+        }
+
+        return Hook.Real;
+    }
+
+    private static double Left(TimeSpan began, int milliseconds) =>
+        milliseconds < 0 ? milliseconds : Math.Max(0, milliseconds - (Kernel.Current.Now - began).TotalMilliseconds);
+
+    private static bool WaitFor(object signal, double milliseconds)
+    {
+        var kernel = Kernel.Current;
+        var waiter = new StrongBox<object?>(signal);
+        kernel.Runtime.Waiters.Add(waiter);
+        var isWoken = kernel.Wait(() => waiter.Value is null, milliseconds);
+        kernel.Runtime.Waiters.Remove(waiter);
+        return isWoken;
+    }
+
+    /// <summary>Any thread may ask, also the owner.</summary>
+    private static bool IsFree(object monitor)
+    {
+        if (Monitor.IsEntered(monitor) || !Monitor.TryEnter(monitor))
+        {
+            return false;
+        }
+
+        Monitor.Exit(monitor);
+        return true;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owningThreadId")]
+    private static extern ref uint OwnerOf(Lock gate);
+}

@@ -1,0 +1,50 @@
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>The descriptors of all processes. Their numbers are above those of real ones.</summary>
+internal sealed class DescriptorTable
+{
+    private const int First = 1 << 24;
+
+    private readonly List<(IDescriptor? Open, OsProcess? Owner)> _slots = [];
+
+    public IDescriptor? this[long number] => (ulong)(number - First) < (ulong)_slots.Count ? _slots[(int)(number - First)].Open : null;
+
+    /// <summary>Gives it to the calling process, with the lowest free number.</summary>
+    public int Add(IDescriptor descriptor)
+    {
+        var at = _slots.FindIndex(static slot => slot.Open is null);
+        if (at < 0)
+        {
+            at = _slots.Count;
+            _slots.Add(default);
+        }
+
+        _slots[at] = (descriptor, OsProcess.Current);
+        return First + at;
+    }
+
+    public bool TryClose(long number)
+    {
+        if (this[number] is not { } descriptor)
+        {
+            return false;
+        }
+
+        _slots[(int)(number - First)] = default;
+        descriptor.Close();
+        return true;
+    }
+
+    public void Clear() => _slots.Clear();
+
+    public void CloseAll(OsProcess process)
+    {
+        for (var at = 0; at < _slots.Count; at++)
+        {
+            if (_slots[at].Owner == process)
+            {
+                TryClose(First + at);
+            }
+        }
+    }
+}

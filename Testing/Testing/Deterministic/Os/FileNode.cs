@@ -1,0 +1,30 @@
+using Wetware.Testing.Disks;
+
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>A file or folder of a <see cref="FileSystem"/>.</summary>
+internal sealed class FileNode(long number, SimulatedInode? content)
+{
+    public long Number => number;
+
+    /// <summary>Null for a folder.</summary>
+    public SimulatedInode? Content => content;
+
+    public SortedDictionary<string, FileNode> Names { get; set; } = new(StringComparer.Ordinal);
+
+    public SortedDictionary<string, FileNode> DurableNames { get; } = new(StringComparer.Ordinal);
+
+    public int Permissions { get; set; }
+
+    /// <summary>The time of the last write, since 1970.</summary>
+    public TimeSpan Modified { get; set; }
+
+    /// <summary>The preallocated bytes.</summary>
+    public long Reserved { get; set; }
+
+    public bool IsDeleted { get; set; }
+
+    public List<(OpenFile Holder, bool IsExclusive)> Locks { get; } = [];
+
+    public long UsedBytes => content is null ? Names.Values.Sum(static node => node.UsedBytes) : Math.Max(Reserved, content.Length);
+}

@@ -1,0 +1,228 @@
+using System.Diagnostics;
+using System.Numerics;
+using Wetware.Core;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>
+/// The processes, threads and time of one run, on the scheduler of the checker. A step is what a thread does between two switches.
+/// Each step draws its random numbers anew from the seed, so code that only a fresh process runs, such as a static constructor, does not
+/// change later steps.
+/// </summary>
+internal sealed unsafe class Kernel : IStrategy, IDisposable
+{
+    /// <summary>The steps before the limit whose threads a report counts.</summary>
+    private const int SampledSteps = 2_000;
+
+    /// <summary>Readings of a clock in one step after which each moves it, so that a loop that waits for a time ends.</summary>
+    private const int FreeReadings = 256;
+
+    private static readonly TimeSpan s_stepCost = TimeSpan.FromMicroseconds(5);
+
+    private readonly List<string> _lastSteps = [];
+    private readonly delegate* <bool, void> _setSimulated;
+    private readonly double _shuffleChance;
+    private readonly double _preemptChance;
+    private readonly double _jumpChance;
+    private Prng _random;
+    private Prng _entropy;
+    private Prng _keys;
+    private TimeSpan _jump;
+    private int _readings;
+    private int _jumpReading;
+    private int _pointsLeft;
+    private int _threads;
+
+    public Kernel(ulong seed, nint setSimulated, TimeSpan watchdog)
+    {
+        _setSimulated = (delegate* <bool, void>)setSimulated;
+        _random = new(seed);
+        _shuffleChance = Pick([0.05, 0.3, 1]);
+        _preemptChance = Pick([0, 0.05, 0.3]);
+        _jumpChance = Pick([0.001, 0.005, 0.02]);
+        Scheduler = new(watchdog);
+        Scheduler.Reset(this, new(default, seed));
+        Network = new(this);
+
+        double Pick(double[] choices) => choices[_random.Below((ulong)choices.Length)];
+    }
+
+    /// <summary>The kernel of the calling thread, which must be a simulated one.</summary>
+    public static Kernel Current => OsProcess.Current.Kernel;
+
+    public Scheduler Scheduler { get; }
+
+    public Network Network { get; }
+
+    public DescriptorTable Descriptors { get; } = new();
+
+    public RunLog Log { get; private set; } = new();
+
+    public RuntimeState Runtime { get; private set; } = new();
+
+    public TimeSpan Now => Scheduler.Host.Elapsed;
+
+    /// <summary>For the choices of the kernel.</summary>
+    public ref Prng Random => ref _random;
+
+    /// <summary>For the random numbers of the runtime.</summary>
+    public ref Prng Entropy => ref _entropy;
+
+    /// <summary>For those of the cryptographic library.</summary>
+    public ref Prng Keys => ref _keys;
+
+    /// <summary>A hash of the thread and the time of each step.</summary>
+    public ulong Schedule { get; private set; }
+
+    public required long StepsMax { get; init; }
+
+    public long Steps { get; private set; }
+
+    /// <summary>The last native function of the scenario that this step has called.</summary>
+    public string? NativeCall { get; set; }
+
+    public void Dispose() => Scheduler.Dispose();
+
+    /// <summary>After the run. Its parked threads would keep all this in memory.</summary>
+    public void ReleaseMemory()
+    {
+        Runtime = new();
+        Log = new();
+        Descriptors.Clear();
+        Scheduler.Timers.Clear();
+        Network.Computers.ForEach(static computer => computer.ReplaceDisk());
+    }
+
+    public void Write(string source, string text) => Log.Add(Now, source, text);
+
+    /// <summary>Fails the run, because the calling thread uses something that the seed does not control.</summary>
+    public void Escape(string what) =>
+        Scheduler.Fail(
+            new EscapeException($"{OsProcess.Current.Computer.Name} left the simulation: {what}\n{new StackTrace(2, fNeedFileInfo: true)}")
+        );
+
+    public ControlledThread NewThread(OsProcess process, string name, Action body, bool isPooled) =>
+        new(Scheduler, ++_threads, name, () => Run(body)) { Owner = process, IsPooled = isPooled };
+
+    /// <summary>Lets simulated code call the methods that switch threads, which hooks can call directly.</summary>
+    public void Call(Action call)
+    {
+        _setSimulated(false);
+        call();
+        _setSimulated(true);
+    }
+
+    /// <summary>Runs an action inside the scheduler after a delay. It must not wait.</summary>
+    public void After(TimeSpan delay, Action action) => new VirtualTimer(Scheduler, action).Change(delay, TimeSpan.Zero);
+
+    /// <summary>A time between half and twice the given one, and rarely much more.</summary>
+    public TimeSpan Around(TimeSpan usual) => usual * (0.5 + (_random.NextDouble() * (_random.Chance(0.01) ? 10 : 1.5)));
+
+    /// <summary>Lets others run until the condition holds. Returns false after the timeout, which is negative for none.</summary>
+    public bool Wait(Func<bool> until, double milliseconds = -1)
+    {
+        if (until() || milliseconds == 0)
+        {
+            return until();
+        }
+
+        var holds = Scheduler.Block(
+            ControlledThread.Current!,
+            null,
+            until,
+            milliseconds < 0 ? null : TimeSpan.FromMilliseconds(milliseconds)
+        );
+        BeginStep();
+        return holds;
+    }
+
+    public void Sleep(double milliseconds) => Wait(static () => false, milliseconds);
+
+    /// <summary>Lets the seed choose among all threads that can run.</summary>
+    public void Yield()
+    {
+        var process = OsProcess.Current;
+        process.Preempted++;
+        Scheduler.Reschedule(ControlledThread.Current!);
+        process.Preempted--;
+        BeginStep();
+    }
+
+    /// <summary>The thread has woken another, which may overtake it here.</summary>
+    public void Point()
+    {
+        if (--_pointsLeft == 0)
+        {
+            Yield();
+        }
+    }
+
+    public TimeSpan ReadClock()
+    {
+        if (++_readings == _jumpReading)
+        {
+            Scheduler.Host.Elapsed += _jump;
+        }
+        else if (_readings > FreeReadings)
+        {
+            Scheduler.Host.Elapsed += TimeSpan.FromTicks(_readings / FreeReadings);
+        }
+
+        return Now;
+    }
+
+    bool IStrategy.Preempts(ControlledThread thread) => false;
+
+    int IStrategy.Choose(ControlledThread previous, List<ControlledThread> candidates) =>
+        candidates.Count > 1 && _random.Chance(_shuffleChance) ? (int)_random.Below((ulong)candidates.Count) : 0;
+
+    private void Run(Action body)
+    {
+        BeginStep();
+        _setSimulated(true);
+        try
+        {
+            body();
+        }
+        finally
+        {
+            _setSimulated(false);
+        }
+    }
+
+    private void BeginStep()
+    {
+        var thread = ControlledThread.Current!;
+        Scheduler.Begin(thread, activity: 0);
+        Scheduler.Switches.Clear();
+        Scheduler.Host.Elapsed += s_stepCost;
+        Schedule = BitOperations.RotateLeft((Schedule ^ (ulong)Now.Ticks ^ ((ulong)thread.Id << 40)) * 0x9E3779B97F4A7C15, 23);
+        Steps++;
+        NativeCall = null;
+        _entropy = _random.Fork();
+        _keys = _random.Fork();
+        _readings = 0;
+        _jumpReading = _random.Chance(_jumpChance) ? _random.Between(1, 1 << _random.Between(1, 4)) : 0;
+        _jump = _jumpReading > 0 ? Around(TimeSpan.FromMilliseconds(1.5)) : default;
+        _pointsLeft = _random.Chance(_preemptChance) ? _random.Between(1, 3) : 0;
+        if (Steps > StepsMax - SampledSteps)
+        {
+            NoteLateStep(thread);
+        }
+    }
+
+    private void NoteLateStep(ControlledThread thread)
+    {
+        _lastSteps.Add(OsProcess.Describe(thread));
+        if (Steps == StepsMax)
+        {
+            var busiest = _lastSteps.CountBy(static name => name).OrderByDescending(static one => one.Value).Take(5);
+            Scheduler.Fail(
+                new HangException(
+                    $"the run has reached StepsMax, {StepsMax}; its last steps were mostly:{string.Concat(busiest.Select(static one => $"\n  {one.Value} x {one.Key}"))}"
+                )
+            );
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>The computers of a run, and the links between them.</summary>
+internal sealed class Network(Kernel kernel)
+{
+    /// <summary>10.0.0.0.</summary>
+    private const uint Subnet = 0x0A00_0000;
+
+    private static readonly TimeSpan s_loopbackLatency = TimeSpan.FromMicroseconds(20);
+
+    public List<Computer> Computers { get; } = [];
+
+    /// <summary>The directions in which nothing passes. Faults can overlap, so one may be listed twice.</summary>
+    public List<(Computer From, Computer To)> Cuts { get; } = [];
+
+    /// <summary>The ends of connections that are not closed.</summary>
+    public List<TcpSocket> Connections { get; } = [];
+
+    /// <summary>The usual time of a packet.</summary>
+    public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
+
+    public Computer Add(string name)
+    {
+        Computers.Add(new(kernel, name, Subnet + (uint)Computers.Count + 1));
+        return Computers[^1];
+    }
+
+    public Computer? Find(Computer from, Endpoint to) => to.IsLocal ? from : Computers.Find(computer => computer.Address == to.Address);
+
+    public bool Passes(Computer from, Computer to) => to.HasPower && !Cuts.Contains((from, to));
+
+    public TimeSpan NextLatency(Computer from, Computer to) => kernel.Around(from == to ? s_loopbackLatency : Latency);
+}

@@ -1,0 +1,71 @@
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>The threads, work items and descriptors of a program. The threads of one that has ended stay parked, and run no cleanup.</summary>
+internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
+{
+    /// <summary>How long a pause waits for preempted threads, which may be spinning.</summary>
+    private const int SettleMilliseconds = 5;
+
+    private readonly List<ControlledThread> _suspended = [];
+
+    public static OsProcess Current => (OsProcess)ControlledThread.Current!.Owner!;
+
+    public Kernel Kernel => kernel;
+
+    public Computer Computer => computer;
+
+    public int Id => id;
+
+    public bool IsPaused { get; private set; }
+
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Its threads that were stopped although they could run. They may hold a static lock, which all processes share.</summary>
+    public int Preempted { get; set; }
+
+    public static string Describe(ControlledThread thread) => $"'{thread.Name}' of {(thread.Owner as OsProcess)?.Computer.Name}";
+
+    /// <summary>Adds an item to its thread pool.</summary>
+    public void Queue(string name, Action work)
+    {
+        if (!HasEnded)
+        {
+            (IsPaused ? _suspended : kernel.Scheduler.Threads).Add(kernel.NewThread(this, name, work, isPooled: true));
+        }
+    }
+
+    /// <summary>Starts async code that belongs to this process. It must handle its failures.</summary>
+    public void Spawn(Func<Task> work) => Queue("main", () =>
+        {
+            kernel.Runtime.Owner.Value = this;
+            _ = work();
+        });
+
+    /// <summary>Stops its threads, except the calling one.</summary>
+    public void Pause()
+    {
+        kernel.Wait(() => Preempted == 0 || IsPaused, SettleMilliseconds);
+        IsPaused = true;
+        _suspended.AddRange(kernel.Scheduler.Threads.FindAll(IsOwn));
+        kernel.Scheduler.Threads.RemoveAll(IsOwn);
+
+        bool IsOwn(ControlledThread thread) => thread.Owner == this && thread != ControlledThread.Current;
+    }
+
+    public void Resume()
+    {
+        IsPaused = HasEnded;
+        kernel.Scheduler.Threads.AddRange(_suspended);
+        _suspended.Clear();
+    }
+
+    public void Kill()
+    {
+        Pause();
+        HasEnded = true;
+        _suspended.Clear();
+        kernel.Descriptors.CloseAll(this);
+    }
+}

@@ -1,0 +1,24 @@
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Testing.Deterministic.Os;
+
+/// <summary>What the hooks know about the runtime's objects in one run.</summary>
+internal sealed class RuntimeState
+{
+    /// <summary>The process that an async method belongs to, whichever thread completes what it awaits.</summary>
+    public AsyncLocal<OsProcess?> Owner { get; } = new();
+
+    public Dictionary<Thread, ControlledThread> Threads { get; } = [];
+
+    public Dictionary<object, VirtualTimer> Timers { get; } = [];
+
+    /// <summary>For each thread that waits for a pulse or a signal, the monitor or the handle. Waking the thread empties its box.</summary>
+    public List<StrongBox<object?>> Waiters { get; } = [];
+
+    /// <summary>How many objects of each type have been given a hash code.</summary>
+    public Dictionary<nint, int> Hashed { get; } = [];
+
+    /// <summary>They stay alive for the run, because the time of a collection is not repeatable.</summary>
+    public List<object?> WeakTargets { get; } = [];
+}

@@ -1,0 +1,44 @@
+using System.Reflection;
+
+namespace Wetware.Testing.Deterministic.Patching;
+
+/// <summary>A method of the simulator, and a method of the runtime that calls it through a function pointer.</summary>
+/// <param name="Target">See <see cref="HookAttribute"/>.</param>
+/// <param name="Handler">The method of the simulator.</param>
+/// <param name="TakesName">See <see cref="HookAttribute.TakesName"/>.</param>
+internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName)
+{
+    /// <summary>The result of a handler that lets the target run.</summary>
+    public const long Real = long.MinValue;
+
+    /// <summary>The target that stands for each native function which the assembly of a scenario imports.</summary>
+    public const string AnyImport = "*";
+
+    /// <summary>The class that is added to the core library. It has a field with the function pointer for each target.</summary>
+    public const string Holder = "SimulationHooks";
+
+    /// <summary>Its method that says whether the current thread runs simulated code.</summary>
+    public const string Setter = "SetSimulated";
+
+    public static Hook[] FindAll() =>
+        [
+            .. from type in typeof(Hook).Assembly.GetTypes()
+            where type.Name.EndsWith("Hooks", StringComparison.Ordinal)
+            from method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)
+            from attribute in method.GetCustomAttributes<HookAttribute>()
+            from target in attribute.Targets
+            select new Hook(target, method, attribute.TakesName),
+        ];
+
+    /// <summary>Sets the function pointers in the patched runtime of this process, and returns that of <see cref="Setter"/>.</summary>
+    public static nint InstallAll()
+    {
+        var holder = typeof(object).Assembly.GetType(Holder, throwOnError: true)!;
+        foreach (var hook in FindAll())
+        {
+            holder.GetField(hook.Target)!.SetValue(null, hook.Handler.MethodHandle.GetFunctionPointer());
+        }
+
+        return holder.GetMethod(Setter)!.MethodHandle.GetFunctionPointer();
+    }
+}

@@ -1,0 +1,18 @@
+namespace Wetware.Testing.Deterministic.Patching;
+
+/// <summary>
+/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first.
+/// Its result replaces the target's, unless that is <see cref="Hook.Real"/> or it has none. It must not throw.
+/// </summary>
+/// <param name="targets">
+/// Each is a managed method, as <c>Type::Name(Parameter,Parameter)</c>; a function of the C library that Wetware imports, as
+/// <c>libc.name</c>; or a function of the runtime's native layer, without its prefix.
+/// </param>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class HookAttribute(params string[] targets) : Attribute
+{
+    public string[] Targets => targets;
+
+    /// <summary>Whether the method takes the name of the target instead of its arguments.</summary>
+    public bool TakesName { get; init; }
+}

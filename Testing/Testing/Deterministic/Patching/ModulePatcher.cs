@@ -1,0 +1,260 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using static Mono.Cecil.Cil.Instruction;
+
+namespace Wetware.Testing.Deterministic.Patching;
+
+/// <summary>Inserts the calls of hooks into one module. Handlers run with hooks switched off, so they can use the whole runtime.</summary>
+internal sealed class ModulePatcher
+{
+    private const string NativePrefix = "SystemNative_";
+    private const string Flag = "IsSimulated";
+    private const FieldAttributes Global = FieldAttributes.Public | FieldAttributes.Static;
+
+    /// <summary>The private members of the core library that handlers use.</summary>
+    private static readonly (string Type, string Member)[] s_used =
+    [
+        ("System.Threading.Thread", "_startHelper"),
+        ("System.Threading.Thread", "_executionContext"),
+        ("System.Threading.Thread/StartHelper", "_start"),
+        ("System.Threading.Thread/StartHelper", "_startArg"),
+        ("System.Threading.ExecutionContext", "get_IsDefault"),
+        ("System.Threading.Lock", "_owningThreadId"),
+        ("System.Threading.Tasks.Task", "m_stateObject"),
+        ("System.Threading.Tasks.Task", "ExecuteFromThreadPool"),
+    ];
+
+    private readonly ModuleDefinition _module;
+    private readonly Dictionary<string, Hook> _hooks;
+    private readonly TypeReference _holder;
+
+    public ModulePatcher(ModuleDefinition module, Hook[] hooks)
+    {
+        _module = module;
+        _hooks = hooks.ToDictionary(static hook => hook.Target);
+        var core = AssemblyNameReference.Parse(typeof(object).Assembly.FullName);
+        if (module.Assembly.Name.Name == core.Name)
+        {
+            Array.ForEach(s_used, used => Require(used.Type, used.Member));
+            _holder = AddHolder();
+            FixHashSeed("System.Marvin", "GenerateSeed");
+            FixHashSeed("System.HashCode", "GenerateGlobalSeed");
+        }
+        else
+        {
+            module.AssemblyReferences.Add(core);
+            _holder = new("", Hook.Holder, module, core);
+        }
+    }
+
+    private TypeSystem Types => _module.TypeSystem;
+
+    public static PlatformNotSupportedException Unknown(string target) =>
+        new($"the cluster simulator does not know .NET {Environment.Version}: {target} is missing or has changed; update Wetware.Testing");
+
+    /// <summary>Patches the module, and returns the targets that it has.</summary>
+    /// <param name="isScenario">Whether it is the user's module, whose imports are only observed.</param>
+    public List<string> Patch(bool isScenario)
+    {
+        var found = new List<string>();
+        var owners = _hooks.Keys.Select(static target => target.Split("::")[0]).ToHashSet();
+        foreach (var type in _module.GetTypes())
+        {
+            var isOwner = !isScenario && owners.Contains(type.Name);
+            foreach (var method in type.Methods.Where(method => method.IsPInvokeImpl || (isOwner && method.HasBody)).ToArray())
+            {
+                var target = NameOf(method);
+                if (_hooks.GetValueOrDefault(isScenario ? Hook.AnyImport : target) is { } hook)
+                {
+                    Intercept(method, hook, target);
+                    found.Add(target);
+                }
+            }
+        }
+
+        return found;
+    }
+
+    private static string NameOf(MethodDefinition method)
+    {
+        if (method.PInvokeInfo is { } import)
+        {
+            return import.EntryPoint.StartsWith(NativePrefix, StringComparison.Ordinal)
+                ? import.EntryPoint[NativePrefix.Length..]
+                : $"{import.Module.Name}.{import.EntryPoint}";
+        }
+
+        return $"{method.DeclaringType.Name}::{method.Name}({string.Join(',', method.Parameters.Select(static one => one.ParameterType.Name))})";
+    }
+
+    private static bool IsNumber(TypeReference type) => type.IsPrimitive || type.IsPointer || (type.IsValueType && type.Resolve().IsEnum);
+
+    private static OpCode ConversionTo(TypeReference type) =>
+        type.MetadataType switch
+        {
+            MetadataType.Int64 or MetadataType.UInt64 => OpCodes.Conv_I8,
+            MetadataType.IntPtr or MetadataType.UIntPtr or MetadataType.Pointer => OpCodes.Conv_I,
+            MetadataType.Object => OpCodes.Nop,
+            _ => OpCodes.Conv_I4,
+        };
+
+    /// <summary>Moves an import to a new method, and gives the old one a body that calls it.</summary>
+    private static void Wrap(MethodDefinition import)
+    {
+        var real = new MethodDefinition(import.Name + "$real", import.Attributes, import.ReturnType)
+        {
+            PInvokeInfo = import.PInvokeInfo,
+            ImplAttributes = import.ImplAttributes,
+        };
+        real.MethodReturnType.Attributes = import.MethodReturnType.Attributes;
+        real.MethodReturnType.MarshalInfo = import.MethodReturnType.MarshalInfo;
+        import.CustomAttributes.ToList().ForEach(real.CustomAttributes.Add);
+        import.CustomAttributes.Clear();
+        import.DeclaringType.Methods.Add(real);
+        import.PInvokeInfo = null;
+        import.IsPInvokeImpl = false;
+        import.ImplAttributes = MethodImplAttributes.IL;
+        import.Body = new(import);
+        var code = import.Body.GetILProcessor();
+        foreach (var parameter in import.Parameters)
+        {
+            real.Parameters.Add(new(parameter.Name, parameter.Attributes, parameter.ParameterType) { MarshalInfo = parameter.MarshalInfo });
+            code.Emit(OpCodes.Ldarg, parameter);
+        }
+
+        code.Emit(OpCodes.Call, real);
+        code.Emit(OpCodes.Ret);
+    }
+
+    private void Require(string type, string member)
+    {
+        if (_module.GetType(type) is not { } found || !found.Fields.Concat<IMemberDefinition>(found.Methods).Any(one => one.Name == member))
+        {
+            throw Unknown($"{type}.{member}");
+        }
+    }
+
+    private TypeDefinition AddHolder()
+    {
+        var holder = new TypeDefinition(
+            "",
+            Hook.Holder,
+            TypeAttributes.Public | TypeAttributes.Abstract | TypeAttributes.Sealed,
+            Types.Object
+        );
+        _module.Types.Add(holder);
+        foreach (var target in _hooks.Keys)
+        {
+            holder.Fields.Add(new(target, Global, Types.IntPtr));
+        }
+
+        var flag = new FieldDefinition(Flag, Global, Types.Boolean);
+        flag.CustomAttributes.Add(new(_module.GetType(typeof(ThreadStaticAttribute).FullName).Methods.Single()));
+        holder.Fields.Add(flag);
+        var setter = new MethodDefinition(Hook.Setter, MethodAttributes.Public | MethodAttributes.Static, Types.Void);
+        setter.Parameters.Add(new(Types.Boolean));
+        holder.Methods.Add(setter);
+        var code = setter.Body.GetILProcessor();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Stsfld, flag);
+        code.Emit(OpCodes.Ret);
+        return holder;
+    }
+
+    /// <summary>These seeds are drawn before a hook can be installed.</summary>
+    private void FixHashSeed(string type, string name)
+    {
+        var method = _module.GetType(type)?.Methods.SingleOrDefault(one => one.Name == name) ?? throw Unknown($"{type}.{name}");
+        method.Body = new(method);
+        var code = method.Body.GetILProcessor();
+        code.Emit(OpCodes.Ldc_I4, 0x5EED);
+        code.Emit(ConversionTo(method.ReturnType));
+        code.Emit(OpCodes.Ret);
+    }
+
+    private FieldReference Field(string name, TypeReference type) =>
+        (_holder as TypeDefinition)?.Fields.Single(field => field.Name == name) ?? new FieldReference(name, type, _holder);
+
+    private void Intercept(MethodDefinition method, Hook hook, string name)
+    {
+        if (method.IsPInvokeImpl)
+        {
+            Wrap(method);
+        }
+
+        var original = method.Body.Instructions[0];
+        var pointer = Field(hook.Target, Types.IntPtr);
+        var flag = Field(Flag, Types.Boolean);
+        var hasResult = hook.Handler.ReturnType != typeof(void);
+        var call = new CallSite(hasResult ? Types.Int64 : Types.Void);
+        Instruction[] prologue =
+        [
+            Create(OpCodes.Ldsfld, pointer),
+            Create(OpCodes.Brfalse, original),
+            Create(OpCodes.Ldsfld, flag),
+            Create(OpCodes.Brfalse, original),
+            Create(OpCodes.Ldc_I4_0),
+            Create(OpCodes.Stsfld, flag),
+            .. LoadArguments(method, hook, name, call),
+            Create(OpCodes.Ldsfld, pointer),
+            Create(OpCodes.Calli, call),
+            Create(OpCodes.Ldc_I4_1),
+            Create(OpCodes.Stsfld, flag),
+            .. hasResult ? ReturnUnlessReal(method) : [],
+        ];
+        var code = method.Body.GetILProcessor();
+        Array.ForEach(prologue, instruction => code.InsertBefore(original, instruction));
+    }
+
+    private IEnumerable<Instruction> LoadArguments(MethodDefinition method, Hook hook, string name, CallSite call)
+    {
+        if (hook.TakesName)
+        {
+            call.Parameters.Add(new(Types.Object));
+            yield return Create(OpCodes.Ldstr, name);
+            yield break;
+        }
+
+        ParameterDefinition[] given = method.HasThis ? [method.Body.ThisParameter, .. method.Parameters] : [.. method.Parameters];
+        foreach (var wanted in hook.Handler.GetParameters())
+        {
+            var type = StackTypeOf(wanted.ParameterType);
+            if (given.ElementAtOrDefault(wanted.Position) is not { } argument || IsNumber(argument.ParameterType) != type.IsPrimitive)
+            {
+                throw Unknown(name);
+            }
+
+            call.Parameters.Add(new(type));
+            yield return Create(OpCodes.Ldarg, argument);
+            yield return Create(ConversionTo(type));
+        }
+    }
+
+    private TypeReference StackTypeOf(Type type) =>
+        type.IsPointer || type == typeof(nint) ? Types.IntPtr
+        : type == typeof(long) ? Types.Int64
+        : type.IsValueType ? Types.Int32
+        : Types.Object;
+
+    /// <summary>A target that returns something other than a number gets the default of its type.</summary>
+    private static IEnumerable<Instruction> ReturnUnlessReal(MethodDefinition method)
+    {
+        var real = Create(OpCodes.Pop);
+        var isNumber = method.ReturnType.MetadataType != MetadataType.Void && IsNumber(method.ReturnType);
+        yield return Create(OpCodes.Dup);
+        yield return Create(OpCodes.Ldc_I8, Hook.Real);
+        yield return Create(OpCodes.Beq, real);
+        yield return Create(isNumber ? ConversionTo(method.ReturnType) : OpCodes.Pop);
+        if (!isNumber && method.ReturnType.MetadataType != MetadataType.Void)
+        {
+            var result = new VariableDefinition(method.ReturnType);
+            method.Body.Variables.Add(result);
+            yield return Create(OpCodes.Ldloca, result);
+            yield return Create(OpCodes.Initobj, method.ReturnType);
+            yield return Create(OpCodes.Ldloc, result);
+        }
+
+        yield return Create(OpCodes.Ret);
+        yield return real;
+    }
+}

@@ -1,0 +1,136 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+
+namespace Wetware.Testing.Deterministic.Patching;
+
+/// <summary>A copy of this process's runtime and application with hooks. Most of its files are links; the originals are only read.</summary>
+/// <param name="Host">Its <c>dotnet</c>.</param>
+/// <param name="Program">The assembly that starts the worker.</param>
+internal sealed record PrivateRuntime(string Host, string Program)
+{
+    private const int KnownMajorVersion = 10;
+    private const string Launcher = "Wetware.Testing.Worker";
+    private const string Framework = "Microsoft.NETCore.App";
+
+    private static readonly string[] s_frameworkModules =
+    [
+        "System.Private.CoreLib",
+        "System.Net.Sockets",
+        "System.Net.NameResolution",
+        "System.Net.NetworkInformation",
+        "System.IO.FileSystem.DriveInfo",
+        "System.IO.FileSystem.Watcher",
+        "System.Diagnostics.Process",
+    ];
+
+    /// <summary>They import functions of the C library.</summary>
+    private static readonly string[] s_ownModules = ["Wetware.Core", "Wetware.Rpc", "Wetware.Raft", "Wetware.Host"];
+
+    /// <summary>The runtime looks for its other files beside the real path of these.</summary>
+    private static readonly string[] s_anchors = ["libcoreclr.so", "libhostpolicy.so", $"{Framework}.deps.json"];
+
+    /// <summary>Why there can be none for this process; null if there can.</summary>
+    public static string? Obstacle =>
+        !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64
+            ? $"the cluster simulator needs Linux on x64, not {RuntimeInformation.RuntimeIdentifier}; use WSL or a container"
+        : Environment.Version.Major != KnownMajorVersion
+            ? $"the cluster simulator needs .NET {KnownMajorVersion}, not {Environment.Version}"
+        : !File.Exists(Path.Combine(Installation, "dotnet"))
+            ? "the cluster simulator needs an installed .NET, not a self-contained application"
+        : null;
+
+    private static string FrameworkFolder => Path.TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory());
+
+    private static string Installation => Path.GetFullPath(Path.Combine(FrameworkFolder, "../../.."));
+
+    /// <exception cref="PlatformNotSupportedException">The platform is another one, or a target of a hook is missing.</exception>
+    public static PrivateRuntime Prepare(Assembly scenario, string[] replacements, MethodInfo main)
+    {
+        if (Obstacle is { } obstacle)
+        {
+            throw new PlatformNotSupportedException(obstacle);
+        }
+
+        var cache = new FolderCache(FolderCache.DefaultRoot);
+        var hooks = Hook.FindAll();
+        var paths = AssemblyPaths(scenario);
+        Array.ForEach(replacements, path => paths[Path.GetFileNameWithoutExtension(path)] = path);
+        var patcher = new AssemblyPatcher(cache, hooks, paths);
+        var patched = new Dictionary<string, string>(paths);
+        foreach (var name in s_frameworkModules.Concat(s_ownModules))
+        {
+            patched[name] = patcher.Patch(paths[name], isScenario: false);
+        }
+
+        if (Array.Find(hooks, hook => hook.Target != Hook.AnyImport && !patcher.Found.Contains(hook.Target)) is { } missing)
+        {
+            throw ModulePatcher.Unknown(missing.Target);
+        }
+
+        if (AssemblyPatcher.HasImports(scenario.Location))
+        {
+            patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, isScenario: true);
+        }
+
+        var runtime = cache.GetOrBuild(s_frameworkModules.Select(name => patched[name]), folder => CopyRuntime(folder, patched));
+        var own = paths
+            .Where(static one => Path.GetDirectoryName(one.Value) != FrameworkFolder)
+            .Select(one => patched[one.Key])
+            .Order()
+            .ToArray();
+        var application = cache.GetOrBuild([runtime, .. own], folder => LinkApplication(folder, own, main));
+        cache.DeleteExpired();
+        return new(Path.Combine(runtime, "dotnet"), Path.Combine(application, $"{Launcher}.dll"));
+    }
+
+    private static Dictionary<string, string> AssemblyPaths(Assembly scenario) =>
+        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Concat(Directory.GetFiles(Path.GetDirectoryName(scenario.Location)!, "*.dll"))
+            .DistinctBy(Path.GetFileName)
+            .ToDictionary(static path => Path.GetFileNameWithoutExtension(path));
+
+    private static void CopyRuntime(string folder, Dictionary<string, string> patched)
+    {
+        File.Copy(Path.Combine(Installation, "dotnet"), Path.Combine(folder, "dotnet"));
+        Directory.CreateSymbolicLink(Path.Combine(folder, "host"), Path.Combine(Installation, "host"));
+        var framework = Directory.CreateDirectory(Path.Combine(folder, Path.GetRelativePath(Installation, FrameworkFolder))).FullName;
+        foreach (var file in Directory.GetFiles(FrameworkFolder))
+        {
+            var name = Path.GetFileNameWithoutExtension(file);
+            var to = Path.Combine(framework, Path.GetFileName(file));
+            if (s_anchors.Contains(Path.GetFileName(file)))
+            {
+                File.Copy(file, to);
+            }
+            else
+            {
+                File.CreateSymbolicLink(to, s_frameworkModules.Contains(name) ? patched[name] : file);
+            }
+        }
+    }
+
+    private static void LinkApplication(string folder, string[] assemblies, MethodInfo main)
+    {
+        foreach (var file in assemblies.Concat(assemblies.Select(static path => Path.ChangeExtension(path, ".pdb")).Where(File.Exists)))
+        {
+            File.CreateSymbolicLink(Path.Combine(folder, Path.GetFileName(file)), file);
+        }
+
+        using var launcher = ModuleDefinition.CreateModule(Launcher, ModuleKind.Console);
+        var program = new TypeDefinition("", "Program", Mono.Cecil.TypeAttributes.Class, launcher.ImportReference(typeof(object)));
+        launcher.Types.Add(program);
+        launcher.EntryPoint = new("Main", Mono.Cecil.MethodAttributes.Static, launcher.TypeSystem.Void);
+        program.Methods.Add(launcher.EntryPoint);
+        var code = launcher.EntryPoint.Body.GetILProcessor();
+        code.Emit(OpCodes.Call, launcher.ImportReference(main));
+        code.Emit(OpCodes.Ret);
+        launcher.Write(Path.Combine(folder, $"{Launcher}.dll"));
+        File.WriteAllText(
+            Path.Combine(folder, $"{Launcher}.runtimeconfig.json"),
+            $$"""{ "runtimeOptions": { "framework": { "name": "{{Framework}}", "version": "{{Path.GetFileName(FrameworkFolder)}}" } } }"""
+        );
+    }
+}

@@ -1,0 +1,175 @@
+using System.Reflection;
+using Wetware.Linearizability;
+using Wetware.Testing.Deterministic.Patching;
+
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>Runs the seeds of one scenario in workers. It shrinks the first failure, and checks that a fresh process repeats it.</summary>
+internal sealed class ClusterCampaign : IDisposable
+{
+    /// <summary>The schedules that a smaller scenario gets to fail again.</summary>
+    private const int Variants = 2;
+
+    private readonly MethodInfo _scenario;
+    private readonly ClusterSimulatorOptions _options;
+    private readonly CancellationToken _cancellation;
+    private readonly PrivateRuntime _runtime;
+    private WorkerProcess? _worker;
+    private int _shrinks;
+
+    /// <param name="scenario">What each run does.</param>
+    /// <param name="options">The seeds and limits.</param>
+    /// <param name="replacements">Assemblies that take the place of those with their names, such as mutants.</param>
+    /// <param name="cancellation">Ends the wait for a run.</param>
+    public ClusterCampaign(
+        Func<SimulatedCluster, Task> scenario,
+        ClusterSimulatorOptions options,
+        string[] replacements,
+        CancellationToken cancellation
+    )
+    {
+        var captured = scenario.Target?.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) ?? [];
+        if (captured.Length > 0 || !scenario.HasSingleTarget || scenario.Method.IsGenericMethod || scenario.Method.DeclaringType is null)
+        {
+            throw new ArgumentException(
+                "a scenario runs in another process, so it must be one static, non-generic method or static lambda; "
+                    + $"pass values as {nameof(ClusterSimulatorOptions.Argument)} in the options",
+                nameof(scenario)
+            );
+        }
+
+        _scenario = scenario.Method;
+        _options = options;
+        _cancellation = cancellation;
+        _runtime = PrivateRuntime.Prepare(_scenario.Module.Assembly, replacements, ((Action)Worker.Serve).Method);
+    }
+
+    public void Dispose() => EndWorker();
+
+    public async Task<List<ClusterRun>> RunAsync()
+    {
+        var replay = (_options.Replay ?? Environment.GetEnvironmentVariable("WW_REPLAY")) is { Length: > 0 } text
+            ? RunPlan.Parse(text)
+            : null;
+        var first = FuzzOptions.SeedOr(_options.Seed);
+        var runs = new List<ClusterRun>();
+        foreach (
+            var plan in replay is null ? Enumerable.Range(0, _options.Runs).Select(number => new RunPlan(first + (ulong)number)) : [replay]
+        )
+        {
+            var result = await RunAsync(plan).ConfigureAwait(false);
+            if (result.Problem is not null)
+            {
+                var failure = new FailedRun(plan, result);
+                var isFinal = replay is not null || result.Problem == SimulationProblem.Escape || _options.WaitsForDebugger;
+                failure = isFinal ? failure : await RepeatAsync(await ShrinkAsync(failure).ConfigureAwait(false)).ConfigureAwait(false);
+                throw failure.ToException(result.Items.Length, _options.ReportFolder);
+            }
+
+            runs.Add(result.Run);
+            _options.OnRun?.Invoke(result.Run);
+        }
+
+        return runs;
+    }
+
+    public async Task<RunResult> RunAsync(RunPlan plan, string? argument = null)
+    {
+        _worker ??= new(_runtime);
+        var request = new RunRequest(
+            _scenario.DeclaringType!.AssemblyQualifiedName!,
+            _scenario.Name,
+            _options with
+            {
+                Argument = argument ?? _options.Argument,
+            },
+            plan
+        );
+        var result = await _worker.RunAsync(request, _cancellation).ConfigureAwait(false);
+        if (result.IsLast)
+        {
+            EndWorker();
+        }
+
+        return result;
+    }
+
+    private void EndWorker()
+    {
+        _worker?.Dispose();
+        _worker = null;
+    }
+
+    private async Task<FailedRun> RepeatAsync(FailedRun failure)
+    {
+        EndWorker();
+        var second = await RunAsync(failure.Plan).ConfigureAwait(false);
+        if (failure.IsRepeatedBy(second))
+        {
+            return failure with { Repetition = Repetition.Exact };
+        }
+
+        EndWorker();
+        var third = await RunAsync(failure.Plan).ConfigureAwait(false);
+        var fresh = failure with { Result = second, Repetition = Repetition.Exact };
+        if (!fresh.IsRepeatedBy(third))
+        {
+            return failure with { Repetition = Repetition.Nondeterministic };
+        }
+
+        return second.Cause == failure.Result.Cause ? fresh : failure with { Repetition = Repetition.OnlyAfterOtherRuns };
+    }
+
+    /// <summary>Removes ever shorter runs of faults and then of calls, and then tries simpler values.</summary>
+    private async Task<FailedRun> ShrinkAsync(FailedRun failure)
+    {
+        failure = await RemoveAsync(failure, faults: true).ConfigureAwait(false);
+        failure = await RemoveAsync(failure, faults: false).ConfigureAwait(false);
+        for (var at = 0; at < failure.Result.Items.Length; at++)
+        {
+            for (var choice = 0; choice < failure.Result.Items.ElementAtOrDefault(at)?.Simpler; choice++)
+            {
+                var kept = failure.Ids;
+                kept[at] += $".{choice}";
+                if (await TryAsync(failure, kept).ConfigureAwait(false) is { } simpler)
+                {
+                    failure = simpler;
+                    choice = -1;
+                }
+            }
+        }
+
+        return failure;
+    }
+
+    private async Task<FailedRun> RemoveAsync(FailedRun failure, bool faults)
+    {
+        for (var length = Removable().Length; length > 0; length = Math.Min(Removable().Length, length == 1 ? 0 : (length + 1) / 2))
+        {
+            // The last items come first, because the run stays the same up to the first one that is removed.
+            foreach (var removed in Removable().Chunk(length).Reverse())
+            {
+                failure = await TryAsync(failure, [.. failure.Ids.Except(removed)]).ConfigureAwait(false) ?? failure;
+            }
+        }
+
+        return failure;
+
+        string[] Removable() => [.. failure.Result.Items.Where(item => item.IsFault == faults).Select(static item => item.Id)];
+    }
+
+    private async Task<FailedRun?> TryAsync(FailedRun failure, string[] kept)
+    {
+        for (var variant = 0; variant < Variants && _shrinks++ < _options.ShrinksMax; variant++)
+        {
+            var plan = new RunPlan(failure.Plan.Seed, variant == 0 ? failure.Plan.Variant : _shrinks, kept);
+            var result = await RunAsync(plan).ConfigureAwait(false);
+            if (result.Problem == failure.Result.Problem && result.Cause == failure.Result.Cause)
+            {
+                return new(plan, result);
+            }
+        }
+
+        return null;
+    }
+}

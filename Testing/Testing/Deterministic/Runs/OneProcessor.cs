@@ -1,0 +1,41 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>
+/// Keeps the calling thread and those that it starts on its current processor. They run one at a time anyway, and a switch to another
+/// processor costs more than most steps. Where the system refuses, runs are only slower.
+/// </summary>
+internal sealed partial class OneProcessor : IDisposable
+{
+    /// <summary>SCHED_BATCH: a thread that is woken does not preempt the one that is about to wait.</summary>
+    private const int Batch = 3;
+    private const int MaskBytes = 1_024;
+
+    private readonly byte[] _allowed = new byte[MaskBytes];
+
+    public OneProcessor()
+    {
+        _ = SetPolicy(0, Batch, [0]);
+        if (GetAffinity(0, MaskBytes, _allowed) == 0 && GetProcessor() is >= 0 and var current)
+        {
+            var one = new byte[MaskBytes];
+            one[current / 8] = (byte)(1 << (current % 8));
+            _ = SetAffinity(0, MaskBytes, one);
+        }
+    }
+
+    public void Dispose() => _ = SetAffinity(0, MaskBytes, _allowed);
+
+    [LibraryImport("libc", EntryPoint = "sched_getcpu")]
+    private static partial int GetProcessor();
+
+    [LibraryImport("libc", EntryPoint = "sched_getaffinity")]
+    private static partial int GetAffinity(int thread, nint length, Span<byte> mask);
+
+    [LibraryImport("libc", EntryPoint = "sched_setaffinity")]
+    private static partial int SetAffinity(int thread, nint length, ReadOnlySpan<byte> mask);
+
+    [LibraryImport("libc", EntryPoint = "sched_setscheduler")]
+    private static partial int SetPolicy(int thread, int policy, ReadOnlySpan<int> priority);
+}

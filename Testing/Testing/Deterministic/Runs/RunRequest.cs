@@ -1,0 +1,12 @@
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>What the parent asks of a worker, as one line of JSON.</summary>
+/// <param name="Type">The type that declares the scenario, with its assembly.</param>
+/// <param name="Method">Its name.</param>
+/// <param name="Options">The options, without callbacks.</param>
+/// <param name="Plan">The run.</param>
+internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOptions Options, RunPlan Plan)
+{
+    /// <summary>The parent's, so that the scenario finds the files beside its assembly.</summary>
+    public string BaseDirectory { get; init; } = AppContext.BaseDirectory;
+}

@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Wetware.Core;
+using Wetware.Linearizability;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Deterministic.Patching;
+using Wetware.Testing.Deterministic.Scenarios;
+
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>
+/// The child process. It takes many runs, because compiling the code costs more than running it. Each run leaves its threads parked, so
+/// the process is replaced when they have become too many.
+/// </summary>
+internal static class Worker
+{
+    private const long MemoryBytesMax = 4L << 30;
+    private const int ThreadsMax = 8_000;
+    private const int DebuggerSecondsMax = 300;
+
+    public static void Serve()
+    {
+        using var self = Process.GetCurrentProcess();
+        using var requests = new BlockingCollection<RunRequest>();
+        var input = Console.In;
+        var output = Console.Out;
+        new Thread(() =>
+        {
+            while (input.ReadLine() is { } line)
+            {
+                requests.Add(JsonSerializer.Deserialize<RunRequest>(line)!);
+            }
+
+            // The parent is gone. An orderly exit would wait for the finalizer thread.
+            self.Kill();
+        }).Start();
+        Isolation.Apply();
+        var setSimulated = Hook.InstallAll();
+        foreach (var request in requests.GetConsumingEnumerable())
+        {
+            AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", request.BaseDirectory);
+            SpinWait.SpinUntil(() => !request.Options.WaitsForDebugger || Debugger.IsAttached, TimeSpan.FromSeconds(DebuggerSecondsMax));
+            var result = Run(request, setSimulated);
+            var isFull =
+                Environment.WorkingSet > Math.Min(MemoryBytesMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5)
+                || Directory.GetDirectories("/proc/self/task").Length > ThreadsMax;
+            output.WriteLine($"\n{RunResult.Prefix}{JsonSerializer.Serialize(result with { IsLast = result.IsLast || isFull })}");
+        }
+    }
+
+    private static Func<SimulatedCluster, Task> Find(RunRequest request)
+    {
+        const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
+        var type = Type.GetType(request.Type, throwOnError: true)!;
+        var method = type.GetMethod(request.Method, Any, [typeof(SimulatedCluster)])!;
+        return method.CreateDelegate<Func<SimulatedCluster, Task>>(method.IsStatic ? null : RuntimeHelpers.GetUninitializedObject(type));
+    }
+
+    private static RunResult Run(RunRequest request, nint setSimulated)
+    {
+        var (_, _, options, plan) = request;
+        var scenario = Find(request);
+        using var processor = new OneProcessor();
+        using var kernel = new Kernel(~plan.Seed ^ ((ulong)plan.Variant << 48), setSimulated, options.Watchdog)
+        {
+            StepsMax = options.StepsMax,
+        };
+        var items = new ItemSource(plan.Seed, plan.Kept);
+        var cluster = new SimulatedCluster(kernel, items, plan.Seed, options);
+        cluster.Self.Computer.Start().Spawn(() => RunScenarioAsync(kernel, () => scenario(cluster), options.TimeLimit));
+        var halt = kernel.Scheduler.Run(patience: long.MaxValue);
+        var run = new ClusterRun(plan.Seed, kernel.Schedule, kernel.Steps, kernel.Now);
+        var failure = halt == Halt.Stuck ? Stuck(kernel, options.Watchdog) : kernel.Scheduler.Failure!;
+        var result =
+            failure is RunAbortedException
+                ? new(run, null)
+                : Describe(run, failure) with
+                {
+                    Log = kernel.Log.ToString(),
+                    Items = [.. items.Used],
+                };
+
+        // A preempted thread may hold a static lock.
+        var isDirty = halt == Halt.Stuck || kernel.Network.Computers.Exists(static computer => computer.Process is { Preempted: > 0 });
+        if (!isDirty)
+        {
+            kernel.ReleaseMemory();
+        }
+
+        return result with
+        {
+            Output = cluster.Output,
+            IsLast = isDirty || failure is EscapeException,
+        };
+    }
+
+    private static async Task RunScenarioAsync(Kernel kernel, Func<Task> scenario, TimeSpan limit)
+    {
+        kernel.After(limit, () => kernel.Scheduler.Fail(new HangException($"the scenario has not ended after {limit} of virtual time")));
+        Exception end = new RunAbortedException();
+        try
+        {
+            await scenario().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            end = failure;
+        }
+
+        kernel.Call(() => kernel.Network.Computers.ToList().ForEach(static computer => computer.Process?.Pause()));
+        kernel.Scheduler.Fail(end);
+    }
+
+    private static EscapeException Stuck(Kernel kernel, TimeSpan watchdog) =>
+        new(
+            $"{OsProcess.Describe(kernel.Scheduler.Running)} has not returned to the scheduler for {watchdog}: "
+                + (kernel.NativeCall is { } call ? $"its last native call was {call}" : "it waits in native code, or loops")
+        );
+
+    private static RunResult Describe(ClusterRun run, Exception failure)
+    {
+        using var page = new StringWriter();
+        var check = (failure as LinearizabilityException)?.Result;
+        check?.WriteHtml(page);
+        var (problem, text) = failure switch
+        {
+            EscapeException => (SimulationProblem.Escape, failure.Message),
+            HangException => (SimulationProblem.Hang, failure.Message),
+            LinearizabilityException => (SimulationProblem.NotLinearizable, failure.Message),
+            InvariantException => (SimulationProblem.ClusterFailed, failure.Message),
+            _ => (SimulationProblem.ScenarioFailed, failure.ToString()),
+        };
+        return new(run, problem)
+        {
+            Text = text,
+            Cause = failure.GetType().ToString(),
+            Timeline = check is null ? null : page.ToString(),
+        };
+    }
+}

@@ -1,0 +1,220 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host;
+using Wetware.Host.Backup;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>An orchestrator for the nodes of a simulated cluster. It follows the manual, and looks only at readiness.</summary>
+internal sealed class Deployment(SimulatedCluster cluster)
+{
+    private const int NodesMax = 64;
+    private const string DataFolder = "ww-data";
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_probeInterval = TimeSpan.FromMilliseconds(200);
+
+    private Func<SimulatedHost, CancellationToken, Task>? _main;
+    private ReadOnlyMemory<byte>? _backup;
+    private int _started;
+
+    public List<SimulatedHost> Nodes { get; } = [];
+
+    /// <summary>The options of the node that became ready last.</summary>
+    public WetwareOptions Options { get; private set; } = WetwareOptions.Default;
+
+    public WetwareClientOptions ClientOptions =>
+        WetwareClientOptions.Default with
+        {
+            Namespace = Options.Namespace,
+            Insecure = Options.Insecure,
+        };
+
+    public SimulatedHost? Leader =>
+        Nodes
+            .Where(static host => host is { Computer.Process.IsPaused: false, Node.Groups: [{ IsLeader: true }, ..] })
+            .MaxBy(static host => host.Node!.Groups[0].Term.Value);
+
+    public static string AddressOf(SimulatedHost host) => $"/ip4/{host.Address}/tcp/8822";
+
+    public WetwareOptions Configure(SimulatedHost host, WetwareOptions options) =>
+        options with
+        {
+            DataFolder = DataFolder,
+            Listen = [AddressOf(host)],
+            Join = [.. Nodes.Where(other => other != host).Select(AddressOf)],
+            Open = options.Open || (options.Authority is null && options.Allow.Count == 0),
+            FoundAfter = Nodes.Count == 1 ? TimeSpan.Zero : options.FoundAfter,
+        };
+
+    public Task StartAsync(int count, Func<SimulatedHost, CancellationToken, Task> main)
+    {
+        _main = _main is null ? main : throw new InvalidOperationException("the nodes have been started; ScaleAsync adds more");
+        return ScaleAsync(count);
+    }
+
+    public async Task ScaleAsync(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, NodesMax);
+        while (Nodes.Count != count)
+        {
+            await (Nodes.Count < count ? AddAsync() : RetireAsync(Nodes[0], removes: !Options.LeaveOnStop)).ConfigureAwait(false);
+        }
+
+        await WhenReadyAsync().ConfigureAwait(false);
+    }
+
+    public async Task DeployAsync(Rollout rollout)
+    {
+        foreach (var host in Nodes.ToArray())
+        {
+            await WhenReadyAsync().ConfigureAwait(false);
+            if (rollout == Rollout.Surge)
+            {
+                await AddAsync().ConfigureAwait(false);
+                await RetireAsync(host, removes: Nodes.Count <= 3 && !Options.LeaveOnStop).ConfigureAwait(false);
+                continue;
+            }
+
+            await host.StopAsync().ConfigureAwait(false);
+            if (rollout == Rollout.Wipe)
+            {
+                host.Wipe();
+            }
+
+            host.Start();
+        }
+
+        await WhenReadyAsync().ConfigureAwait(false);
+    }
+
+    public async Task WhenReadyAsync()
+    {
+        var retry = new Retry(s_probeInterval) { Timeout = s_timeout };
+        while ((await Task.WhenAll(Nodes.Select(ProbeAsync).ToArray()).ConfigureAwait(false)).OfType<string>().ToArray() is [_, ..] reasons)
+        {
+            if (!await retry.TryAgainAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                throw new HangException($"the nodes are not ready after {s_timeout}:\n{string.Join('\n', reasons)}");
+            }
+        }
+    }
+
+    public async Task<SimulatedHost> GetLeaderAsync()
+    {
+        var retry = new Retry(s_probeInterval) { Timeout = s_timeout };
+        do
+        {
+            if (Leader is { } leader)
+            {
+                return leader;
+            }
+        } while (await retry.TryAgainAsync(CancellationToken.None).ConfigureAwait(false));
+
+        throw new HangException($"no node leads after {s_timeout}");
+    }
+
+    public async Task<byte[]> BackUpAsync()
+    {
+        var client = await cluster.ConnectAsync().ConfigureAwait(false);
+        await using (client.ConfigureAwait(false))
+        {
+            using var backup = await client.Session.OpenBackupAsync().ConfigureAwait(false);
+            var bytes = new List<byte>();
+            while (bytes.Count < backup.Bytes)
+            {
+                bytes.AddRange(await backup.ReadAsync(bytes.Count, 1 << 20).ConfigureAwait(false));
+            }
+
+            await backup.FinishAsync().ConfigureAwait(false);
+            return [.. bytes];
+        }
+    }
+
+    public async Task RestoreAsync(ReadOnlyMemory<byte> backup)
+    {
+        var hosts = Nodes.ToList();
+        hosts.ForEach(static host => host.Kill());
+        hosts.ForEach(static host => host.Wipe());
+        Nodes.Clear();
+        _backup = backup;
+        foreach (var host in hosts)
+        {
+            Nodes.Add(host);
+            host.Start();
+            await WhenReadyAsync().ConfigureAwait(false);
+        }
+    }
+
+    private Task AddAsync()
+    {
+        var main = _main ?? throw new InvalidOperationException("first call StartNodesAsync or StartCopiesAsync");
+        Nodes.Add(cluster.StartHost($"node{++_started}", (host, stop) =>
+            {
+                RestoreIfAsked(host);
+                return main(host, stop);
+            }));
+        return WhenReadyAsync();
+    }
+
+    private void RestoreIfAsked(SimulatedHost host)
+    {
+        if (_backup is { } backup)
+        {
+            File.WriteAllBytes("backup", backup.Span);
+            Restorer.Restore("backup", Configure(host, Options));
+            _backup = null;
+        }
+    }
+
+    private async Task RetireAsync(SimulatedHost host, bool removes)
+    {
+        await WhenReadyAsync().ConfigureAwait(false);
+        Nodes.Remove(host);
+        if (removes)
+        {
+            cluster.Log($"removes {host}");
+            var member = host.Node!.Groups[0].Node;
+            var client = await cluster.ConnectAsync().ConfigureAwait(false);
+            await using (client.ConfigureAwait(false))
+            {
+                await client.Session.Members.RemoveAsync(member, s_timeout).ConfigureAwait(false);
+            }
+        }
+
+        await host.StopAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Null if the node is ready, and otherwise why not.</summary>
+    private async Task<string?> ProbeAsync(SimulatedHost host)
+    {
+        if (host.Node is not { } running || host.Computer.Process!.IsPaused)
+        {
+            return $"{host} is {(!host.IsRunning ? "down" : host.Node is null ? "starting" : "paused")}";
+        }
+
+        Options = running.Options;
+        if (!Options.Listen.Contains(AddressOf(host)))
+        {
+            throw new InvalidOperationException(
+                $"{host} does not listen at {AddressOf(host)}; call AddWetware(cluster.Configure), and keep its Listen"
+            );
+        }
+
+        try
+        {
+            return await host.RunAsync(node =>
+                    Task.FromResult(node.IsReady ? null : $"{host}: {string.Join("; ", node.Conditions.Select(static one => one.Message))}")
+                )
+                .WaitAsync(s_probeInterval)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException or TimeoutException)
+        {
+            return $"{host} does not answer";
+        }
+    }
+}

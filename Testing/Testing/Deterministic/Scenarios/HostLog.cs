@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>Writes the messages of one host into the merged log.</summary>
+internal sealed class HostLog(Kernel kernel, string host, LogLevel least) : ILoggerFactory, ILoggerProvider, ILogger
+{
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("a simulated host logs only to the merged log");
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= least;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    )
+    {
+        if (IsEnabled(logLevel))
+        {
+            var cause =
+                exception is null ? ""
+                : logLevel >= LogLevel.Error && exception is not (IOException or WetwareException) ? $"\n{exception}"
+                : $" ({exception.Message})";
+            kernel.Write(host, $"{(logLevel > LogLevel.Information ? $"{logLevel}: " : "")}{formatter(state, exception)}{cause}");
+        }
+    }
+
+    public void Dispose()
+    {
+        // The log outlives each process of its host.
+    }
+}

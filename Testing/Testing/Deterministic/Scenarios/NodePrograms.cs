@@ -1,0 +1,38 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Host;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>The <c>Main</c> of a host with a node.</summary>
+internal static class NodePrograms
+{
+    public static async Task RunNodeAsync(
+        SimulatedHost host,
+        WetwareOptions options,
+        Func<WetwareNode, CancellationToken, Task>? application,
+        CancellationToken stop
+    )
+    {
+        var node = host.Node = await WetwareNode.StartAsync(options, (ILoggerFactory)host.Logs, stop).ConfigureAwait(false);
+        await using (node.ConfigureAwait(false))
+        {
+            await Task.WhenAny(application?.Invoke(node, stop) ?? Task.CompletedTask, node.Completion).Unwrap().ConfigureAwait(false);
+            await node.Completion.WaitAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    public static async Task RunHostAsync(SimulatedHost host, IHost application, CancellationToken stop)
+    {
+        var node = application.Services.GetService<WetwareNode>()
+            ?? throw new InvalidOperationException("the application has no node; call AddWetware(cluster.Configure)");
+        application.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => host.Node = node);
+        var services = application.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
+        await application.RunAsync(stop).ConfigureAwait(false);
+
+        // The host only logs the failure of a service, and stops.
+        await Task.WhenAll(services.Select(static service => service.ExecuteTask!).Where(static task => task is { IsFaulted: true }))
+            .ConfigureAwait(false);
+    }
+}

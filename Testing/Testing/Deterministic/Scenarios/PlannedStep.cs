@@ -1,0 +1,48 @@
+using FsCheck;
+using FsCheck.Fluent;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>A generated fault, or step of the operator.</summary>
+/// <param name="AtMilliseconds">Its start, since that of all faults.</param>
+/// <param name="Name">A <see cref="SimulatedFaults"/>, or the name of a scenario's own step.</param>
+/// <param name="Kind">None for a scenario's own step.</param>
+/// <param name="Target">Picks the node; 0 is the leader.</param>
+/// <param name="Milliseconds">Its length.</param>
+/// <param name="Detail">From 0 to 99. It picks a direction or a strength.</param>
+internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFaults Kind, int Target, int Milliseconds, int Detail)
+{
+    private const int ShortMilliseconds = 600;
+    private const SimulatedFaults Cuts = SimulatedFaults.Partition | SimulatedFaults.OneWayPartition;
+
+    public bool IsFault => (Kind & SimulatedFaults.Infrastructure) != 0;
+
+    /// <summary>Whether a node can hand over its votes in spite of it.</summary>
+    public bool IsMild =>
+        Kind == SimulatedFaults.ConnectionReset
+        || (Milliseconds < 2_000 && (Kind & (Cuts | SimulatedFaults.Pause | SimulatedFaults.Delay | SimulatedFaults.SlowDisk)) != 0);
+
+    /// <summary>For a step that scales.</summary>
+    public int Nodes => 1 + (Detail % 5);
+
+    /// <summary>Lengths are below the election timeout, a few of them, or rarely beyond all other timeouts.</summary>
+    public static Arbitrary<PlannedStep> Any(TimeSpan duration, IEnumerable<(string Name, SimulatedFaults Kind)> kinds) =>
+        Arb.From(
+            from at in Gen.Choose(0, (int)duration.TotalMilliseconds)
+            from kind in Gen.Elements(kinds)
+            from target in Gen.OneOf(Gen.Constant(0), Gen.Choose(1, 60))
+            from length in Gen.Frequency(
+                (15, Gen.Choose(0, ShortMilliseconds)),
+                (30, Gen.Choose(ShortMilliseconds, 5_000)),
+                (4, Gen.Choose(5_000, 20_000)),
+                (Cuts.HasFlag(kind.Kind) ? 5 : 1, Gen.Choose(40_000, 80_000))
+            )
+            from detail in Gen.Choose(0, 99)
+            select new PlannedStep(at, kind.Name, kind.Kind, target, length, detail),
+            static step =>
+                step is { IsFault: true, Milliseconds: > ShortMilliseconds } ? [step with { Milliseconds = step.Milliseconds / 4 }] : []
+        );
+
+    public override string ToString() =>
+        $"at {AtMilliseconds} ms: {Name}" + (IsFault ? $" of {(Target == 0 ? "the leader" : "a node")} for {Milliseconds} ms" : "");
+}

@@ -1,0 +1,63 @@
+namespace Wetware.Testing;
+
+/// <summary>What <see cref="SimulatedCluster.InjectFaultsAsync"/> draws from. Each fault ends by itself.</summary>
+[Flags]
+public enum SimulatedFaults
+{
+    /// <summary>Only the steps of <see cref="SimulatedCluster.AddStep"/>.</summary>
+    None = 0,
+
+    /// <summary>A node is killed, and starts again later.</summary>
+    Kill = 1 << 0,
+
+    /// <summary>A node, or sometimes all, loses power.</summary>
+    PowerLoss = 1 << 1,
+
+    /// <summary>A node freezes.</summary>
+    Pause = 1 << 2,
+
+    /// <summary>A node cannot reach the other nodes, or one other host.</summary>
+    Partition = 1 << 3,
+
+    /// <summary>A node can only send, or only receive.</summary>
+    OneWayPartition = 1 << 4,
+
+    /// <summary>The connections of a node are reset.</summary>
+    ConnectionReset = 1 << 5,
+
+    /// <summary>Packets take up to 100 ms.</summary>
+    Delay = 1 << 6,
+
+    /// <summary>The date of a node is wrong by up to an hour.</summary>
+    ClockStep = 1 << 7,
+
+    /// <summary>A disk is full.</summary>
+    FullDisk = 1 << 8,
+
+    /// <summary>Writes and syncs of a disk fail.</summary>
+    FailingDisk = 1 << 9,
+
+    /// <summary>Syncs of a disk take up to 300 ms.</summary>
+    SlowDisk = 1 << 10,
+
+    /// <summary>All of the above. They can overlap.</summary>
+    Infrastructure = (1 << 11) - 1,
+
+    /// <summary><see cref="Rollout.Restart"/>.</summary>
+    RollingRestart = 1 << 11,
+
+    /// <summary><see cref="Rollout.Surge"/>.</summary>
+    Surge = 1 << 12,
+
+    /// <summary><see cref="Rollout.Wipe"/>.</summary>
+    Wipe = 1 << 13,
+
+    /// <summary>The cluster grows or shrinks to between one and five nodes.</summary>
+    Scale = 1 << 14,
+
+    /// <summary>The operator's steps. One that gives up a disk waits until the cluster is ready, and only short, mild faults overlap it.</summary>
+    Operator = RollingRestart | Surge | Wipe | Scale,
+
+    /// <summary>Everything.</summary>
+    All = Infrastructure | Operator,
+}
