@@ -154,6 +154,12 @@ internal sealed class RaftLinks(
                     _snapshotFailures = null;
                 }
             }
+            catch (RpcException failure) when (failure.Reason == FailureReason.Conflict)
+            {
+                // The member has this state, for example because its answer to an earlier transfer was lost. After a failure, the leader
+                // would offer the same snapshot for ever. After a success it probes with the entries that follow, which is always safe.
+                hasFailed = false;
+            }
             catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)
             {
                 reason = failure.Message;
