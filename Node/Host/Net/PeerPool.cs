@@ -55,7 +55,7 @@ internal sealed class PeerPool : IAsyncDisposable
     /// </summary>
     /// <exception cref="WetwareException">It could not be reached.</exception>
     public Task<RemoteNode> MeetAsync(Multiaddr address) =>
-        address.Peer is { IsNone: false } peer ? GetAsync(peer, [address]) : _dialer.DialAsync(address, PeerId.None, _stop.Token);
+        address.Peer is { IsNone: false } peer ? GetAsync(peer, [address]) : DialAsync(address, PeerId.None);
 
     /// <summary>Asks the node at an address. A connection that is not the pool's is closed afterwards.</summary>
     /// <exception cref="WetwareException">It could not be reached.</exception>
@@ -109,6 +109,19 @@ internal sealed class PeerPool : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>Calls that were under way when the node began to stop may still ask for a connection.</summary>
+    private async Task<RemoteNode> DialAsync(Multiaddr address, PeerId peer)
+    {
+        try
+        {
+            return await _dialer.DialAsync(address, peer, _stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or ObjectDisposedException && _stop.IsCancellationRequested)
+        {
+            throw new WetwareException(FailureReason.Unavailable, "this node is stopping", failure);
+        }
+    }
+
     private async Task<RemoteNode> DialAsync(PeerId peer, IEnumerable<Multiaddr> addresses)
     {
         WetwareException? last = null;
@@ -116,7 +129,7 @@ internal sealed class PeerPool : IAsyncDisposable
         {
             try
             {
-                var remote = await _dialer.DialAsync(address, peer, _stop.Token).ConfigureAwait(false);
+                var remote = await DialAsync(address, peer).ConfigureAwait(false);
                 Log.Connected(_logger, peer.ToString(), address.ToString());
                 _ = TellFaultAsync(remote);
                 return remote;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Net;
+using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Net;
@@ -26,6 +27,16 @@ public sealed class PeerPoolTests
 
         var failure = await Assert.ThrowsAsync<RpcException>(async () => await lost.Session.Wire.Queue.Query([], 0, stale: false, Limit));
         Assert.Equal(RpcErrorType.Disconnected, failure.Type);
+    }
+
+    [Fact]
+    public async Task After_its_disposal_a_peer_is_unavailable()
+    {
+        using var key = PeerKey.Create();
+        var pool = PoolOf(key);
+        await pool.DisposeAsync();
+        var failure = await Assert.ThrowsAsync<WetwareException>(() => pool.MeetAsync(Multiaddr.Parse("/ip4/127.0.0.1/tcp/9")));
+        Assert.Equal(FailureReason.Unavailable, failure.Reason);
     }
 
     [Fact]
