@@ -21,7 +21,8 @@ internal static class MutantCompiler
     }
 
     /// <summary>An unchanged library of the sources.</summary>
-    public static Compilation Load(string project) => Create(project, FilesOf(Path.Combine(Sources.Root(), project)).Select(Tree));
+    public static Compilation Load(string folder) =>
+        Create(Path.GetFileName(folder), FilesOf(Path.Combine(Sources.Root(), folder)).Select(Tree));
 
     /// <exception cref="MutantException">It does not compile.</exception>
     public static byte[] Emit(Compilation compilation, string name)

@@ -33,6 +33,8 @@ internal static class MutantFuzz
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
         command.Add(new Generated.MutationCommand());
+        command.Add(ClusterMutants.Command());
+        command.Add(Generated.ControlMutants.Command());
         command.Add(Generated.TrialServer.Command());
         return command;
     }

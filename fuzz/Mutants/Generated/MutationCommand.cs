@@ -44,7 +44,7 @@ internal sealed class MutationCommand : Command
 
     private int ListUnreached(ParseResult parsed)
     {
-        var schemata = Schemata.Build(seed: 0, count: null, Folder("all"));
+        var schemata = Schemata.Build(MutationScope.Raft, seed: 0, count: null, Folder("all"));
         using var process = new TrialProcess(schemata.Image, parsed.GetValue(_steps));
         var runs = Enumerable.Range(1, parsed.GetValue(_seeds)).Select(seed => process.Measure($"seed {seed}")).ToList();
         var unreached = schemata.Mutants.Where((_, number) => !runs.Exists(run => run.Reaches(number))).ToList();
@@ -61,7 +61,7 @@ internal sealed class MutationCommand : Command
     {
         var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
         var folder = Folder($"{seed}");
-        var schemata = Schemata.Build(seed, parsed.GetValue(_count), folder);
+        var schemata = Schemata.Build(MutationScope.Raft, seed, parsed.GetValue(_count), folder);
         var tests = parsed.GetValue(_alone) ? null : new RaftTests(new MutantContext(Schemata.Assembly, File.ReadAllBytes(schemata.Image)));
         var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));
         using var run = new MutationRun(

@@ -7,20 +7,17 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>
-/// The mutations of Raft: negated conditions, dropped statements and guards, and changed bounds and operands. Assertions, exceptions and
-/// texts are left alone, because they do nothing in a correct run. The real files are left out, because the simulator replaces them.
+/// The mutations of a library: negated conditions, dropped statements and guards, and changed bounds and operands. Assertions, exceptions and
+/// texts are left alone, because they do nothing in a correct run.
 /// </summary>
 internal static class Mutations
 {
-    private static readonly string[] s_folders = ["Raft/Consensus/", "Raft/Tracking/", "Raft/Quorums/", "Raft/Log/"];
-
     /// <summary>All mutations, in an order that the seed decides. Changes of the code leave the order of the others alone.</summary>
-    public static Mutation[] Shuffled(Compilation raft, ulong seed) =>
+    public static Mutation[] Shuffled(Compilation library, MutationScope scope, ulong seed) =>
         [
-            .. from tree in raft.SyntaxTrees
+            .. from tree in library.SyntaxTrees
             let file = Path.GetRelativePath(Sources.Root(), tree.FilePath).Replace('\\', '/')
-            where s_folders.Any(folder => file.StartsWith(folder, StringComparison.Ordinal))
-            where !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal)
+            where scope.Contains(file)
             from mutation in Of(file, tree)
             orderby Hash($"{seed} {mutation.Id}")
             select mutation,

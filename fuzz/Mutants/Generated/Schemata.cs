@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>
-/// One build of Raft that contains a sample of mutants, each behind a switch (mutant schemata, Untch et al. 1993). A run without a mutant
+/// One build of a library that contains a sample of mutants, each behind a switch (mutant schemata, Untch et al. 1993). A run without a mutant
 /// records which of them it reaches, so the others need not run.
 /// </summary>
 /// <param name="Mutants">The sample. The number of a mutant is its index.</param>
@@ -21,15 +21,16 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     private const int UsesMax = 50_000_000;
 
     /// <summary>Takes the first mutations of the seed's order that compile. A build of the same ones in the folder is used again.</summary>
+    /// <param name="scope">What is mutated.</param>
     /// <param name="seed">Decides the order.</param>
     /// <param name="count">The size of the sample; null for the whole population.</param>
     /// <param name="folder">Keeps the build.</param>
-    public static Schemata Build(ulong seed, int? count, string folder)
+    public static Schemata Build(MutationScope scope, ulong seed, int? count, string folder)
     {
-        var raft = MutantCompiler.Load("Raft");
-        var all = Mutations.Shuffled(raft, seed);
-        raft = raft.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length)));
-        var inputs = string.Concat(raft.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
+        var library = MutantCompiler.Load(scope.Project);
+        var all = Mutations.Shuffled(library, scope, seed);
+        library = library.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length)));
+        var inputs = string.Concat(library.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
         var image = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(inputs)), 0, 8) + ".dll");
         var list = Path.ChangeExtension(image, "txt");
         if (File.Exists(list))
@@ -38,14 +39,14 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
         }
 
         Mutation[] sample = count is { } size
-            ? [.. all.Where(mutation => Compiles(raft, [mutation])).Take(size)]
-            : [.. all.Intersect(all.GroupBy(MemberOf).AsParallel().SelectMany(same => Extend(raft, [], [.. same])))];
+            ? [.. all.Where(mutation => Compiles(library, [mutation])).Take(size)]
+            : [.. all.Intersect(all.GroupBy(MemberOf).AsParallel().SelectMany(same => Extend(library, [], [.. same])))];
         foreach (var file in sample.Index().GroupBy(static mutant => mutant.Item.Node.SyntaxTree))
         {
-            raft = raft.ReplaceSyntaxTree(file.Key, Rewrite(file.Key, file));
+            library = library.ReplaceSyntaxTree(file.Key, Rewrite(file.Key, file));
         }
 
-        File.WriteAllBytes(image, MutantCompiler.Emit(raft, "the sample"));
+        File.WriteAllBytes(image, MutantCompiler.Emit(library, "the sample"));
         File.WriteAllLines(list, sample.Select(static one => one.Id));
         return new(sample, all.Length, image);
     }
@@ -55,17 +56,18 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     /// <summary>
     /// Adds those mutations of one member that compile. Most do, so bisection needs fewer checks than there are mutations.
     /// </summary>
-    private static Mutation[] Extend(Compilation raft, Mutation[] kept, Mutation[] more) =>
-        Compiles(raft, [.. kept, .. more]) ? [.. kept, .. more]
+    private static Mutation[] Extend(Compilation library, Mutation[] kept, Mutation[] more) =>
+        Compiles(library, [.. kept, .. more]) ? [.. kept, .. more]
         : more.Length == 1 ? kept
-        : Extend(raft, Extend(raft, kept, more[..(more.Length / 2)]), more[(more.Length / 2)..]);
+        : Extend(library, Extend(library, kept, more[..(more.Length / 2)]), more[(more.Length / 2)..]);
 
-    private static bool Compiles(Compilation raft, Mutation[] ofMember)
+    private static bool Compiles(Compilation library, Mutation[] ofMember)
     {
         var (original, member) = (ofMember[0].Node.SyntaxTree, MemberOf(ofMember[0]));
         var changed = Rewrite(original, ofMember.Index());
         var span = new Microsoft.CodeAnalysis.Text.TextSpan(member.SpanStart, member.Span.Length + changed.Length - original.Length);
-        return !raft.ReplaceSyntaxTree(original, changed)
+        return !library
+            .ReplaceSyntaxTree(original, changed)
             .GetSemanticModel(changed)
             .GetDiagnostics(span)
             .Any(static diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);

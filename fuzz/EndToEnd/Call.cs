@@ -1,0 +1,26 @@
+using FsCheck;
+using FsCheck.Fluent;
+
+namespace Wetware.Fuzz.EndToEnd;
+
+/// <summary>A generated call.</summary>
+/// <param name="AtMilliseconds">Its start. Calls come in bursts, so that they overlap and are batched.</param>
+/// <param name="Kind">What it does.</param>
+/// <param name="Entry">How it reaches the cluster.</param>
+/// <param name="Number">Picks its node and its key.</param>
+internal sealed record Call(int AtMilliseconds, CallKind Kind, Entry Entry, int Number)
+{
+    private const int BurstMilliseconds = 400;
+
+    public static Arbitrary<Call> Any(TimeSpan duration) =>
+        Arb.From(
+            from burst in Gen.Choose(0, (int)duration.TotalMilliseconds / BurstMilliseconds)
+            from offset in Gen.Elements(0, 0, 0, 1, 3, 200)
+            from kind in Gen.Elements(Enum.GetValues<CallKind>())
+            from entry in Gen.Elements(Enum.GetValues<Entry>())
+            from number in Gen.Choose(0, 119)
+            select new Call((burst * BurstMilliseconds) + offset, kind, entry, number)
+        );
+
+    public override string ToString() => $"at {AtMilliseconds} ms: {Kind} through {Entry}";
+}

@@ -1,0 +1,118 @@
+using System.CommandLine;
+using Microsoft.Extensions.Logging;
+using Wetware.Testing;
+using Wetware.Testing.Deterministic.Runs;
+using Wetware.Tooling;
+
+namespace Wetware.Fuzz.EndToEnd;
+
+/// <summary>Runs <see cref="ClusterScenario"/> in the cluster simulator.</summary>
+internal static class ClusterFuzz
+{
+    public static Command Command()
+    {
+        var seed = new SeedOption();
+        var runs = new CountOption("--runs", 200, "The number of seeds.", min: 1);
+        var shrinks = new CountOption("--shrinks", ClusterSimulatorOptions.Default.ShrinksMax, "The most runs for shrinking a failure.");
+        var faults = new Option<SimulatedFaults[]>("--faults")
+        {
+            Description = "Only these, on three nodes. [default: a mix that the seed draws]",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var replay = new Option<string>("--replay") { Description = "Repeats the run of a report." };
+        var level = new Option<LogLevel>("--log")
+        {
+            Description = "The level of the log.",
+            DefaultValueFactory = static _ => LogLevel.Information,
+        };
+        var survey = new Option<bool>("--keep-going") { Description = "Continues after a failure, without shrinking it." };
+        var compare = new Option<bool>("--compare")
+        {
+            Description = "Runs the seeds again, backwards and in other processes, and compares the schedules.",
+        };
+        var command = new Command("cluster", "Real nodes, clients and web hosts under one seed, with all faults and operator steps.")
+        {
+            seed,
+            runs,
+            shrinks,
+            faults,
+            replay,
+            level,
+            survey,
+            compare,
+        };
+        command.SetAction(
+            (parsed, stop) =>
+            {
+                var options = ClusterScenario.Options with
+                {
+                    Seed = seed.Of(parsed),
+                    Runs = parsed.GetValue(runs),
+                    ShrinksMax = parsed.GetValue(shrinks),
+                    Replay = parsed.GetValue(replay),
+                    LogLevel = parsed.GetValue(level),
+                    Argument = string.Join(',', parsed.GetValue(faults) ?? []),
+                    OnRun = Print,
+                };
+                Console.WriteLine($"fuzz cluster --seed {options.Seed} --runs {options.Runs}");
+                return RunAsync(options, parsed.GetValue(survey), parsed.GetValue(compare), stop);
+            }
+        );
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ClusterSimulatorOptions options, bool keepsGoing, bool compares, CancellationToken stop)
+    {
+        try
+        {
+            var seeds = Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);
+            var passed = keepsGoing
+                ? await SurveyAsync(options, seeds, stop)
+                : await ClusterSimulator.RunAsync(ClusterScenario.RunAsync, options, stop);
+            var different = compares
+                ? passed.Except(await SurveyAsync(options, passed.Select(static run => run.Seed).Reverse(), stop)).ToList()
+                : [];
+            different.ForEach(static run => Console.WriteLine($"FAILED: seed {run.Seed} had another schedule in the second process"));
+            Console.WriteLine($"{passed.Count} runs passed, with {passed.Sum(static run => run.Elapsed.TotalMinutes):F0} virtual minutes");
+            return different.Count > 0 || (keepsGoing && passed.Count < options.Runs) ? 1 : 0;
+        }
+        catch (Exception failure) when (failure is SimulationException or PlatformNotSupportedException or FormatException)
+        {
+            Console.WriteLine($"FAILED: {failure.Message}");
+            return 1;
+        }
+    }
+
+    /// <summary>Returns the runs that have passed.</summary>
+    private static async Task<IReadOnlyList<ClusterRun>> SurveyAsync(
+        ClusterSimulatorOptions options,
+        IEnumerable<ulong> seeds,
+        CancellationToken stop
+    )
+    {
+        using var campaign = new ClusterCampaign(ClusterScenario.RunAsync, options, [], stop);
+        var passed = new List<ClusterRun>();
+        foreach (var plan in seeds.Select(static seed => new RunPlan(seed)))
+        {
+            var result = await campaign.RunAsync(plan);
+            if (result.Problem is null)
+            {
+                passed.Add(result.Run);
+                Print(result.Run);
+            }
+            else
+            {
+                Console.WriteLine(
+                    $"FAILED: seed {plan}: {result.Text}\n{string.Join('\n', new FailedRun(plan, result).Save(options.ReportFolder))}"
+                );
+            }
+        }
+
+        return passed;
+    }
+
+    private static void Print(ClusterRun run) =>
+        Console.WriteLine(
+            $"seed {run.Seed}: schedule {run.Schedule:x16}, {run.Steps} steps, {run.Elapsed.TotalSeconds:F0} virtual seconds"
+        );
+}

@@ -1,0 +1,81 @@
+using System.CommandLine;
+using Wetware.Fuzz.EndToEnd;
+using Wetware.Testing.Deterministic.Runs;
+using Wetware.Tooling;
+
+namespace Wetware.Fuzz.Mutants;
+
+/// <summary>Bugs around the cores, which the default mix of <c>fuzz cluster</c> must find.</summary>
+internal static class ClusterMutants
+{
+    private static readonly Mutant[] s_all =
+    [
+        new(
+            "time-moves-in-a-turn",
+            "Node/Host/Loops/EventLoop.cs",
+            "_turnThread == Environment.CurrentManagedThreadId ? _turnTime : ReadClock()",
+            "ReadClock()"
+        ),
+        new("ready-without-replicas", "Node/Host/Health/HealthReport.cs", "|| Blocks(one)", ""),
+        new(
+            "stop-keeps-votes",
+            "Node/Host/Services/Groups/VoteHandover.cs",
+            "Departure.Leaving : Departure.Stopping",
+            "Departure.Leaving : Departure.None"
+        ),
+        new(
+            "silent-watch",
+            "Node/Client/Queues/Keys/KeyClient.cs",
+            "_isStale || local is not { Status: QueueStatus.Ok, Keys.Count: 0 }",
+            "true"
+        ),
+    ];
+
+    public static Command Command()
+    {
+        var names = new Argument<string[]>("name") { Description = "The bugs to plant; by default all." };
+        names.AcceptOnlyFromAmong([.. s_all.Select(static mutant => mutant.Name)]);
+        var seeds = new CountOption("--seeds", 200, "The maximum number of seeds for each bug.", min: 1);
+        var command = new Command("cluster", "Planted bugs in nodes and clients, which 'fuzz cluster' must find.") { names, seeds };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var survivors = 0;
+                foreach (var mutant in s_all.Where(one => parsed.GetValue(names) is not [_, ..] chosen || chosen.Contains(one.Name)))
+                {
+                    var found = await HuntAsync(mutant, (ulong)parsed.GetValue(seeds), stop);
+                    Console.WriteLine($"{mutant.Name}: {found ?? "NOT FOUND"}");
+                    survivors += found is null ? 1 : 0;
+                }
+
+                return survivors;
+            }
+        );
+        return command;
+    }
+
+    private static async Task<string?> HuntAsync(Mutant mutant, ulong seeds, CancellationToken stop)
+    {
+        var image = Path.Combine(
+            Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", mutant.Name)).FullName,
+            $"Wetware.{mutant.Project}.dll"
+        );
+        await File.WriteAllBytesAsync(image, MutantCompiler.Compile(mutant), stop);
+        using var mutated = new ClusterCampaign(ClusterScenario.RunAsync, ClusterScenario.Options, [image], stop);
+        using var original = new ClusterCampaign(ClusterScenario.RunAsync, ClusterScenario.Options, [], stop);
+        for (var seed = 1UL; seed <= seeds; seed++)
+        {
+            if (await mutated.RunAsync(new(seed)) is { Problem: not null } failure)
+            {
+                if ((await original.RunAsync(new(seed))).Problem is null)
+                {
+                    return $"seed {seed}: {failure.Text}";
+                }
+
+                Console.WriteLine($"seed {seed} fails without the bug too: {failure.Text}");
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,29 @@
+namespace Wetware.Fuzz.Mutants.Generated;
+
+/// <summary>The code of one library that is mutated.</summary>
+/// <param name="Project">The folder of the library.</param>
+/// <param name="Paths">The starts of the paths of its files, below that folder.</param>
+internal sealed record MutationScope(string Project, params string[] Paths)
+{
+    public static MutationScope Raft { get; } = new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/");
+
+    public static MutationScope ControlPlane { get; } =
+        new("Node/Host", "Founding/", "Placement/", "Consensus/Membership/", "Services/Groups/", "Services/Upgrades/");
+
+    public static MutationScope ClientRetries { get; } =
+        new(
+            "Node/Client",
+            "Queues/Commands/CommandSe",
+            "Sessions/ClusterLink",
+            "Sessions/IdempotentCalls",
+            "Sessions/KnownNodes",
+            "Sessions/SessionSwitch"
+        );
+
+    public string Assembly => $"Wetware.{Path.GetFileName(Project)}";
+
+    /// <summary>The real files of the log are left out, because the Raft simulator replaces them.</summary>
+    public bool Contains(string file) =>
+        Paths.Any(path => file.StartsWith($"{Project}/{path}", StringComparison.Ordinal))
+        && !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal);
+}
