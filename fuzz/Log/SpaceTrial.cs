@@ -28,6 +28,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
     private int _bulkBytes;
     private long _free;
     private bool _mayBeSmall;
+    private bool _hasRolled;
 
     private ulong Active => _segments.Keys[^1];
 
@@ -70,6 +71,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
 
     private void Live(WatchedDisk files, int life, LogOptions options)
     {
+        _hasRolled = false;
         Open(options);
         using var log = WriteAheadLog.Open(files, options);
         Unless(log.Groups.Sum(static group => Logs.Dump(group).Count) == _entries.Count && log.Recovery.LostBatches == 0);
@@ -77,7 +79,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
         log.RaiseFormat(_format = _random.Between(_format, IdentityFile.VersionMax));
         Look(log);
         UnlessLive(files.Shortened.Count == (isPadded && _format >= 4 ? 1 : 0));
-        Action<WriteAheadLog>[] steps = [Append, Append, Append, Append, Append, Vote, Vote, Look, Compact, Move];
+        Action<WriteAheadLog>[] steps = [Append, Append, Append, Append, Append, Vote, Vote, Look, Compact, Move, Lend];
         for (var step = _random.Pick(0, 2, 15 * life); step > 0; step--)
         {
             _random.Pick(steps)(log);
@@ -126,6 +128,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
         if (_position + SizeOf(_batch.Bytes + bytes, _batch.Count + 1) > _segments[Active])
         {
             Seal();
+            _hasRolled = true;
             _segments.Add(Active + 1, Math.Max(_prepared, payload <= NextSize - (4 * Sector) ? NextSize : _full));
             (_position, _prepared, _batches, _batch) = (Sector, 0, 0, (48, 1));
         }
@@ -157,6 +160,20 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
     {
         log.Room.Look();
         _lookedAt = (Active, _position);
+    }
+
+    private void Lend(WriteAheadLog log)
+    {
+        var (room, live) = (log.Room, _entries.Sum(static entry => RecordHeader.Occupied(entry.Bytes)));
+        UnlessLive(room.CanRecycle == (_prepared > 0 && _segments[Active] == _full && live < _full / 4));
+        UnlessLive(room.TryLend() == (_prepared > 0));
+        Look(log);
+        UnlessLive(Logs.Segments(_disk).Length == _segments.Count);
+        room.EndLoan();
+        Look(log);
+        // The second look finds the segment that the first one has made.
+        Look(log);
+        _prepared = _prepared > 0 ? NextSize : 0;
     }
 
     private void Compact(WriteAheadLog log)
@@ -201,7 +218,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
         UnlessLive(
             room.Space
                 == (
-                    !IsPastBeginning || _free >= _full ? LogSpace.Enough
+                    (!IsPastBeginning && !_hasRolled) || _free >= _full ? LogSpace.Enough
                     : _position < _segments[Active] / 2 ? LogSpace.Short
                     : LogSpace.Full
                 )
