@@ -10,16 +10,14 @@ namespace Wetware.Fuzz.EndToEnd;
 /// <param name="Number">Picks its node and its key.</param>
 internal sealed record Call(int AtMilliseconds, CallKind Kind, Entry Entry, int Number)
 {
-    private const int BurstMilliseconds = 400;
-
-    public static Arbitrary<Call> Any(TimeSpan duration) =>
+    public static Arbitrary<Call> Any(TimeSpan duration, Setup setup) =>
         Arb.From(
-            from burst in Gen.Choose(0, (int)duration.TotalMilliseconds / BurstMilliseconds)
-            from offset in Gen.Elements(0, 0, 0, 1, 3, 200)
-            from kind in Gen.Elements(Enum.GetValues<CallKind>())
+            from burst in Gen.Choose(0, (int)duration.TotalMilliseconds / setup.BurstIntervalMilliseconds)
+            from offset in Gen.OneOf(Gen.Choose(0, 2), Gen.Choose(0, 50))
+            from kind in Gen.OneOf(Gen.Elements(Enum.GetValues<CallKind>()), Gen.Constant(setup.Focus))
             from entry in Gen.Elements(Enum.GetValues<Entry>())
             from number in Gen.Choose(0, 119)
-            select new Call((burst * BurstMilliseconds) + offset, kind, entry, number)
+            select new Call((burst * setup.BurstIntervalMilliseconds) + offset, kind, entry, number)
         );
 
     public override string ToString() => $"at {AtMilliseconds} ms: {Kind} through {Entry}";

@@ -108,7 +108,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
     {
         var faults = cluster.InjectFaultsAsync(s_duration, setup.Faults);
         var calls = cluster
-            .Generate(Call.Any(s_duration), Calls)
+            .Generate(Call.Any(s_duration, setup), Calls)
             .Select(async call =>
             {
                 await Task.Delay(call.AtMilliseconds);

@@ -23,6 +23,11 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
     /// <summary>Handshakes double the cost of a run, so most runs have none.</summary>
     public bool HasTls { get; init; }
 
+    /// <summary>Half of the calls are of this kind.</summary>
+    public CallKind Focus { get; init; }
+
+    public int BurstIntervalMilliseconds { get; init; }
+
     public bool Restores { get; init; }
 
     /// <param name="seed">The seed of the run.</param>
@@ -42,6 +47,8 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
             HasSecondGroup = random.Chance(0.3),
             Restores = isMix && random.Chance(0.1),
             HasTls = random.Chance(0.15),
+            Focus = Pick(CallKind.Put, CallKind.Swap, CallKind.Publish, CallKind.Add, CallKind.Add),
+            BurstIntervalMilliseconds = Pick(100, 500, 3_000),
         };
 
         T Pick<T>(params T[] choices) => choices[random.Below((ulong)choices.Length)];

@@ -15,7 +15,7 @@ internal sealed class Tally(Setup setup) : IReplicatedMachine
     public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _count++;
-        context.SetTimer($"{_count}/{BitConverter.ToInt64(command)}", context.Time.AddMilliseconds(_count * 137 % 1_500));
+        context.SetTimer($"{_count}/{BitConverter.ToInt64(command)}", context.Time.AddMilliseconds(1 << (int)(_count * 7 % 11)));
         Query([], reply);
     }
 

@@ -65,6 +65,7 @@ internal static class ClusterMutants
         using var original = new ClusterCampaign(ClusterScenario.RunAsync, ClusterScenario.Options, [], stop);
         for (var seed = 1UL; seed <= seeds; seed++)
         {
+            Console.Error.WriteLine($"{mutant.Name}: trying seed {seed}");
             if (await mutated.RunAsync(new(seed)) is { Problem: not null } failure)
             {
                 if ((await original.RunAsync(new(seed))).Problem is null)

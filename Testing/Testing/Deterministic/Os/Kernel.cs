@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Numerics;
+using System.Reflection;
 using Wetware.Core;
 using Wetware.Linearizability.Scheduling;
 
@@ -12,6 +13,8 @@ namespace Wetware.Testing.Deterministic.Os;
 /// </summary>
 internal sealed unsafe class Kernel : IStrategy, IDisposable
 {
+    public const int StallMillisecondsMax = 20;
+
     /// <summary>The steps before the limit whose threads a report counts.</summary>
     private const int SampledSteps = 2_000;
 
@@ -24,13 +27,12 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     private readonly delegate* <bool, void> _setSimulated;
     private readonly double _shuffleChance;
     private readonly double _preemptChance;
-    private readonly double _jumpChance;
+    private readonly double _stallChance;
     private Prng _random;
     private Prng _entropy;
     private Prng _keys;
-    private TimeSpan _jump;
     private int _readings;
-    private int _jumpReading;
+    private int _stallReading;
     private int _pointsLeft;
     private int _threads;
 
@@ -40,7 +42,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         _random = new(seed);
         _shuffleChance = Pick([0.05, 0.3, 1]);
         _preemptChance = Pick([0, 0.05, 0.3]);
-        _jumpChance = Pick([0.001, 0.005, 0.02]);
+        _stallChance = Pick([0.002, 0.01, 0.04]);
         Scheduler = new(watchdog);
         Scheduler.Reset(this, new(default, seed));
         Network = new(this);
@@ -160,9 +162,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public TimeSpan ReadClock()
     {
-        if (++_readings == _jumpReading)
+        if (++_readings == _stallReading)
         {
-            Scheduler.Host.Elapsed += _jump;
+            Stall();
         }
         else if (_readings > FreeReadings)
         {
@@ -176,6 +178,25 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     int IStrategy.Choose(ControlledThread previous, List<ControlledThread> candidates) =>
         candidates.Count > 1 && _random.Chance(_shuffleChance) ? (int)_random.Below((ulong)candidates.Count) : 0;
+
+    private int DrawReading(double chance) => _random.Chance(chance) ? _random.Between(1, 1 << _random.Between(1, 4)) : 0;
+
+    /// <summary>The thread loses its processor for a while, so work piles up for it. On a busy computer, that tends to repeat.</summary>
+    private void Stall()
+    {
+        if (Array.Exists(new StackTrace().GetFrames(), static frame => frame.GetMethod() is ConstructorInfo { IsStatic: true }))
+        {
+            // Other threads would wait for it in native code.
+            _stallReading++;
+            return;
+        }
+
+        var process = OsProcess.Current;
+        process.Preempted++;
+        Sleep(StallMillisecondsMax * Math.Pow(0.01, _random.NextDouble()));
+        process.Preempted--;
+        _stallReading = DrawReading(0.6);
+    }
 
     private void Run(Action body)
     {
@@ -203,8 +224,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         _entropy = _random.Fork();
         _keys = _random.Fork();
         _readings = 0;
-        _jumpReading = _random.Chance(_jumpChance) ? _random.Between(1, 1 << _random.Between(1, 4)) : 0;
-        _jump = _jumpReading > 0 ? Around(TimeSpan.FromMilliseconds(1.5)) : default;
+        _stallReading = DrawReading(_stallChance);
         _pointsLeft = _random.Chance(_preemptChance) ? _random.Between(1, 3) : 0;
         if (Steps > StepsMax - SampledSteps)
         {

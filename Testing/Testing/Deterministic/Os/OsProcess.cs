@@ -6,7 +6,7 @@ namespace Wetware.Testing.Deterministic.Os;
 internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
 {
     /// <summary>How long a pause waits for preempted threads, which may be spinning.</summary>
-    private const int SettleMilliseconds = 5;
+    private const int SettleMilliseconds = 10 * Kernel.StallMillisecondsMax;
 
     private readonly List<ControlledThread> _suspended = [];
 

@@ -35,7 +35,9 @@ internal static class Isolation
         if (thrown is InvariantException && ControlledThread.Current is { } thread)
         {
             thread.Scheduler.Fail(
-                new InvariantException($"{thrown.Message}, on {OsProcess.Current.Computer.Name}\n{new StackTrace(2, fNeedFileInfo: true)}")
+                new InvariantException(
+                    $"{thrown.Message.Split(": ", 2)[^1]}, on {OsProcess.Current.Computer.Name}\n{new StackTrace(2, fNeedFileInfo: true)}"
+                )
             );
         }
     }
