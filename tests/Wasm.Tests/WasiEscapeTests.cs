@@ -85,6 +85,27 @@ public sealed class WasiEscapeTests : IDisposable
         AssertOutsideIsUntouched();
     }
 
+    [Theory]
+    [InlineData("a", "..")]
+    [InlineData("a/secret", "../../secret")]
+    public void A_link_that_appears_between_the_check_and_the_use_is_not_followed(string replaced, string target)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux pins paths");
+        const int Truncate = 8;
+        var root = _top.CreateSubdirectory("data/a").Parent!.FullName;
+        File.WriteAllText(Path.Combine(root, "a/secret"), "own");
+        var failure = Record.Exception(() => PathResolver.Resolve(new(root, [], true, null), "a/secret", followLast: true, place =>
+            {
+                var type = place.Status?.Type;
+                Directory.Move(Path.Combine(root, replaced), Path.Combine(root, "moved"));
+                File.CreateSymbolicLink(Path.Combine(root, replaced), target);
+                new OpenRequest(Truncate, Rights.Write, 0).Open(place, type).Close();
+                return Errno.Success;
+            }));
+        Assert.Equal(replaced != "a", failure is IOException);
+        AssertOutsideIsUntouched();
+    }
+
     [Fact]
     public void A_link_to_itself_is_a_loop()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Wetware.Wasm.Platform;
 
@@ -54,6 +55,21 @@ internal static unsafe partial class LinuxFiles
 
     public static void Move(string source, string target) => Check(Rename(source, target));
 
+    /// <summary>Opens whatever has a name, without access to its content.</summary>
+    public static SafeFileHandle Pin(int folder, string name)
+    {
+        // O_PATH and O_CLOEXEC. O_NOFOLLOW differs between processors.
+        const int Flags = 0x200000 | 0x80000;
+        var noFollow = RuntimeInformation.ProcessArchitecture
+            is Architecture.Arm
+                or Architecture.Armv6
+                or Architecture.Arm64
+                or Architecture.Ppc64le
+            ? 0x8000
+            : 0x20000;
+        return OpenAt(folder, name, Flags | noFollow, 0) is >= 0 and var file ? new(file, ownsHandle: true) : throw Failure();
+    }
+
     private static void Check(int result)
     {
         if (result != 0)
@@ -71,6 +87,10 @@ internal static unsafe partial class LinuxFiles
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Statx(int folder, string path, int flags, int fields, out RawStatus status);
+
+    [LibraryImport("libc", EntryPoint = "openat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int OpenAt(int folder, string path, int flags, int mode);
 
     [LibraryImport("libc", EntryPoint = "utimensat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -40,10 +40,14 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         }
     }
 
-    /// <exception cref="DirectoryNotFoundException">The folder has been replaced.</exception>
-    public string HostPath => IsReplaced ? throw new DirectoryNotFoundException() : Path.Combine([Root, .. Inside]);
-
-    public override FileStatus Status => HostFiles.Status(HostPath) ?? throw new DirectoryNotFoundException();
+    public override FileStatus Status
+    {
+        get
+        {
+            using var path = Pin();
+            return HostFiles.Status(path.Itself) ?? throw new DirectoryNotFoundException();
+        }
+    }
 
     /// <summary>The names of the listing in progress. A cookie is an index, so it stays valid while the guest removes entries.</summary>
     public string[]? Listing { get; set; }
@@ -57,7 +61,18 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         }
     }
 
-    public override void Flush() => DiskSync.SyncFolder(HostPath);
+    /// <exception cref="IOException">The folder has been replaced.</exception>
+    public PinnedPath Pin() => IsReplaced ? throw new DirectoryNotFoundException() : new(Root, Inside);
 
-    public override void SetTimes(long? accessed, long? modified) => HostFiles.SetTimes(HostPath, accessed, modified);
+    public override void Flush()
+    {
+        using var path = Pin();
+        DiskSync.SyncFolder(path.Itself);
+    }
+
+    public override void SetTimes(long? accessed, long? modified)
+    {
+        using var path = Pin();
+        HostFiles.SetTimes(path.Itself, accessed, modified);
+    }
 }

@@ -60,11 +60,31 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
             (Reads ? 0 : Rights.Read)
             | (Writes ? 0 : Rights.Write | Rights.Allocate | Rights.Resize)
             | (parent.Writable ? 0 : Rights.SetTimes);
-        return new FileDescriptor(File.OpenHandle(place.Host, mode, access, FileShare.ReadWrite | FileShare.Delete), place.Host)
+        return new FileDescriptor(OpenFile(place, mode, access, isNew: type is null || mode == FileMode.CreateNew), place.Host)
         {
             Flags = flags,
             Rights = Rights.File & parent.Inheriting & ~denied,
         };
+    }
+
+    /// <summary>Neither an exclusive creation nor a pinned path follows a link that has appeared since the check.</summary>
+    private static Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
+    {
+        const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+        try
+        {
+            if (isNew)
+            {
+                return File.OpenHandle(place.Host, FileMode.CreateNew, access, Shared);
+            }
+        }
+        catch (IOException) when (mode != FileMode.CreateNew && place.Status is not null)
+        {
+            // Another process has created it.
+        }
+
+        using var file = new PinnedPath(place.Parent, place.Inside.AsSpan(Math.Max(0, place.Inside.Length - 1)));
+        return File.OpenHandle(file.Name, mode, access, Shared);
     }
 
     private bool Has(int wanted) => (how & wanted) == wanted;

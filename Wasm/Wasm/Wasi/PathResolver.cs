@@ -6,7 +6,7 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// Resolves a guest's path below a folder, component by component. It follows links itself, so neither "..", an absolute path nor a link
-/// can lead outside. A host process that moves links in the folder at the same moment can still mislead it.
+/// can lead outside. A <see cref="PinnedPath"/> keeps the result inside while another process moves links.
 /// </summary>
 internal static class PathResolver
 {
@@ -77,7 +77,8 @@ internal static class PathResolver
         }
 
         Core.Invariant.Check(inside.Count >= folder.Inside.Length);
-        return then(new ResolvedPath(folder, [.. inside], needsFolder));
+        using var parent = new PinnedPath(folder.Root, [.. inside.SkipLast(1)]);
+        return then(new ResolvedPath(folder, [.. inside], needsFolder, parent.Name));
     }
 
     /// <summary>Pushes a path's components on the stack, the first one on top. Returns false for an absolute path.</summary>

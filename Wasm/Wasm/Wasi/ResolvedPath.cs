@@ -6,9 +6,10 @@ namespace Wetware.Wasm.Wasi;
 /// <param name="Folder">Where the path started.</param>
 /// <param name="Inside">The components below the root of that folder.</param>
 /// <param name="NeedsFolder">Whether the path ended in a slash, so that only a folder fits it.</param>
-internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside, bool NeedsFolder)
+/// <param name="Parent">The <see cref="PinnedPath"/> of the components before the last.</param>
+internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside, bool NeedsFolder, string Parent)
 {
-    public string Host => Path.Combine([Folder.Root, .. Inside]);
+    public string Host => Inside is [.., var last] ? Path.Combine(Parent, last) : Parent;
 
     /// <summary>What is there; null for nothing.</summary>
     public FileStatus? Status => HostFiles.Status(Host);

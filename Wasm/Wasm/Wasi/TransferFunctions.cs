@@ -133,7 +133,8 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
     /// </summary>
     private static int Fill(DirectoryDescriptor folder, long cookie, Span<byte> space)
     {
-        var path = folder.HostPath;
+        using var pinned = folder.Pin();
+        var path = pinned.Itself;
         if (cookie == 0 || folder.Listing is null)
         {
             folder.Listing =

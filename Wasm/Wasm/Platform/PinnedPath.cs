@@ -1,0 +1,39 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace Wetware.Wasm.Platform;
+
+/// <summary>
+/// A path below a folder that leads through no link, even if another process replaces a component by one. Linux opens each component, and
+/// names the last by its descriptor. On other systems, it is the plain path.
+/// </summary>
+internal sealed class PinnedPath : IDisposable
+{
+    private readonly SafeFileHandle? _handle;
+
+    /// <exception cref="IOException">A component is missing, or one before the last is no folder.</exception>
+    public PinnedPath(string root, params ReadOnlySpan<string> inside)
+    {
+        if (!OperatingSystem.IsLinux() || inside.IsEmpty)
+        {
+            Name = Path.Combine([root, .. inside]);
+            return;
+        }
+
+        _handle = LinuxFiles.Pin(LinuxFiles.ByPath, Path.Combine(root, inside[0]));
+        foreach (var component in inside[1..])
+        {
+            using var parent = _handle;
+            _handle = LinuxFiles.Pin((int)parent.DangerousGetHandle(), component);
+        }
+
+        Name = $"/proc/self/fd/{_handle.DangerousGetHandle()}";
+    }
+
+    /// <summary>Opens it, or what is below it, until this object is disposed. That fails if it is a link.</summary>
+    public string Name { get; }
+
+    /// <summary>The name of a folder, for calls that follow no link at the end.</summary>
+    public string Itself => _handle is null ? Name : Name + "/.";
+
+    public void Dispose() => _handle?.Dispose();
+}
