@@ -111,6 +111,7 @@ internal sealed class CrawlCommand
         files.Open(inputs);
         var job = new CrawlJob(plan, files, isResumed: unfinished is not null);
         job.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
+        WarnOfInexactDepth(plan.Request, isRecrawl: parsed.GetValue(_sources.Recrawl) is not null);
         if (plan.IsRetry)
         {
             RetryFile.Read(plan, inputs, job.TakeEarlier);
@@ -161,6 +162,17 @@ internal sealed class CrawlCommand
         var code = await job.RunAsync(watch, id, stop).ConfigureAwait(false);
         marker?.Finish();
         return code;
+    }
+
+    /// <summary>Up to depth 1, the first way to a URL is also the shortest.</summary>
+    private static void WarnOfInexactDepth(CrawlRequest request, bool isRecrawl)
+    {
+        if (request.DepthMax is > 1 and < uint.MaxValue && (isRecrawl || request.Scores.Count > 0 || request.Partitions > 1))
+        {
+            Console.Error.WriteLine(
+                "ww: with scores, --partitions or --recrawl, a URL keeps the depth at which it is first found, so --depth can miss pages"
+            );
+        }
     }
 
     /// <summary>A node that ends with the command is of use only if the command keeps something.</summary>

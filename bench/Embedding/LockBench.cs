@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Wetware.Client;
+using Wetware.Tooling;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Embedding;

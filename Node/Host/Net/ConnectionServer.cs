@@ -114,6 +114,7 @@ internal sealed class ConnectionServer(
             return;
         }
 
+        TcpUserTimeout.Set(socket);
         _ = ServeAsync(socket, remote, stop);
     }
 

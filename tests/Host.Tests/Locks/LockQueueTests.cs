@@ -2,6 +2,7 @@ using FsCheck.Fluent;
 using Wetware.Client;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Locks;
 
