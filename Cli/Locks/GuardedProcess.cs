@@ -92,6 +92,9 @@ internal static class GuardedProcess
                 if (killAt is null)
                 {
                     group.Terminate();
+
+                    // That may have found further groups.
+                    nextDeadline = now;
                 }
 
                 // After a pause of ww, some of that time is gone.

@@ -7,7 +7,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Acquires or renews the lease of a lock once for all attempts of a request. They wait with one ticket, and the renewal that starts its
-/// time to live records the result. Both that and a withdrawal expect the revision of the ticket, so only one of the two happens.
+/// time to live records the result. That needs the ticket, and a withdrawal has the same key, so only one of the two happens.
 /// </summary>
 internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupId group, string name, string key)
 {
@@ -42,12 +42,12 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
             await keeper.StopAsync().ConfigureAwait(false);
             if (!granting.IsCompletedSuccessfully && !willRepeat.IsCancellationRequested)
             {
-                await ((Task)WithdrawAsync(request, keeper.Ticket)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await ((Task)WithdrawAsync(request, keeper)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             var isHeld = await granting.ConfigureAwait(false);
             var lease = await (
-                isHeld ? ConfirmAsync(request, keeper.Ticket, CancellationToken.None) : WithdrawAsync(request, keeper.Ticket)
+                isHeld ? ConfirmAsync(request, keeper.Ticket, CancellationToken.None) : WithdrawAsync(request, keeper)
             ).ConfigureAwait(false);
             if (lease is not null && lease.Id != keeper.Ticket.Lease.Id)
             {
@@ -113,8 +113,10 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     }
 
     /// <summary>Removes a ticket, unless another attempt has renewed it. Returns the result if one has recorded it.</summary>
-    private async Task<LockLease?> WithdrawAsync(Idempotency request, Ticket ticket)
+    private async Task<LockLease?> WithdrawAsync(Idempotency request, TicketKeeper keeper)
     {
+        var (isInDoubt, ticket) = (keeper.IsInDoubt, keeper.Ticket);
+
         // A holder can outlive its record, so a ticket that may have been confirmed so long ago stays.
         if (
             !_hasCreated
@@ -126,7 +128,8 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
             return await ConfirmAsync(request, ticket, CancellationToken.None).ConfigureAwait(false);
         }
 
-        var remove = QueueCommand.Transact(ticket.Condition, QueueOperation.Delete(KeyNames.Encode(ticket.Key)).In(group)) with
+        var delete = QueueOperation.Delete(KeyNames.Encode(ticket.Key)).In(group);
+        var remove = (isInDoubt ? QueueCommand.Transact(delete) : QueueCommand.Transact(ticket.Condition, delete)) with
         {
             Idempotency = request with { Lifetime = TimeSpan.Zero },
         };

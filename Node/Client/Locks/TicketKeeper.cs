@@ -18,6 +18,7 @@ internal sealed class TicketKeeper
     private readonly CancellationTokenSource _ended = new();
     private volatile Ticket _ticket;
     private volatile Exception? _failure;
+    private volatile bool _isInDoubt;
 
     /// <summary>When the last successful write was sent.</summary>
     private long _sent;
@@ -35,6 +36,9 @@ internal sealed class TicketKeeper
     }
 
     public Ticket Ticket => _ticket;
+
+    /// <summary>Whether a renewal without a reply may have changed the revision of the ticket.</summary>
+    public bool IsInDoubt => _isInDoubt;
 
     public CancellationToken Ended { get; }
 
@@ -68,11 +72,13 @@ internal sealed class TicketKeeper
     public async Task<bool> RenewAsync()
     {
         var sent = _time.GetTimestamp();
+        _isInDoubt = true;
         try
         {
             if (await _store.RenewAsync(_ticket, Ended).ConfigureAwait(false) is { } renewed)
             {
                 (_ticket, _failure) = (renewed, null);
+                _isInDoubt = false;
                 Volatile.Write(ref _sent, sent);
                 return true;
             }

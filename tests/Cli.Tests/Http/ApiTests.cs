@@ -172,6 +172,18 @@ public abstract class ApiTests(ApiCluster cluster)
     }
 
     [Fact]
+    public async Task A_wait_that_ends_at_a_renewal_leaves_no_ticket()
+    {
+        await A.ExpectAsync(201, "POST /locks/left?ttl=1h");
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 16)
+                .Select(i => B.ExpectAsync(409, $"POST /locks/left?ttl=9s&wait={3_000 + (i * i)}ms", $"Idempotency-Key: left{i}"))
+        );
+        Assert.Single(await Session.Keys.ListAsync("locks/left/").ToArrayAsync());
+    }
+
+    [Fact]
     public async Task Copies_of_a_waiting_receive_all_get_its_message()
     {
         await A.ExpectAsync(200, "PUT /queues/awaited");

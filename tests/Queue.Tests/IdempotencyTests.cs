@@ -1,0 +1,53 @@
+using System.Buffers;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Tests;
+
+/// <summary>Commands with idempotency keys, as the client's node proposes them.</summary>
+public sealed class IdempotencyTests : IDisposable
+{
+    private static readonly Idempotency s_key = new("ww/http/1/a"u8.ToArray(), new byte[Idempotency.HashBytes]);
+    private static readonly QueueOperation s_put = QueueOperation.Put("k"u8.ToArray(), default);
+
+    private readonly QueueMachine _machine = new();
+
+    public void Dispose() => _machine.Dispose();
+
+    [Fact]
+    public void A_key_counts_from_level_five_on_and_for_its_lifetime()
+    {
+        var put = QueueCommand.Transact(s_put) with { Idempotency = s_key };
+        Apply(QueueCommand.RaiseLevel(ClusterLevel.Fourth));
+        Assert.Equal((QueueStatus.Malformed, 0), (Apply(put), _machine.KeyCount));
+        Apply(QueueCommand.RaiseLevel(ClusterLevel.Fifth));
+        Assert.Equal(QueueStatus.Malformed, Apply(put with { Idempotency = s_key with { Key = "ww/policy"u8.ToArray() } }));
+        Assert.Equal(QueueStatus.Ok, Apply(put));
+        Assert.Equal((QueueStatus.Repeated, 1UL), (Apply(put, time: 3_600_000), _machine.RevisionOf("k"u8)));
+        Assert.Equal(QueueStatus.Ok, Apply(put, time: 3_600_001));
+    }
+
+    [Theory]
+    [InlineData(false, QueueStatus.Repeated)]
+    [InlineData(true, QueueStatus.Ok)]
+    public void A_failed_condition_is_recorded_unless_it_is_provisional(bool isProvisional, QueueStatus repeat)
+    {
+        var create = QueueCommand.Transact(QueueOperation.Expect(s_put.Key!.Value, 0), s_put) with
+        {
+            Idempotency = s_key with { Provisional = isProvisional ? [0] : [] },
+        };
+        Apply(QueueCommand.RaiseLevel(ClusterLevel.Fifth));
+        Apply(QueueCommand.Transact(s_put));
+        Assert.Equal(QueueStatus.KeyChanged, Apply(create));
+        Apply(QueueCommand.Transact(QueueOperation.Delete(s_put.Key.Value)));
+        Assert.Equal(repeat, Apply(create));
+    }
+
+    private QueueStatus Apply(QueueCommand command, ulong time = 1)
+    {
+        var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        QueueCodec.Encode(command, 0, 0, bytes);
+        _machine.Apply(_machine.Applied.Next, time, bytes.WrittenSpan, reply);
+        return QueueCodec.DecodeReply(reply.WrittenMemory).Status;
+    }
+}
