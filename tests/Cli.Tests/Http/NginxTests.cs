@@ -3,7 +3,6 @@ using System.Net.ServerSentEvents;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Wetware.Cli.Tests.Programs;
-using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Fuzz.Processes;
 using Wetware.Host.Sessions;
@@ -89,6 +88,7 @@ public sealed class NginxTests
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                UseShellExecute = false,
             }
         );
     }

@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Records;
-using Wetware.Client;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;

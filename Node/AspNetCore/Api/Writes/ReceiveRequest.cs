@@ -5,7 +5,6 @@ using Wetware.AspNetCore.Api.Level4;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
