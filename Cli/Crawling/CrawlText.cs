@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -8,7 +9,8 @@ namespace Wetware.Cli.Crawling;
 internal static class CrawlText
 {
     public static string Line(CrawlStatus status) =>
-        $"{status.Id, 4}  {status.State, -9}  {status.Results} of {status.Found}  {string.Join(' ', status.Seeds)}";
+        $"{status.Id, 4}  {status.State, -9}  {status.Results} of {status.Found}  {string.Join(' ', status.Seeds)}"
+        + (status is { HasEnded: false, Reason.Length: > 0 } ? $"  ({Printable.Of(status.Reason)})" : "");
 
     public static string Summary(CrawlStatus status) =>
         $"crawl {status.Id} {status.State}: {status.Results} results of {status.Found} URLs, {status.Retries} retries, "

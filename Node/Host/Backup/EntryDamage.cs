@@ -29,7 +29,7 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
         {
             using var message = new MessageReader();
             message.Open(data[EntryHeader.Bytes..]);
-            var command = message.GetRoot<Wire.Command.Reader>();
+            var command = Protocol.Queues.IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
             return command.Which == Wire.Command.Which.Transact && command.Transact.Count > 0
                 ? Locate(data.Span, command.Transact, damaged.Syndrome)
                 : null;

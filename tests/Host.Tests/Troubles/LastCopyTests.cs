@@ -14,15 +14,17 @@ public sealed class LastCopyTests
     [InlineData("*.log", 1, 10)]
     [InlineData("*.log", 1, 99)]
     [InlineData("*.log", 50, 10)]
+    [InlineData("*.log", 50, 10, true)]
     [InlineData("*.snapshot", 50, 10)]
-    public async Task A_damaged_payload_costs_only_its_message(string files, int batch, int victim)
+    public async Task A_damaged_payload_costs_only_its_message(string files, int batch, int victim, bool hasKeys = false)
     {
         await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
         var queue = await cluster.Session.Queues.OpenAsync("jobs", default, Limit);
         foreach (var numbers in Enumerable.Range(0, 100).Chunk(batch))
         {
+            var empty = cluster.Session.Queues.Transaction();
             await numbers
-                .Aggregate(cluster.Session.Queues.Transaction(), (all, number) => all.Publish(queue, Text(number)))
+                .Aggregate(hasKeys ? empty.WithIdempotencyKey($"{numbers[0]}") : empty, (all, number) => all.Publish(queue, Text(number)))
                 .CommitAsync(Limit);
         }
 

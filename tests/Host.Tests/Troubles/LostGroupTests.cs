@@ -2,6 +2,8 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Tests.Machines;
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Health;
 using Wetware.Testing;
 
@@ -47,6 +49,58 @@ public sealed class LostGroupTests
         await MoveAsync(cluster);
         Assert.Equal((drops ? 1UL : 2, !drops), ((await again.StatsAsync(Limit)).Ready, again.Id == far.Id));
         await Eventually.TrueAsync(() => cluster.Nodes.All(static node => !node.CheckHealth().Faults.Any()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_machine_keeps_its_state_in_a_recovery_and_begins_again_after_a_drop(bool drops)
+    {
+        await using var cluster = await TestCluster.StartAsync(
+            5,
+            static (options, _) => options with { Machines = [new Shop().Registration] },
+            null,
+            Limit
+        );
+        var (groups, shop) = (cluster.Nodes[0].Session.Groups, new Shop().At(cluster.Nodes[0].Session));
+        await shop.ExecuteAsync(new Buy(1), Limit);
+        await MoveAsync(cluster);
+
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
+        Assert.Single(await cluster.Nodes[0].Session.Machines.ListAsync(Limit));
+        await (drops ? groups.DropAsync(new(2), Patience, Limit) : groups.RecoverAsync(new(2), Patience, Limit));
+
+        Assert.Equal(drops ? 1 : 2, await shop.ExecuteAsync(new Buy(2), Limit));
+        await Task.WhenAll(cluster.Nodes.Skip(3).ToArray().Select(node => cluster.RestartAsync(node, Limit)));
+        await Eventually.TrueAsync(async () => (await groups.ListAsync(Limit))[0].Down.IsEmpty);
+        await MoveAsync(cluster);
+        Assert.Equal(drops ? 1 : 2, await new Shop().At(cluster.Nodes[4].Session).QueryAsync(0, Limit));
+        await Eventually.TrueAsync(() => cluster.Nodes.All(static node => !node.CheckHealth().Faults.Any()));
+    }
+
+    [Fact]
+    public async Task A_crawl_with_a_partition_in_it_is_listed_and_can_be_deleted_after_a_drop()
+    {
+        using var silent = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
+        silent.Start();
+        await using var cluster = await StartAsync();
+        var session = cluster.Nodes[0].Session;
+        var request = new CrawlRequest([$"http://{silent.LocalEndpoint}/"])
+        {
+            Partitions = 2,
+            Fetch = new() { AllowedNetworks = ["loopback"] },
+        };
+        await session.Groups.MoveAsync(new(2), [cluster.Nodes[4].Groups[0].Node], Patience, Limit);
+        var id = await session.Crawls.StartAsync(request, Limit);
+
+        await cluster.KillAsync(cluster.Nodes[4]);
+
+        await Eventually.TrueAsync(async () =>
+            Assert.Single(await session.Crawls.ListAsync(Limit)).Reason.Contains("ww group ls", StringComparison.Ordinal)
+        );
+        await session.Groups.DropAsync(new(2), Patience, Limit);
+        await Eventually.TrueAsync(async () => (await session.Crawls.StatusAsync(id, Limit)).State == CrawlState.Failed);
+        await session.Crawls.DeleteAsync(id, Limit);
     }
 
     [Fact]

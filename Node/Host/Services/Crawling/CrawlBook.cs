@@ -108,16 +108,22 @@ internal sealed class CrawlBook(CrawlStore store)
         return status with { Reason = string.Join("; ", waits) };
     }
 
+    /// <summary>All crawls. One with a partition in a group that does not answer has no counts, and its reason says so.</summary>
     public async Task<List<CrawlStatus>> ListAsync()
     {
-        var crawls = new List<CrawlStatus>();
+        var crawls = new List<Task<CrawlStatus>>();
         await foreach (var key in store.ListAsync(CrawlNames.Statuses, isLinear: true).ConfigureAwait(false))
         {
             var status = CrawlStatusCodec.Decode(key.Value) with { Hosts = [] };
-            crawls.Add(await CountAsync(status, 0).ConfigureAwait(false) ?? status);
+            // The waits for other groups overlap.
+            crawls.Add(
+                status.Partitions > 1
+                    ? CountAvailableAsync(status)
+                    : Task.FromResult(await CountAsync(status, 0).ConfigureAwait(false) ?? status)
+            );
         }
 
-        return crawls;
+        return [.. await Task.WhenAll(crawls).ConfigureAwait(false)];
     }
 
     /// <summary>The plan of a crawl.</summary>
@@ -299,6 +305,23 @@ internal sealed class CrawlBook(CrawlStore store)
     private static string Explain(PageItem item) =>
         $"no page was fetched; {item.Url}: {item.Error}"
         + (item.Error == PageReport.Explain(FetchProblem.OutOfScope) ? $"; start at {item.FinalUrl}, or allow it with --host" : "");
+
+    private async Task<CrawlStatus> CountAvailableAsync(CrawlStatus status)
+    {
+        try
+        {
+            return await CountAsync(status, 0).WaitAsync(Groups.GroupPeers.Patience).ConfigureAwait(false) ?? status;
+        }
+        catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
+        {
+            return status.HasEnded
+                ? status
+                : status with
+                {
+                    Reason = "its counts are missing, because a placement group does not answer; see 'ww group ls'",
+                };
+        }
+    }
 
     /// <summary>Adds the counts of a crawl's frontier; null if a partition is missing.</summary>
     private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false)
