@@ -84,8 +84,7 @@ internal sealed class ApiAccount
 
     /// <summary>Whether this node has applied the cluster level from which commands record their own idempotency keys.</summary>
     public async ValueTask<bool> HasFifthLevelAsync() =>
-        _hasFifthLevel =
-            _hasFifthLevel || await _run.Services.Router.First.CallAsync(static machine => machine.Level) >= Protocol.ClusterLevel.Fifth;
+        _hasFifthLevel = _hasFifthLevel || await _run.Services.Router.First.LevelAsync() >= Protocol.ClusterLevel.Fifth;
 
     /// <summary>The free command places for the queues of a placement group.</summary>
     public CommandPlaces PlacesIn(GroupId group)

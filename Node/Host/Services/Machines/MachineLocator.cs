@@ -40,7 +40,7 @@ internal sealed class MachineLocator(
 
         // The level is asked for on the loop, because the status may be from before the read.
         await groups.ReadAsync().ConfigureAwait(false);
-        if (await router.First.CallAsync(static machine => machine.Level).ConfigureAwait(false) < level)
+        if (await router.First.LevelAsync().ConfigureAwait(false) < level)
         {
             throw new WetwareException(FailureReason.Unsupported, $"{what} needs cluster level {level}; run 'ww upgrade finalize'");
         }

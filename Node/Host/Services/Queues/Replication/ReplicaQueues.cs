@@ -95,6 +95,9 @@ internal sealed class ReplicaQueues : IDisposable
     public Task<T> CallAsync<T>(Func<QueueMachine, T> call) =>
         _loop.CallAsync(Protocol.Members.GroupInfo.First, () => call(_machine.Current));
 
+    /// <summary>The cluster level that this replica has applied. Its status can be older.</summary>
+    public Task<int> LevelAsync() => CallAsync(static machine => machine.Level);
+
     public void Dispose()
     {
         _timer.Dispose();
