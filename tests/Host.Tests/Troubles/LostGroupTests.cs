@@ -83,17 +83,17 @@ public sealed class LostGroupTests
     {
         using var silent = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         silent.Start();
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(nodes: 6);
         var session = cluster.Nodes[0].Session;
         var request = new CrawlRequest([$"http://{silent.LocalEndpoint}/"])
         {
             Partitions = 2,
             Fetch = new() { AllowedNetworks = ["loopback"] },
         };
-        await session.Groups.MoveAsync(new(2), [cluster.Nodes[4].Groups[0].Node], Patience, Limit);
+
         var id = await session.Crawls.StartAsync(request, Limit);
 
-        await cluster.KillAsync(cluster.Nodes[4]);
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
 
         await Eventually.TrueAsync(async () =>
             Assert.Single(await session.Crawls.ListAsync(Limit)).Reason.Contains("ww group ls", StringComparison.Ordinal)
@@ -139,9 +139,9 @@ public sealed class LostGroupTests
         Assert.Equal("near", Assert.Single(await restored.Session.Queues.ListAsync(Limit)).Name);
     }
 
-    private static async Task<TestCluster> StartAsync()
+    private static async Task<TestCluster> StartAsync(int nodes = 5)
     {
-        var cluster = await TestCluster.StartAsync(5, cancellationToken: Limit);
+        var cluster = await TestCluster.StartAsync(nodes, cancellationToken: Limit);
         await cluster.Session.Groups.GrowAsync(2, 3, Patience, Limit);
         await MoveAsync(cluster);
         await cluster.Session.Queues.OpenAsync("near", default, Limit);
@@ -152,7 +152,7 @@ public sealed class LostGroupTests
     private static Task MoveAsync(TestCluster cluster) =>
         cluster
             .Nodes[0]
-            .Session.Groups.MoveAsync(new(2), [.. cluster.Nodes.Skip(2).Select(static node => node.Groups[0].Node)], Patience, Limit);
+            .Session.Groups.MoveAsync(new(2), [.. cluster.Nodes.TakeLast(3).Select(static node => node.Groups[0].Node)], Patience, Limit);
 
     private static async Task FailsAsync(FailureReason reason, Task call) =>
         Assert.Equal(reason, (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason);
