@@ -81,6 +81,10 @@ internal sealed class WordReader
         else if (word != "--")
         {
             ReadOption(word);
+            if (Line is { Command.Name: "lock", ArgumentCount: > 1 })
+            {
+                Line.Notes.Add($"'{word}' is read as an option of ww; to pass it to the <command>, put '--' before the command");
+            }
         }
 
         return word == "--";

@@ -50,7 +50,8 @@ internal sealed class IdempotencyRecords(QueueState state)
         var reply = QueueCodec.DecodeReply(encoded.ToArray());
         var isFinal = reply.Status switch
         {
-            QueueStatus.Ok => kind == CommandKind.Transact || reply.Messages.Count > 0,
+            QueueStatus.Ok when kind == CommandKind.Lease => reply.Messages.Count > 0,
+            QueueStatus.Ok => reply.Outcomes.Any(static one => one.Outcome != OperationOutcome.LimitReached),
             QueueStatus.KeyChanged or QueueStatus.OffsetDiffers => !key.Provisional.Contains(reply.Failed),
             _ => false,
         };

@@ -85,7 +85,9 @@ public sealed class MessageQueue
 
     /// <summary>Publishes several messages in their order, with one command. Either all are published or none.</summary>
     /// <param name="payloads">At most 8,192, with 8 MiB in all. They must not change until the task ends.</param>
-    /// <param name="results">Receives the result of each message; empty if they are not needed.</param>
+    /// <param name="results">
+    /// Receives the result of each message, which can then be <see cref="PublishOutcome.LimitReached"/>; empty if they are not needed.
+    /// </param>
     /// <param name="options">The options of all messages. Messages with keys need a <see cref="QueueTransaction"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The messages may have been published.</param>
     /// <exception cref="WetwareException">A limit is exceeded, which is named; the queue is full; or no quorum answered.</exception>

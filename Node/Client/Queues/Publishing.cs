@@ -25,7 +25,7 @@ internal static class Publishing
     {
         if (options.IdempotencyKey is not null)
         {
-            return (await SendOnceAsync(queue, [payload], options, cancellationToken).ConfigureAwait(false))[0];
+            return (await SendOnceAsync(queue, [payload], options, hasResults: true, cancellationToken).ConfigureAwait(false))[0];
         }
 
         while (true)
@@ -62,7 +62,7 @@ internal static class Publishing
         PeerText.Require("a batch's number of messages", payloads.Count, Core.ExceededLimit.Of(QueueLimits.OperationsMax));
         if (options.IdempotencyKey is not null)
         {
-            var published = await SendOnceAsync(queue, payloads, options, cancellationToken).ConfigureAwait(false);
+            var published = await SendOnceAsync(queue, payloads, options, !results.IsEmpty, cancellationToken).ConfigureAwait(false);
             published.Take(results.Length).ToArray().CopyTo(results);
             return;
         }
@@ -73,8 +73,13 @@ internal static class Publishing
             var (command, id) = (PooledCommand.Transact(payloads.Count), binding.Id);
             for (var i = 0; i < payloads.Count; i++)
             {
-                // A split must not separate them.
-                command.Operations.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id));
+                // A split must not separate them. Without results, the caller would not notice one that is left out.
+                command.Operations.Add(
+                    QueueFailures.Publish(binding, payloads[i], options).Beside(id) with
+                    {
+                        IsRequired = results.IsEmpty,
+                    }
+                );
             }
 
             try
@@ -85,6 +90,11 @@ internal static class Publishing
             {
                 // The command had no effect.
                 continue;
+            }
+
+            if (results.IsEmpty && command.Outcomes[^1].Outcome == OperationOutcome.LimitReached)
+            {
+                throw QueueFailures.LeftOut(queue.Name);
             }
 
             for (var i = 0; !results.IsEmpty && i < payloads.Count; i++)
@@ -101,10 +111,16 @@ internal static class Publishing
         MessageQueue queue,
         IReadOnlyList<ReadOnlyMemory<byte>> payloads,
         PublishOptions options,
+        bool hasResults,
         CancellationToken stop
     )
     {
-        var transaction = new QueueTransaction(queue.Commands, queue.Group).AsPlainPublish().WithIdempotencyKey(options.IdempotencyKey);
+        var transaction = new QueueTransaction(queue.Commands, queue.Group).WithIdempotencyKey(options.IdempotencyKey);
+        if (hasResults)
+        {
+            transaction.AsPlainPublish();
+        }
+
         foreach (var payload in payloads)
         {
             transaction.Publish(queue, payload, options);

@@ -24,6 +24,14 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task An_option_behind_the_command_is_named()
+    {
+        var ran = await Ww.RunAsync(["lock", "note", .. Join, "hostname", "--wait", "5"]);
+        Assert.Equal(0, ran.Code);
+        Assert.Contains("'--wait' is read as an option of ww", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Json_has_each_line_and_then_the_outcome()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");

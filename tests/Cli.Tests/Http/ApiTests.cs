@@ -104,6 +104,7 @@ public abstract class ApiTests(ApiCluster cluster)
         var tag = (await A.ExpectAsync(200, "PUT /keys/cas 1", "If-None-Match: *")).Headers.ETag;
         await B.ExpectAsync(412, "PUT /keys/cas 2", "If-None-Match: *");
         await B.ExpectAsync(412, "PUT /keys/cas 2", $"If-Match: W/{tag}");
+        await B.ExpectAsync(412, "PUT /keys/cas 2", $"If-Match: {tag!.Tag.Insert(1, "0")}");
         await B.ExpectAsync(304, "GET /keys/cas", $"If-None-Match: {tag}");
         var race = await Task.WhenAll(Both(4).Select(node => node.SendAsync("PUT /keys/cas 3", $"If-Match: {tag}")));
         var next = Assert.Single(race, static answer => answer.Status != 412).Headers.ETag;
@@ -334,6 +335,7 @@ public abstract class ApiTests(ApiCluster cluster)
             events.Select(static one => $"{one.EventType} {JsonNode.Parse(one.Data)!["offset"]}")
         );
         await A.ExpectAsync(409, "GET /watch/queues/q", start);
+        Assert.Equal(events, await A.EventsAsync(3, "/watch/queues/read?from=0"));
 
         await A.ExpectAsync(200, "POST /queues/read/purge", "Idempotency-Key: purge");
         await A.ExpectAsync(201, "POST /queues/read/messages later");

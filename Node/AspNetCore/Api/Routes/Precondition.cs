@@ -35,7 +35,10 @@ internal sealed class Precondition(ApiCall call)
     private static bool Names(EntityTagHeaderValue tag, ulong revision) => revision > 0 && (tag.Tag == "*" || RevisionOf(tag) == revision);
 
     private static ulong RevisionOf(EntityTagHeaderValue tag) =>
-        ulong.TryParse(tag.Tag.AsSpan().Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out var revision) ? revision : 0;
+        !tag.Tag.StartsWith("\"0", StringComparison.Ordinal)
+        && ulong.TryParse(tag.Tag.AsSpan().Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+            ? revision
+            : 0;
 
     /// <summary>A bare number counts too, because shells remove quotes.</summary>
     private static IList<EntityTagHeaderValue>? Read(ApiCall call, Parameter<string> header) =>

@@ -54,7 +54,7 @@ internal static class PublishApi
         var queue = await call.QueueAsync(call.Name());
         return await TransactionRequest.RunAsync(
             call,
-            transaction => Add(call, transaction, queue, [(call.Body, options)]),
+            transaction => Add(call, transaction, queue, [(call.Body, options)], isPlain: true),
             static done => Respond(done.Published[0])
         );
     }
@@ -63,7 +63,8 @@ internal static class PublishApi
         ApiCall call,
         QueueTransaction transaction,
         PartitionedQueue queue,
-        IEnumerable<(ReadOnlyMemory<byte> Payload, PublishOptions Options)> messages
+        IEnumerable<(ReadOnlyMemory<byte> Payload, PublishOptions Options)> messages,
+        bool isPlain
     )
     {
         if (call.Get(s_offset) is { } offset)
@@ -73,7 +74,7 @@ internal static class PublishApi
                 offset
             );
         }
-        else
+        else if (isPlain)
         {
             transaction.AsPlainPublish();
         }
@@ -102,9 +103,12 @@ internal static class PublishApi
     {
         var messages = call.Json<MessageBatch>().Messages.Select(static message => (message.Bytes, message.ToOptions()));
         var queue = await call.QueueAsync(call.Name());
+
+        // Below that level, a queue takes a part of a batch, and only the outcomes can say which.
+        var isPlain = !await call.Account.HasFifthLevelAsync();
         return await TransactionRequest.RunAsync(
             call,
-            transaction => Add(call, transaction, queue, messages),
+            transaction => Add(call, transaction, queue, messages, isPlain),
             static done => Reply.Json(new PublishedBatch(done.Published))
         );
     }

@@ -97,8 +97,12 @@ internal static class ReadApi
 
         // An offset means another message after a restore, and in a later queue with this name.
         var source = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
-        var next = call.Get(s_last) is { Length: > 0 } id
-            ? Resume(id, source)
+
+        // For the client, offset 0 is the same as the start. Here, it asks to be told what is missing.
+        var isOffset = call.Context.Request.Query[s_from.Name].ToString() is [>= '0' and <= '9', ..];
+        var next =
+            call.Get(s_last) is { Length: > 0 } id ? Resume(id, source)
+            : isOffset ? await queue.OffsetOfAsync(StartOf(call), stop)
             : await queue.FirstOffsetAsync(queue.Binding, StartOf(call), stop);
 
         // Its id keeps a reader from the end from missing what arrives while it reconnects.
