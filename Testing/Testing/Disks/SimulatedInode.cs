@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Testing.Disks;
 

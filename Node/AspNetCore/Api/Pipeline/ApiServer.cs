@@ -117,7 +117,10 @@ internal sealed class ApiServer(HttpGate gate)
             var isEnded = call.Account.Ended.IsCancellationRequested || call.Draining.IsCancellationRequested;
             throw new WetwareException(
                 call.Operation.IsRead ? FailureReason.Unavailable : FailureReason.OutcomeUnknown,
-                isEnded ? "the node stops, or your rights have changed" : HttpLimits.Late(timeout),
+                isEnded
+                    ? "the node stops, or your rights have changed"
+                    : HttpLimits.Late(timeout)
+                        + (failure.InnerException is WetwareException last ? $"; the last attempt: {last.Message}" : ""),
                 failure
             );
         }

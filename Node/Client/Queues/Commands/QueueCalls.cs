@@ -75,6 +75,7 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         CancellationToken cancellationToken
     )
     {
+        WetwareException? last = null;
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -91,8 +92,13 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
             {
                 throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             }
+            catch (OperationCanceledException) when (last is not null)
+            {
+                throw new OperationCanceledException(last.Message, last, cancellationToken);
+            }
             catch (WetwareException failure)
             {
+                last = failure;
                 var hasOtherNode =
                     failure is RpcException remote && await source.RecoverAsync(services, remote, cancellationToken).ConfigureAwait(false);
                 if (!hasOtherNode && !await source.RetryQueryAsync(failure, since, cancellationToken).ConfigureAwait(false))
