@@ -91,7 +91,7 @@ internal static class GroupCommand
             line.Print(
                 parsed,
                 new { groups },
-                $"the cluster has {groups} groups; 'ww queue create' uses them with --partitions or --group"
+                $"the cluster has {groups} groups; 'ww queue create' uses them with --partitions or --placement-group"
             );
         });
     }

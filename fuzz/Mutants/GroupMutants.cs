@@ -13,7 +13,12 @@ internal static class GroupMutants
         Bug("outbox-purged-too-far", Outbox, "QueueCommand.Purge(Id, next)", "QueueCommand.Purge(Id, next + 1)"),
         Bug("split-forgets-dedupe-keys", Splitter, " TransferStep.Fingerprints,", ""),
         Bug("split-keeps-acked-messages", Splitter, "var from = 0UL;", "var from = step == TransferStep.Messages ? copied : 0;"),
-        Bug("partition-moved-with-two-leaders", Replicas, "&& !place.IsFounded", "&& log.Group(place.Id).StoredLast == LogIndex.Zero"),
+        Bug(
+            "partition-moved-with-two-leaders",
+            Replicas,
+            "&& place is { IsFounded: false, Epoch: 0 }",
+            "&& log.Group(place.Id).StoredLast == LogIndex.Zero"
+        ),
         Bug(
             "deleted-replica-votes",
             "Node/Host/Consensus/GroupSettings.cs",

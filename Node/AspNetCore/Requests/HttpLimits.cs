@@ -74,5 +74,6 @@ internal static class HttpLimits
 
     /// <summary>Explains a timeout.</summary>
     public static string Late(TimeSpan timeout) =>
-        $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status')";
+        $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status'), "
+        + "or of the placement group that was asked (see 'ww group ls')";
 }
