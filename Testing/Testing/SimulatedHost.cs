@@ -13,6 +13,8 @@ namespace Wetware.Testing;
 /// </summary>
 public sealed class SimulatedHost
 {
+    private const int CrashLoopStarts = 3;
+
     private static readonly TimeSpan s_restartDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromMinutes(2);
 
@@ -20,6 +22,9 @@ public sealed class SimulatedHost
     private readonly Func<SimulatedHost, CancellationToken, Task>? _main;
     private Life? _life;
     private bool _shouldRun;
+    private int _starts;
+    private int _failures;
+    private Exception? _failure;
 
     internal SimulatedHost(Kernel kernel, string name, LogLevel logLevel, Func<SimulatedHost, CancellationToken, Task>? main)
     {
@@ -64,6 +69,12 @@ public sealed class SimulatedHost
 
     internal Computer Computer { get; }
 
+    /// <summary>Not null if each of several starts has failed, so that the scenario has not tested this program.</summary>
+    internal Exception? CrashLoop =>
+        _shouldRun && _starts >= CrashLoopStarts && _failures == _starts
+            ? new InvalidOperationException($"{Name} has failed after each of its {_starts} starts", _failure)
+            : null;
+
     /// <summary>The node of its running program, once that has started.</summary>
     internal WetwareNode? Node { get; set; }
 
@@ -77,6 +88,7 @@ public sealed class SimulatedHost
         if (!IsRunning)
         {
             Note("starts");
+            _starts++;
             var life = _life = new(Computer.Start(), new(), new(TaskCreationOptions.RunContinuationsAsynchronously));
             life.Process.Spawn(() => LiveAsync(life));
         }
@@ -210,6 +222,8 @@ public sealed class SimulatedHost
         catch (Exception failure) when (IsOfEnvironment(failure))
         {
             Note($"fails: {failure.Message}");
+            _failures++;
+            _failure = failure;
             _kernel.After(s_restartDelay, Restart);
         }
         catch (Exception failure)

@@ -54,6 +54,8 @@ public partial class ClusterSimulatorTests
     [InlineData("native", SimulationProblem.Escape, "libc.sleep")]
     [InlineData("wait", SimulationProblem.Hang, "of virtual time")]
     [InlineData("spin", SimulationProblem.Hang, "MisbehaveAsync")]
+    [InlineData("forgotten", SimulationProblem.ScenarioFailed, "nobody awaits")]
+    [InlineData("crash loop", SimulationProblem.ScenarioFailed, "no such file")]
     [InlineData("thread", SimulationProblem.ScenarioFailed, "unhandled")]
     public async Task Escapes_and_hangs_are_named(string how, SimulationProblem problem, string name)
     {
@@ -82,6 +84,7 @@ public partial class ClusterSimulatorTests
         var delay = Once.Runs;
         var capturing = RunAsync(_ => Task.Delay(delay));
         await Assert.ThrowsAsync<ArgumentException>(() => capturing);
+        await Assert.ThrowsAsync<FormatException>(static () => RunAsync(static _ => Task.CompletedTask, Once with { Replay = "1/0/0.1" }));
         await Assert.ThrowsAsync<FormatException>(static () => RunAsync(static _ => Task.CompletedTask, Once with { Replay = "1/0/x" }));
     }
 
@@ -102,6 +105,14 @@ public partial class ClusterSimulatorTests
             case "native":
                 _ = Sleep(1_000);
                 break;
+            case "forgotten":
+                _ = Task.Run(static () => Assert.Fail("nobody awaits"));
+                await Task.Delay(1_000);
+                return;
+            case "crash loop":
+                cluster.StartHost("broken", static (_, _) => throw new IOException("no such file"));
+                await Task.Delay(5_500);
+                return;
             case "thread":
                 new Thread(static () => throw new InvalidOperationException("unhandled")).Start();
                 break;

@@ -19,6 +19,7 @@ internal sealed class ModulePatcher
         ("System.Threading.Thread/StartHelper", "_start"),
         ("System.Threading.Thread/StartHelper", "_startArg"),
         ("System.Threading.ExecutionContext", "get_IsDefault"),
+        ("System.Threading.Tasks.TaskExceptionHolder", "m_isHandled"),
         ("System.Threading.Lock", "_owningThreadId"),
         ("System.Threading.Tasks.Task", "m_stateObject"),
         ("System.Threading.Tasks.Task", "ExecuteFromThreadPool"),

@@ -66,6 +66,13 @@ internal sealed class ClusterCampaign : IDisposable
                 throw failure.ToException(result.Items.Length, _options.ReportFolder);
             }
 
+            if (plan.Kept?.Length > result.Items.Length)
+            {
+                throw new FormatException(
+                    $"the replay '{plan}' names calls or faults that this scenario does not generate; it is from another one"
+                );
+            }
+
             runs.Add(result.Run);
             _options.OnRun?.Invoke(result.Run);
         }

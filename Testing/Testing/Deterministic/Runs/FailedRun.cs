@@ -21,7 +21,10 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
             ),
             .. items.OrderByDescending(static item => item.IsFault).Take(ShownItemsMax).Select(static item => $"  {item.Text}"),
             "the log ends:",
-            .. Result.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries).TakeLast(ShownLinesMax),
+            .. Result
+                .Log.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Where(static line => !line.StartsWith("   at ", StringComparison.Ordinal))
+                .TakeLast(ShownLinesMax),
             .. Save(folder),
             $"schedule {Result.Run.Schedule:x16}"
                 + Repetition switch

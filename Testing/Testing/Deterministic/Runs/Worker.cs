@@ -6,6 +6,7 @@ using System.Text.Json;
 using Wetware.Core;
 using Wetware.Linearizability;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Testing.Deterministic.Hooks;
 using Wetware.Testing.Deterministic.Os;
 using Wetware.Testing.Deterministic.Patching;
 using Wetware.Testing.Deterministic.Scenarios;
@@ -71,18 +72,11 @@ internal static class Worker
         };
         var items = new ItemSource(plan.Seed, plan.Kept);
         var cluster = new SimulatedCluster(kernel, items, plan.Seed, options);
-        cluster.Self.Computer.Start().Spawn(() => RunScenarioAsync(kernel, () => scenario(cluster), options.TimeLimit));
+        cluster.Self.Computer.Start().Spawn(() => RunScenarioAsync(kernel, cluster, scenario, options.TimeLimit));
         var halt = kernel.Scheduler.Run(patience: long.MaxValue);
         var run = new ClusterRun(plan.Seed, kernel.Schedule, kernel.Steps, kernel.Now);
         var failure = halt == Halt.Stuck ? Stuck(kernel, options.Watchdog) : kernel.Scheduler.Failure!;
-        var result =
-            failure is RunAbortedException
-                ? new(run, null)
-                : Describe(run, failure) with
-                {
-                    Log = kernel.Log.ToString(),
-                    Items = [.. items.Used],
-                };
+        var result = failure is RunAbortedException ? new(run, null) : Describe(run, failure) with { Log = kernel.Log.ToString() };
 
         // A preempted thread may hold a static lock.
         var isDirty = halt == Halt.Stuck || kernel.Network.Computers.Exists(static computer => computer.Process is { Preempted: > 0 });
@@ -94,17 +88,26 @@ internal static class Worker
         return result with
         {
             Output = cluster.Output,
+            Items = [.. items.Used],
             IsLast = isDirty || failure is EscapeException,
         };
     }
 
-    private static async Task RunScenarioAsync(Kernel kernel, Func<Task> scenario, TimeSpan limit)
+    private static async Task RunScenarioAsync(
+        Kernel kernel,
+        SimulatedCluster cluster,
+        Func<SimulatedCluster, Task> scenario,
+        TimeSpan limit
+    )
     {
         kernel.After(limit, () => kernel.Scheduler.Fail(new HangException($"the scenario has not ended after {limit} of virtual time")));
         Exception end = new RunAbortedException();
         try
         {
-            await scenario().ConfigureAwait(false);
+            await scenario(cluster).ConfigureAwait(false);
+            end = AssertionHooks.FindUnobserved(kernel)
+                ?? cluster.Hosts.Select(static host => host.CrashLoop).FirstOrDefault(static loop => loop is not null)
+                ?? end;
         }
         catch (Exception failure)
         {
