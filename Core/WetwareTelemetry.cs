@@ -6,7 +6,7 @@ namespace Wetware.Core;
 
 /// <summary>
 /// The only source of traces and the only meter of all Wetware packages. Both have the same name, to which an exporter subscribes. Names,
-/// units and attributes are listed in docs/telemetry.md. Without a listener, nothing is measured and nothing is allocated.
+/// units and attributes are listed in docs/reference/telemetry.md. Without a listener, nothing is measured and nothing is allocated.
 /// </summary>
 public static class WetwareTelemetry
 {

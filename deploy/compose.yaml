@@ -1,4 +1,4 @@
-# Three nodes, a scheduler and a site to crawl, for one machine. See docs/deploy.md.
+# Three nodes, a scheduler and a site to crawl, for one machine. See docs/operate/deploy.md.
 name: wetware
 
 x-environment: &environment

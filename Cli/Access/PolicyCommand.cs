@@ -23,7 +23,7 @@ internal static class PolicyCommand
             Clear(),
         };
 
-    private static Argument<string> File() => new("file") { Description = "The policy, in TOML; see docs/security.md." };
+    private static Argument<string> File() => new("file") { Description = "The policy, in TOML; see docs/operate/security.md." };
 
     private static Command Check()
     {

@@ -69,7 +69,8 @@ internal static partial class Log
     [LoggerMessage(
         249,
         LogLevel.Error,
-        "group {Group}: entries of the log are damaged, from {First} on; other members send them again; without any, see docs/damage.md. Check the disk"
+        "group {Group}: entries of the log are damaged, from {First} on; other members send them again; "
+            + "without any, see docs/operate/disks.md. Check the disk"
     )]
     public static partial void EntriesDamaged(ILogger logger, ulong group, ulong first);
 

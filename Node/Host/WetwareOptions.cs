@@ -155,7 +155,7 @@ public sealed record WetwareOptions
 
     /// <summary>
     /// A TOML file that says what clients can do on this node, instead of the cluster's policy (<c>ww policy</c>). It is read again when it
-    /// changes. Null for the cluster's policy. See docs/security.md.
+    /// changes. Null for the cluster's policy. See docs/operate/security.md.
     /// </summary>
     [Setting(
         "File that says what clients can do on this node, instead of the cluster's policy. It is read again when it changes.",
@@ -230,7 +230,7 @@ public sealed record WetwareOptions
     /// <summary>
     /// The memory budget of the node: the bytes of the managed heap that it divides among its state, connections, caches and services. Zero
     /// stands for the heap limit of the process, which leaves nothing aside for the application or for another node. Otherwise at least
-    /// 128 MiB. See docs/memory.md.
+    /// 128 MiB. See docs/operate/memory.md.
     /// </summary>
     [Setting("Memory budget of the node, at least 128MiB. 0 for the heap limit of the process.", Min = "0")]
     public long MemoryBudgetBytes { get; init; }

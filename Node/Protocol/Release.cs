@@ -19,7 +19,8 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
     internal static Release First { get; } = new("0.1.0", "", ClusterLevel.First, ClusterLevel.First);
 
     /// <summary>Why the release before that one is refused. Its sessions have another layout, so its calls would be misread.</summary>
-    internal string RefusalOfCommit11057b5 => $"Wetware {this} cannot talk to commit 11057b5; upgrade that side, see docs/upgrade.md";
+    internal string RefusalOfCommit11057b5 =>
+        $"Wetware {this} cannot talk to commit 11057b5; upgrade that side, see docs/operate/upgrade.md";
 
     /// <summary>Whether the parameters or results of a login are those of commit 11057b5, which had one pointer and nothing else.</summary>
     internal static bool IsLoginOfCommit11057b5(Capnp.StructReader login) => login.StructSize == new Capnp.StructSize(0, 1);

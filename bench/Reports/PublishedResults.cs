@@ -33,7 +33,7 @@ internal sealed partial class PublishedResults(string root)
     private readonly List<AreaRun> _runs = JsonSerializer.Deserialize<List<AreaRun>>(File.ReadAllText(Path.Combine(root, FileName)), s_json)
         ?? [];
 
-    public IReadOnlyList<string> Pages => [Path.Combine(root, "docs", "benchmarks.md"), Path.Combine(root, "README.md")];
+    public IReadOnlyList<string> Pages => [Path.Combine(root, "docs", "reference", "benchmarks.md"), Path.Combine(root, "README.md")];
 
     public static string AreaOf(string command) => command.Split(' ')[0];
 
@@ -68,9 +68,11 @@ internal sealed partial class PublishedResults(string root)
 
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{text.ToString().Trim()}\n\n`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {run.Versions}. {run.Machine}."
+            $"{text.ToString().Trim()}\n\n`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {Origin(run)}"
         );
     }
+
+    private static string Origin(AreaRun run) => $"{run.Versions}. {run.Machine}.";
 
     private static string[] Cells(string row) => row.Trim('|').Split('|', StringSplitOptions.TrimEntries);
 
@@ -86,13 +88,13 @@ internal sealed partial class PublishedResults(string root)
 
     private string Headline()
     {
-        var (broker, cluster) = (Run("broker"), Run("cluster"));
+        var (broker, cluster, rpc) = (Run("broker"), Run("cluster"), Run("rpc"));
         var table = s_headlineLoads.Prepend("---").Prepend("throughput").Select(start => Row(broker, start));
         var gap = Cells(Row(cluster, "time without a write when the leader is killed"))[1];
-        var ping = Cells(Row(Run("rpc"), "ping, one at a time"));
-        return $"{string.Join('\n', table)}\n\n"
-            + $"- Time without a write after SIGKILL of the leader, median / worst: {gap}.\n"
-            + $"- RPC calls over loopback, one at a time: {ping[2]}. Cap'n Proto in C++: {ping[1]}.\n"
-            + $"- Servers and clients share one machine: {broker.Machine}.";
+        var ping = Cells(Row(rpc, "ping, one at a time"));
+        return $"{string.Join('\n', table)}\n\n{Origin(broker)}\n\n"
+            + $"- Time without a write after SIGKILL of the leader, median / worst: {gap}.\n  {Origin(cluster)}\n"
+            + $"- RPC calls over loopback, one at a time, without TLS and with the non-default `RpcOptions.Inline`: {ping[2]}.\n"
+            + $"  Cap'n Proto in C++: {ping[1]}. {Origin(rpc)}";
     }
 }

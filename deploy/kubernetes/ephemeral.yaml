@@ -1,4 +1,4 @@
-# Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods. docs/deploy.md has the first start.
+# Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods. docs/operate/deploy.md has the first start.
 apiVersion: v1
 kind: Service
 metadata: { name: ww }

@@ -1,4 +1,4 @@
-# A closed cluster of three nodes. docs/deploy.md shows how to create the secret ww-keys.
+# A closed cluster of three nodes. docs/operate/deploy.md shows how to create the secret ww-keys.
 apiVersion: v1
 kind: Service
 metadata: { name: ww-peers }

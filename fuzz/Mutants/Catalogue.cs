@@ -2,7 +2,7 @@ using Wetware.Fuzz.Raft;
 
 namespace Wetware.Fuzz.Mutants;
 
-/// <summary>All mutants: bugs that other systems had, or that this one had. docs/internals/fuzzing.md lists them.</summary>
+/// <summary>All mutants: bugs that other systems had, or that this one had.</summary>
 internal static class Catalogue
 {
     public static readonly Mutant[] All =

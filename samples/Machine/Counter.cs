@@ -18,4 +18,6 @@ internal sealed class Counter : IReplicatedMachine
     public void Save(Stream output, int version) => output.Write(BitConverter.GetBytes(_total));
 
     public void Load(Stream input, int version) => _total = new BinaryReader(input).ReadInt64();
+
+    public ulong? Digest() => (ulong)_total;
 }

@@ -109,7 +109,7 @@ public sealed class CompilerOracleTests
         }
     }
 
-    // The seed is fixed, because the compilers differ on some invalid schemas (docs/design/schema-compiler.md).
+    // The seed is fixed, because the compilers differ on some invalid schemas (docs/internals/rpc.md).
     [Fact]
     [Long]
     public void DamagedSchemasGetTheSameVerdict()

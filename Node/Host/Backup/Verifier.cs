@@ -260,7 +260,7 @@ public sealed class Verifier
         {
             _problems.Add(
                 $"{unknown.Length} entries from {unknown[0].Index} to {unknown[^1].Index} are damaged; "
-                    + "when the node starts, the other members send them again; without any, see docs/damage.md"
+                    + "when the node starts, the other members send them again; without any, see docs/operate/disks.md"
             );
         }
     }

@@ -22,7 +22,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     private const string Advice =
         "A node with an older copy of its data folder has voted, so acknowledged writes may exist only there. Wait until a majority of the "
         + "voters is ready ('ww health'). If this message remains, stop the diverged node, keep its data folder, and start it with --join "
-        + "and a new, empty one (docs/backup.md says how to read the old one)";
+        + "and a new, empty one (docs/operate/backup.md says how to read the old one)";
 
     // Each member is in them until a tick.
     private readonly Dictionary<NodeId, long> _avoided = [];

@@ -210,7 +210,7 @@ internal sealed class StateRepair(
     {
         var message =
             $"the stored state is damaged, and not repaired yet ({why}). The node runs until it needs the damaged data, and tries again "
-            + "when other members have a leader. If none has the data, see docs/damage.md";
+            + "when other members have a leader. If none has the data, see docs/operate/disks.md";
         _condition = new(ConditionKind.StateDamaged, default, message);
         Log.NotRepaired(logger, message);
     }

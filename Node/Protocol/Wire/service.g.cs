@@ -3137,7 +3137,7 @@ public static class CrawlSpec
         /// <summary>Whether itemSchema is set.</summary>
         public bool HasItemSchema => _raw.HasPointer(11);
 
-        /// <summary>See docs/crawler.md.</summary>
+        /// <summary>See docs/guides/crawler.md.</summary>
         public global::Wetware.Capnp.TextReader ItemSchema => _raw.GetPointer(11).GetText();
 
         /// <summary>The hosts of a registrable domain count as one.</summary>
@@ -3480,7 +3480,7 @@ public static class CrawlSpec
         /// <summary>Whether itemSchema is set.</summary>
         public bool HasItemSchema => _raw.HasPointer(11);
 
-        /// <summary>See docs/crawler.md.</summary>
+        /// <summary>See docs/guides/crawler.md.</summary>
         public global::Wetware.Capnp.TextBuilder ItemSchema => _raw.GetPointer(11).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>

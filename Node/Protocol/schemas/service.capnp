@@ -117,7 +117,7 @@ struct CrawlSpec {
   allowTraps @21 :Bool;
   skipSimilar @22 :Bool;
   itemSchema @23 :Text;
-  # See docs/crawler.md.
+  # See docs/guides/crawler.md.
 
   byDomain @25 :Bool;
   # The hosts of a registrable domain count as one.

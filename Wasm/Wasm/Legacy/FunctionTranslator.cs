@@ -3,7 +3,7 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>Writes one function with the final form of exceptions. docs/design/managed-engine.md shows the shapes.</summary>
+/// <summary>Writes one function with the final form of exceptions. docs/internals/programs.md shows the shapes.</summary>
 internal sealed class FunctionTranslator(ModuleEditor editor, Declarations declared, Queue<Scope> scopes)
 {
     private const byte CatchAllRef = 3;

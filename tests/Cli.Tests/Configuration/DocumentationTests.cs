@@ -3,7 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Configuration;
 
-/// <summary><c>docs/configuration.md</c> lists all options.</summary>
+/// <summary><c>docs/reference/configuration.md</c> lists all options.</summary>
 public class DocumentationTests
 {
     private const string Begin = "<!-- options -->";
@@ -13,7 +13,7 @@ public class DocumentationTests
     [Fact]
     public void The_table_of_options_is_that_of_the_program()
     {
-        var path = Path.Combine(Conformance.Root, "docs", "configuration.md");
+        var path = Path.Combine(Conformance.Root, "docs", "reference", "configuration.md");
         var text = File.ReadAllText(path);
         var (begin, end) = (text.IndexOf(Begin, StringComparison.Ordinal), text.IndexOf(End, StringComparison.Ordinal));
         Assert.True(begin >= 0 && end > begin, $"{path} lacks {Begin} or {End}");

@@ -22,7 +22,7 @@ public sealed class NginxTests
         var example = await File.ReadAllTextAsync(Path.Combine(Conformance.Root, "deploy", "nginx", "wetware.conf"));
         Assert.Contains(
             example,
-            await File.ReadAllTextAsync(Path.Combine(Conformance.Root, "docs", "http-proxy.md")),
+            await File.ReadAllTextAsync(Path.Combine(Conformance.Root, "docs", "guides", "http-api.md")),
             StringComparison.Ordinal
         );
         Assert.SkipUnless(File.Exists(Nginx), "nginx is not installed");

@@ -4,7 +4,7 @@ using Wetware.Client.Hosting;
 
 namespace Wetware.Cli.Tests.Packages;
 
-/// <summary>The code in <c>docs/consumers.md</c>. It is compiled, and not run.</summary>
+/// <summary>The code in <c>docs/guides/consumers.md</c>. It is compiled, and not run.</summary>
 internal static class ConsumerSnippets
 {
     public static async Task ProcessAsync(MessageQueue orders, CancellationToken stopping)

@@ -3,7 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Telemetry;
 
-/// <summary>The tables in docs/telemetry.md: their rows, with the code words of each cell.</summary>
+/// <summary>The tables in docs/reference/telemetry.md: their rows, with the code words of each cell.</summary>
 internal static partial class TelemetryPage
 {
     /// <summary>Spans by name: their kinds, and their attributes.</summary>
@@ -16,9 +16,9 @@ internal static partial class TelemetryPage
 
     private static IEnumerable<string[][]> Rows(string section)
     {
-        var page = File.ReadAllText(Path.Combine(Conformance.Root, "docs", "telemetry.md"));
+        var page = File.ReadAllText(Path.Combine(Conformance.Root, "docs", "reference", "telemetry.md"));
         var begin = page.IndexOf(section + "\n", StringComparison.Ordinal);
-        Assert.True(begin >= 0, $"docs/telemetry.md has no section {section}");
+        Assert.True(begin >= 0, $"docs/reference/telemetry.md has no section {section}");
         var end = page.IndexOf("\n## ", begin + section.Length, StringComparison.Ordinal);
         return page[begin..(end < 0 ? page.Length : end)]
             .Split('\n')

@@ -5,7 +5,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Telemetry;
 
-/// <summary>Compares the OTLP export of a cluster of three with docs/telemetry.md.</summary>
+/// <summary>Compares the OTLP export of a cluster of three with docs/reference/telemetry.md.</summary>
 [Long]
 public sealed class TelemetryTests(ExportedStory story) : IClassFixture<ExportedStory>
 {
@@ -97,7 +97,7 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
         var ours = Instruments().ToDictionary(static one => one.Name, static one => (Kind(one), one.Unit ?? ""), StringComparer.Ordinal);
         Assert.True(
             !ours.Keys.Except(page.Keys).Any(),
-            $"docs/telemetry.md does not list {string.Join(", ", ours.Keys.Except(page.Keys))}"
+            $"docs/reference/telemetry.md does not list {string.Join(", ", ours.Keys.Except(page.Keys))}"
         );
         Assert.Equal(
             ours.OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value)),

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Wetware.Cli.Tests.Telemetry;
 
-/// <summary>Prints a trace in the form of docs/telemetry.md.</summary>
+/// <summary>Prints a trace in the form of docs/reference/telemetry.md.</summary>
 internal static class TraceText
 {
     public static string Draw(IReadOnlyList<ExportedSpan> trace)

@@ -7,7 +7,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
-/// <summary>The examples of docs/machine-changes.md.</summary>
+/// <summary>The examples of docs/guides/machine-changes.md.</summary>
 public sealed class VersionedCommandTests : ShopCluster
 {
     [Fact]

@@ -3,7 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
-/// <summary>The sample with an embedded node, which is also in the README.</summary>
+/// <summary>The sample with an embedded node.</summary>
 public sealed class EmbedTests
 {
     [Fact]
@@ -23,16 +23,5 @@ public sealed class EmbedTests
         var errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         var output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken).WaitAsync(TimeSpan.FromSeconds(90));
         Assert.Equal(("hello\nTrue\n", ""), (output, await errors));
-    }
-
-    [Fact]
-    public async Task The_readme_shows_the_sample_as_it_is()
-    {
-        var readme = await File.ReadAllTextAsync(Path.Combine(Conformance.Root, "README.md"), TestContext.Current.CancellationToken);
-        var sample = await File.ReadAllTextAsync(
-            Path.Combine(Conformance.Root, "samples", "Embed", "Program.cs"),
-            TestContext.Current.CancellationToken
-        );
-        Assert.Contains(sample[sample.IndexOf("await using", StringComparison.Ordinal)..], readme, StringComparison.Ordinal);
     }
 }

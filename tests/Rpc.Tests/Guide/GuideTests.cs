@@ -10,7 +10,7 @@ using Wetware.Testing;
 
 namespace Wetware.Rpc.Tests.Guide;
 
-/// <summary>Runs the code of docs/capnp.md over every transport.</summary>
+/// <summary>Runs the code of docs/guides/capnp.md over every transport.</summary>
 public sealed class GuideTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
@@ -23,7 +23,7 @@ public sealed class GuideTests : IDisposable
         var code = Dense(
             string.Concat(Directory.GetFiles(Path.Combine(Conformance.Root, "tests", "Rpc.Tests", "Guide")).Select(File.ReadAllText))
         );
-        var snippets = File.ReadAllText(Path.Combine(Conformance.Root, "docs", "capnp.md"))
+        var snippets = File.ReadAllText(Path.Combine(Conformance.Root, "docs", "guides", "capnp.md"))
             .Split("```")
             .Select(block => block.Split('\n', 2))
             .Where(block => block[0] is "csharp" or "capnp")

@@ -2,7 +2,7 @@ using Wetware.Linearizability;
 
 namespace Wetware.Testing.Tests.Tutorial;
 
-/// <summary>The three planted bugs of docs/tutorials/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
+/// <summary>The three planted bugs of docs/start/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
 public sealed class TutorialTests(ITestOutputHelper output)
 {
     [Fact]

@@ -4,7 +4,9 @@ using Wetware.Crawler;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>The input for a crawl's program: lines "name: value", an empty line, and the unchanged body. See docs/items.md.</summary>
+/// <summary>
+/// The input for a crawl's program: lines "name: value", an empty line, and the unchanged body. See docs/guides/scraping.md.
+/// </summary>
 internal static class PageEnvelope
 {
     /// <summary>A text in UTF-8, with a type that says so. Other bodies stay as they are.</summary>

@@ -43,7 +43,7 @@ internal sealed record DigestVerdict(DigestState State, string Finding, bool IsR
             .FirstOrDefault(same => IsMajority(same.Select(static one => one.Member)));
         if (majority is null)
         {
-            return new(DigestState.Disputed, $"{found}. No majority has one state, so nothing is overwritten; see docs/upgrade.md");
+            return new(DigestState.Disputed, $"{found}. No majority has one state, so nothing is overwritten; see docs/operate/upgrade.md");
         }
 
         return IsMajority(majority.Where(one => one.Release == own).Select(static one => one.Member))
@@ -55,7 +55,7 @@ internal sealed record DigestVerdict(DigestState State, string Finding, bool IsR
             : new(
                 DigestState.Diverged,
                 $"{found}. This node runs {own} and is in the minority, so it serves no data. The builds differ, so nothing is "
-                    + "overwritten; see docs/upgrade.md"
+                    + "overwritten; see docs/operate/upgrade.md"
             );
 
         bool IsMajority(IEnumerable<NodeId> members) => members.Count(voters.Contains) > voters.Count / 2;

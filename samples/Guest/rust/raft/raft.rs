@@ -1,4 +1,4 @@
-//! Raft as a program (docs/applications.md). This outer program starts the members on some nodes, and is also their client.
+//! Raft as a program (samples/Guest/README.md). This outer program starts the members on some nodes, and is also their client.
 #[path = "../cluster.rs"]
 mod cluster;
 #[path = "../ww.rs"]
