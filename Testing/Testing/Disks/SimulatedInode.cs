@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Testing.Disks;
 
 namespace Wetware.Testing.Disks;
 
