@@ -9,16 +9,19 @@ internal sealed class AllocationRows
     /// <summary>Bytes that a method which returns a task or an object can take, besides its value.</summary>
     private const int PerCall = 256;
 
+    /// <summary>Reads in a round. They are quick, and among so many, a pool that grows or a periodic job adds only a few bytes to each.</summary>
+    private const int Reads = 256;
+
     private readonly HostLoads _loads;
     private readonly bool _isSmoke;
 
     public AllocationRows(HostLoads loads, bool isSmoke)
     {
         (_loads, _isSmoke) = (loads, isSmoke);
-        var (few, many) = (isSmoke ? 16 : 256, 32 * HostLoads.InFlight);
+        var (few, many) = (isSmoke ? 32 : 256, 32 * HostLoads.InFlight);
 
         // Each round has a new consumer, which makes its slots on demand. It reaches its steady state only in a long round.
-        var (handled, looped) = ((isSmoke ? 3 : 8) * many, (isSmoke ? 1 : 8) * few);
+        var (handled, looped) = ((isSmoke ? 3 : 8) * many, (isSmoke ? 2 : 8) * few);
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =
         [
@@ -28,8 +31,8 @@ internal sealed class AllocationRows
             new("`ConsumeAsync` with ack, including the payload", WithValue, stop => ConsumedAsync(looped, loads.ConsumeAsync, stop)),
             new("put", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutAsync, stop)),
             new("put of a span", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutSpanAsync, stop)),
-            new("get, including the value", WithValue, stop => MeasureWholeAsync(few, loads.GetAsync, stop)),
-            new("get to a buffer writer", PerCall, stop => MeasureWholeAsync(few, loads.GetToBufferAsync, stop)),
+            new("get, including the value", WithValue, stop => MeasureWholeAsync(Reads, loads.GetAsync, stop)),
+            new("get to a buffer writer", PerCall, stop => MeasureWholeAsync(Reads, loads.GetToBufferAsync, stop)),
             new("routing query with a callback, per record", 1, stop => MeasureWholeAsync(many, loads.QueryAsync, stop)),
         ];
     }
