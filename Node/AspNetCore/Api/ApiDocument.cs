@@ -1,146 +1,22 @@
 using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.OpenApi;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.OpenApi;
-using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.Host;
+using Wetware.Core;
 
 namespace Wetware.AspNetCore.Api;
 
 /// <summary>
-/// Generates the OpenAPI document. The generator runs in an application of its own that is never started. So the host registers nothing,
-/// its own documents and JSON settings stay apart, and nothing of this is loaded before the first request for it.
+/// The OpenAPI document. It is generated ahead and embedded, so that the package brings no OpenAPI library into an application.
 /// </summary>
 internal static class ApiDocument
 {
-    private const string Name = "v1";
-    private const string Scheme = "token";
+    /// <summary>Stands in the file for the version of the build.</summary>
+    public const string VersionPlaceholder = "0.0.0-unversioned";
 
-    public static async Task<Reply> CreateAsync(IEnumerable<Operation> operations)
+    public static Reply Load()
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseKestrelCore();
-        builder.Services.AddRouting().ConfigureHttpJsonOptions(static json => ApiJson.Configure(json.SerializerOptions));
-        builder.Services.AddOpenApi(Name, static options =>
-        {
-            options.CreateSchemaReferenceId = static info =>
-                (Nullable.GetUnderlyingType(info.Type) ?? info.Type) == typeof(ByteSize)
-                    ? null
-                    : OpenApiOptions.CreateDefaultSchemaReferenceId(info);
-            options.AddSchemaTransformer(DescribeAsync).AddOperationTransformer(DescribeAsync);
-        });
-        await using var app = builder.Build();
-        foreach (var operation in operations)
-        {
-            Declare(app, operation);
-        }
-
-        app.UseRouting().UseEndpoints(static _ => { });
-        var document = await app.Services.GetRequiredKeyedService<IOpenApiDocumentProvider>(Name).GetOpenApiDocumentAsync();
-        document.Info = new() { Title = "Wetware", Version = WetwareOptions.Version };
-        document.AddComponent(
-            Scheme,
-            new OpenApiSecurityScheme
-            {
-                Type = SecuritySchemeType.Http,
-                Scheme = "bearer",
-                Description = "From 'ww auth token'.",
-            }
-        );
-        document.Security = [new() { [new OpenApiSecuritySchemeReference(Scheme, document)] = [] }, []];
-        return new(
-            StatusCodes.Status200OK,
-            Reply.JsonType,
-            Encoding.UTF8.GetBytes(await document.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_1))
-        );
+        using var file = new StreamReader(typeof(ApiDocument).Assembly.GetManifestResourceStream("openapi.json")!);
+        var text = file.ReadToEnd().Replace(VersionPlaceholder, WetwareTelemetry.Version, StringComparison.Ordinal);
+        return new(StatusCodes.Status200OK, Reply.JsonType, Encoding.UTF8.GetBytes(text));
     }
-
-    private static void Declare(WebApplication app, Operation operation)
-    {
-        var route = app.MapMethods(operation.Pattern, [operation.Method], static () => { })
-            .WithName(operation.Id)
-            .WithSummary(operation.Summary)
-            .WithTags(operation.Pattern.Split('/')[2])
-            .WithMetadata(operation)
-            .Produces<Problem>(StatusCodes.Status400BadRequest, Problem.MediaType);
-        if (operation.Takes is { } body)
-        {
-            route.Accepts(body, isOptional: body == typeof(QueueSettings), MediaTypeOf(body));
-        }
-
-        foreach (var status in operation.Statuses)
-        {
-            var type = status == StatusCodes.Status304NotModified ? null : operation.Returns;
-            route.Produces(
-                status,
-                type,
-                type is null ? null
-                    : operation.Time == OperationTime.Streaming ? EventStream.MediaType
-                    : MediaTypeOf(type)
-            );
-        }
-    }
-
-    private static string MediaTypeOf(Type body) => body == typeof(Stream) ? Reply.RawType : Reply.JsonType;
-
-    private static Task DescribeAsync(OpenApiOperation described, OpenApiOperationTransformerContext context, CancellationToken stop)
-    {
-        var operation = context.Description.ActionDescriptor.EndpointMetadata.OfType<Operation>().Single();
-        described.Parameters =
-        [
-            .. operation.Names.Select(static name => new OpenApiParameter
-            {
-                Name = name,
-                In = ParameterLocation.Path,
-                Required = true,
-                Schema = SchemaOf(typeof(string)),
-            }),
-            .. (operation.IsRead ? operation.Parameters : [.. operation.Parameters, Parameter.IdempotencyKey]).Select(
-                static parameter => new OpenApiParameter
-                {
-                    Name = parameter.Name,
-                    In = parameter.IsHeader ? ParameterLocation.Header : ParameterLocation.Query,
-                    Description = parameter.Help,
-                    Schema = SchemaOf(parameter.Type),
-                }
-            ),
-        ];
-        var responses = described.Responses!;
-        responses.Remove("400", out var problem);
-        problem!.Description = "Problem details (RFC 9457). With status 429 or 503, Retry-After says when to try again.";
-        responses["default"] = problem;
-        if (operation.Parameters.Contains(Routes.Precondition.IfMatch) && responses.GetValueOrDefault("200") is OpenApiResponse success)
-        {
-            success.Headers = new Dictionary<string, IOpenApiHeader>(StringComparer.Ordinal)
-            {
-                ["ETag"] = new OpenApiHeader { Description = "The revision, in quotes.", Schema = SchemaOf(typeof(string)) },
-            };
-        }
-
-        return Task.CompletedTask;
-    }
-
-    /// <summary>The generator knows nothing about the values that have converters.</summary>
-    private static Task DescribeAsync(OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken stop)
-    {
-        var type = Nullable.GetUnderlyingType(context.JsonTypeInfo.Type) ?? context.JsonTypeInfo.Type;
-        if (type == typeof(TimeSpan) || type == typeof(ByteSize) || type == typeof(DateTimeOffset) || type.IsEnum)
-        {
-            schema.Type = JsonSchemaType.String;
-        }
-
-        // A later release can add fields to a response.
-        schema.AdditionalPropertiesAllowed = true;
-        return Task.CompletedTask;
-    }
-
-    private static OpenApiSchema SchemaOf(Type type) =>
-        type.IsArray ? new() { Type = JsonSchemaType.Array, Items = SchemaOf(type.GetElementType()!) }
-        : type == typeof(bool) ? new() { Type = JsonSchemaType.Boolean }
-        : type.IsPrimitive ? new() { Type = JsonSchemaType.Integer, Format = "int64" }
-        : new() { Type = JsonSchemaType.String };
 }

@@ -11,17 +11,7 @@ namespace Wetware.AspNetCore.Api;
 /// <summary>Maps everything under <c>/v1</c>.</summary>
 internal static class ApiEndpoints
 {
-    public static void Map(IEndpointRouteBuilder parent, HttpGate gate)
-    {
-        var routes = parent.MapGroup("");
-        ((IEndpointConventionBuilder)routes).Add(static endpoint =>
-            endpoint.RequestDelegate = RequestMetrics.Around(
-                ((RouteEndpointBuilder)endpoint).RoutePattern.RawText!,
-                endpoint.RequestDelegate!
-            )
-        );
-
-        Operation[] operations =
+    public static Operation[] Operations =>
         [
             .. QueueApi.Operations,
             .. PublishApi.Operations,
@@ -35,9 +25,21 @@ internal static class ApiEndpoints
             .. PeerApi.Operations,
             .. MachineApi.Operations,
         ];
-        var (server, document) = (new ApiServer(gate), new Lazy<Task<Reply>>(() => ApiDocument.CreateAsync(operations)));
+
+    public static void Map(IEndpointRouteBuilder parent, HttpGate gate)
+    {
+        var routes = parent.MapGroup("");
+        ((IEndpointConventionBuilder)routes).Add(static endpoint =>
+            endpoint.RequestDelegate = RequestMetrics.Around(
+                ((RouteEndpointBuilder)endpoint).RoutePattern.RawText!,
+                endpoint.RequestDelegate!
+            )
+        );
+
+        var server = new ApiServer(gate);
+        var document = new Lazy<Task<Reply>>(static () => Task.FromResult(ApiDocument.Load()));
         var describe = new Operation("describe", HttpMethods.Get, "/v1/openapi.json", "Describe the API.", _ => document.Value);
-        foreach (var path in operations.Append(describe).GroupBy(static operation => operation.Pattern))
+        foreach (var path in Operations.Append(describe).GroupBy(static operation => operation.Pattern))
         {
             foreach (var operation in path)
             {
