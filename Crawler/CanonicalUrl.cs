@@ -97,7 +97,7 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
 
     /// <summary>Returns null if the URL has another scheme or is too long.</summary>
     internal static CanonicalUrl? Of(in WebUrl? parsed) =>
-        parsed is { Scheme: "http" or "https", Authority.Length: <= Limits.AuthorityCharactersMax } parts
+        parsed is { Scheme: "http" or "https", Authority.Length: <= Core.HostNames.Idna.AuthorityCharactersMax } parts
         && new CanonicalUrl(parts) is { Text.Length: <= Limits.UrlCharactersMax } url
             ? url
             : null;

@@ -45,12 +45,6 @@ public static class Limits
     /// <summary>Characters of a link as written, with room for white space and a fragment. Longer links are ignored.</summary>
     internal const int ReferenceCharactersMax = 2 * UrlCharactersMax;
 
-    /// <summary>
-    /// Characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them. An international domain
-    /// has the same limit before it is encoded, so that each accepted host is accepted again.
-    /// </summary>
-    internal const int AuthorityCharactersMax = 255 + 6;
-
     /// <summary>Documents in srcdoc attributes within each other. Each level is another pass, so deeper ones are ignored.</summary>
     internal const int FramesMax = 3;
 

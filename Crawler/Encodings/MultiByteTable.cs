@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.HostNames;
 using Wetware.Crawler.Tables;
 
 namespace Wetware.Crawler.Encodings;
@@ -16,7 +17,10 @@ internal sealed class MultiByteTable
         foreach (var row in Table.Rows(name))
         {
             Invariant.Check(row.Length == 1 + 0x100 - TrailMin);
-            _rows.Add(Table.Number(row[0]), [.. row.Skip(1).Select(word => word == "-" ? null : Table.Text(["", .. word.Split('+')]))]);
+            _rows.Add(
+                UnicodeTable.Number(row[0]),
+                [.. row.Skip(1).Select(word => word == "-" ? null : Table.Text(["", .. word.Split('+')]))]
+            );
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using Wetware.Core;
+using Wetware.Core.HostNames;
 using Wetware.Crawler.Encodings;
 
 namespace Wetware.Crawler.Urls;
@@ -115,7 +116,7 @@ public static class UrlParser
             if (!UrlPath.IsDrive(name))
             {
                 Cut(ref name, '/', out text);
-                host = name.IsEmpty ? "" : HostParser.Parse(name, isSpecial: true);
+                host = name.IsEmpty ? "" : HostParser.Parse(name);
             }
         }
         else if (text is ['/', ..])
@@ -137,7 +138,7 @@ public static class UrlParser
         var digits = colon > name.LastIndexOf(']') ? name[(colon + 1)..] : [];
         name = colon > name.LastIndexOf(']') ? name[..colon] : name;
         var hasPort = ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && !digits.Contains('\0');
-        if ((name.IsEmpty && !text.IsEmpty) || (!hasPort && !digits.IsEmpty) || HostParser.Parse(name, start.IsSpecial) is not { } host)
+        if ((name.IsEmpty && !text.IsEmpty) || (!hasPort && !digits.IsEmpty) || Host(name, start.IsSpecial) is not { } host)
         {
             return null;
         }
@@ -156,4 +157,9 @@ public static class UrlParser
         var text = Percent.Encode(user, Percent.UserInfo) + (password.IsEmpty ? "" : ":") + Percent.Encode(password, Percent.UserInfo);
         return text.Length == 0 ? null : text;
     }
+
+    private static string? Host(ReadOnlySpan<char> text, bool isSpecial) =>
+        isSpecial || text is ['[', ..] ? HostParser.Parse(text)
+        : HostParser.HasForbidden(text) ? null
+        : Percent.Encode(text, Percent.Opaque);
 }

@@ -1,147 +1,23 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Wetware.Client;
-using Wetware.Client.Net;
-using Wetware.Core;
-using Wetware.Core.Multiformats;
-using Wetware.Host.Health;
-using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
 /// <summary>
-/// A peer of a Wetware cluster, running in this process. Start it, use its <see cref="Session"/>, stop it. Safe for concurrent use. When
-/// the node cannot continue, it stops and <see cref="Completion"/> fails.
+/// A peer of a Wetware cluster with all modules: programs, crawling and the ephemeral services. Start it, use its
+/// <see cref="WetwareRuntime.Session"/>, stop it. Safe for concurrent use.
 /// </summary>
-/// <remarks>
-/// The node of <c>AddWetware</c> exists before the host starts it, and stays valid when it restarts. Before the start, its asynchronous
-/// members wait, and those that describe it throw <see cref="InvalidOperationException"/>.
-/// </remarks>
-public sealed class WetwareNode : IAsyncDisposable
+public sealed class WetwareNode : WetwareRuntime
 {
-    private readonly NodeSupervisor _supervisor;
-
     internal WetwareNode(NodeSupervisor supervisor)
-    {
-        _supervisor = supervisor;
-        Session = new WetwareSession(supervisor.Session);
-    }
+        : base(supervisor) { }
 
-    /// <summary>The id of this peer. It stays the same over restarts with the same data folder.</summary>
-    public PeerId Peer => _supervisor.Run.Peer;
+    /// <inheritdoc cref="WetwareRuntime.Options"/>
+    internal new WetwareOptions Options => (WetwareOptions)base.Options;
 
-    /// <summary>The id of this run of the node. Each start has a new one.</summary>
-    public ServerId Server => _supervisor.Run.Server;
-
-    /// <summary>The addresses where it can be dialed.</summary>
-    public IReadOnlyList<Multiaddr> Addresses => _supervisor.Run.Addresses;
-
-    /// <summary>
-    /// The capabilities of this node, for the application that embeds it. When the node stops, calls in progress fail at once, and later
-    /// ones throw <see cref="ObjectDisposedException"/>.
-    /// </summary>
-    public WetwareSession Session { get; }
-
-    /// <summary>
-    /// Completes when the node has stopped. Fails if it stopped by itself: with <see cref="RestartException"/> if a new node can start at
-    /// once with the same options.
-    /// </summary>
-    public Task Completion => _supervisor.Completion;
-
-    /// <summary>The status of the first Raft group, and of the others in which this node votes.</summary>
-    public IReadOnlyList<Protocol.GroupStatus> Groups => _supervisor.Run.Groups;
-
-    /// <summary>
-    /// Completes when <see cref="Groups"/> changes. To miss no change, read this property first, then the groups, then await, and repeat.
-    /// </summary>
-    public Task GroupsChanged => _supervisor.OrNextRun(static run => run.Consensus.Loop.Groups.Changed);
-
-    /// <summary>Completes when the known members of the cluster change. Use it like <see cref="GroupsChanged"/>.</summary>
-    public Task MembersChanged => _supervisor.OrNextRun(static run => run.MembersChanged);
-
-    /// <summary>Checks requests to the HTTP API of an application.</summary>
-    public BearerTokens Tokens => new(_supervisor);
-
-    /// <summary>What is wrong with this node now, or worth knowing. Reading it never waits, and works before the start too.</summary>
-    public IReadOnlyList<HealthCondition> Conditions => CheckHealth().Conditions;
-
-    /// <summary>
-    /// Whether a rollout may stop the next copy, as the health check "wetware" says: this node has caught up, has all replicas and votes
-    /// that are planned for it, and its state machines run.
-    /// </summary>
-    public bool IsReady => CheckHealth().IsReady;
-
-    /// <summary>The consensus of the current run.</summary>
-    internal ConsensusStack Consensus => _supervisor.Run.Consensus;
-
-    /// <inheritdoc cref="NodeSupervisor.Running"/>
-    internal NodeRun? Running => _supervisor.Running;
-
-    /// <summary>The options of the node.</summary>
-    internal WetwareOptions Options => _supervisor.Run.Options;
-
-    /// <summary>
-    /// Starts a node. When this method returns, the node listens and has recovered its log. It may still be joining the cluster.
-    /// </summary>
-    /// <param name="options">The options of the node.</param>
-    /// <param name="logs">Creates the node's logger; null turns logging off.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="WetwareOptionsException">An option cannot work, or a security option of the last start is missing.</exception>
-    /// <exception cref="StorageException">The data folder cannot be used, or has lost its log and no member is found.</exception>
-    /// <exception cref="WetwareException">An address is in use, or none of the configured peers answered at the first start.</exception>
-    public static async Task<WetwareNode> StartAsync(
+    /// <inheritdoc cref="WetwareRuntime.StartAsync"/>
+    public static Task<WetwareNode> StartAsync(
         WetwareOptions options,
         ILoggerFactory? logs = null,
         CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(options);
-        var node = new WetwareNode(new NodeSupervisor(isHosted: false, (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware")));
-        await node._supervisor.StartAsync(options, cancellationToken).ConfigureAwait(false);
-        return node;
-    }
-
-    /// <summary>
-    /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
-    /// commands wait, and queries may find no majority. A rollout must wait for <see cref="IsReady"/> instead.
-    /// </summary>
-    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
-    public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
-    {
-        while (true)
-        {
-            var changed = GroupsChanged;
-            if (Completion.IsCompleted)
-            {
-                throw new ObjectDisposedException(null, _supervisor.Session.Reason);
-            }
-
-            if (_supervisor.Running?.Groups.All(static group => group.IsReady) == true)
-            {
-                return;
-            }
-
-            await Task.WhenAny(changed, Completion).WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Reads the policy file and the certificate of this node again within a second, even if the files seem unchanged. An invalid one is
-    /// logged, and the last one stays. <c>ww start</c> calls it on SIGHUP.
-    /// </summary>
-    public void Reload() => _supervisor.Running?.Reload();
-
-    /// <summary>Stops gracefully: hands its votes to spares, waits for work in progress, and closes the log.</summary>
-    /// <param name="cancellationToken">Cuts the grace short.</param>
-    public Task StopAsync(CancellationToken cancellationToken = default) => _supervisor.StopAsync(cancellationToken);
-
-    /// <summary>Stops the node.</summary>
-    public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
-
-    internal HealthReport CheckHealth() =>
-        Running?.Services.Readiness.Check() ?? new([new(ConditionKind.NotRunning, default, _supervisor.Session.Reason)]);
-
-    /// <inheritdoc cref="ServiceStack.LogInAsync"/>
-    internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
-        _supervisor.Run.Services.LogInAsync(account, certificate);
+    ) => CreateAndStartAsync(static supervisor => new WetwareNode(supervisor), options, logs, cancellationToken);
 }

@@ -207,7 +207,7 @@ internal static class Catalogue
         // The host.
         new(
             "ack-before-sync",
-            "Node/Host/Consensus/RaftGroup.cs",
+            "Node/Runtime/Consensus/RaftGroup.cs",
             "            Apply(ready);\n            if (ready.NeedsAppend)",
             "            Apply(ready);\n            foreach (ref readonly var early in ready.AfterAppend)\n            {\n"
                 + "                if (early.To != _node.Id)\n                {\n                    _links.Send(Id, early);\n"
@@ -215,70 +215,70 @@ internal static class Catalogue
         ),
         new(
             "damaged-node-votes",
-            "Node/Host/Consensus/ConsensusStore.cs",
+            "Node/Runtime/Consensus/ConsensusStore.cs",
             "LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,",
             "LostUpTo = LogIndex.Zero,"
         ),
         new(
             "unknown-vote-ignored",
-            "Node/Host/Consensus/ConsensusStore.cs",
+            "Node/Runtime/Consensus/ConsensusStore.cs",
             "if (group.IsHardStateUnknown || group.IsTailUncertain)",
             "if (folder.Length == 0)"
         ),
         new(
             "snapshot-before-commit-index",
-            "Node/Host/Consensus/ConsensusStore.cs",
+            "Node/Runtime/Consensus/ConsensusStore.cs",
             "&& latest.Index > group.HardState.Commit &&",
             "&& latest.Index == LogIndex.Zero &&"
         ),
         new(
             "commit-index-before-entries",
-            "Node/Host/Consensus/Storage/LogWriter.cs",
+            "Node/Runtime/Consensus/Storage/LogWriter.cs",
             "Commit = state.Commit > group.StoredLast ? before.Commit : state.Commit,",
             "Commit = state.Commit,",
             World.Rot
         ),
         new(
             "timeout-called-dropped",
-            "Node/Host/Consensus/Proposals/PendingProposals.cs",
+            "Node/Runtime/Consensus/Proposals/PendingProposals.cs",
             "proposal.Complete(Outcome.Unknown(\"it was not committed in time\"));",
             "proposal.Complete(Outcome.Dropped(\"it was not committed in time\"));"
         ),
         new(
             "snapshot-of-wrong-index",
-            "Node/Host/Consensus/Snapshots/GroupSnapshots.cs",
+            "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Previous, term, node.ConfState)"
         ),
         new(
             "compacts-past-snapshot",
-            "Node/Host/Consensus/Storage/LogWriter.cs",
+            "Node/Runtime/Consensus/Storage/LogWriter.cs",
             "log.Compact(keepFrom.Previous);",
             "log.Compact(log.LastIndex);"
         ),
-        new("installed-snapshot-not-loaded", "Node/Host/Consensus/Snapshots/GroupSnapshots.cs", "place();\n                Log", "Log"),
+        new("installed-snapshot-not-loaded", "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs", "place();\n                Log", "Log"),
         new(
             "reads-before-applied",
-            "Node/Host/Consensus/Reads/PendingReads.cs",
+            "Node/Runtime/Consensus/Reads/PendingReads.cs",
             "if (read.Index != LogIndex.Zero && read.Index <= applied)",
             "if (read.Index != LogIndex.Zero)"
         ),
         new(
             "read-numbers-start-over",
-            "Node/Host/Consensus/Reads/PendingReads.cs",
+            "Node/Runtime/Consensus/Reads/PendingReads.cs",
             "private ulong _number = from;",
             "private ulong _number = Math.Min(from, 0);",
             World.Restarts
         ),
         new(
             "outcome-by-index-alone",
-            "Node/Host/Consensus/Proposals/PendingProposals.cs",
+            "Node/Runtime/Consensus/Proposals/PendingProposals.cs",
             "if (first.Index == index && first.Header == header)",
             "if (first.Index == index)"
         ),
         new(
             "promoted-without-entries",
-            "Node/Host/Consensus/Membership/MembershipPlanner.cs",
+            "Node/Runtime/Consensus/Membership/MembershipPlanner.cs",
             "&& progress.RecentActive\n        && progress.Match > LogIndex.Zero\n"
                 + "        && progress.Match + Limits.CaughtUpEntries >= node.LastIndex;",
             ";",
@@ -286,7 +286,7 @@ internal static class Catalogue
         ),
         new(
             "snapshot-one-entry-ahead",
-            "Node/Host/Consensus/Snapshots/GroupSnapshots.cs",
+            "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Next, term, node.ConfState)"
         ),

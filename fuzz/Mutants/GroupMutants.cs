@@ -3,9 +3,9 @@ namespace Wetware.Fuzz.Mutants;
 /// <summary>Bugs in outboxes and in the moves of placement groups, which <c>fuzz groups</c> must find.</summary>
 internal static class GroupMutants
 {
-    private const string Outbox = "Node/Host/Services/Queues/Relay/Outbox.cs";
-    private const string Splitter = "Node/Host/Services/Queues/Splits/Splitter.cs";
-    private const string Replicas = "Node/Host/Placement/Replicas.cs";
+    private const string Outbox = "Node/Runtime/Services/Queues/Relay/Outbox.cs";
+    private const string Splitter = "Node/Runtime/Services/Queues/Splits/Splitter.cs";
+    private const string Replicas = "Node/Runtime/Placement/Replicas.cs";
 
     public static readonly Mutant[] All =
     [
@@ -21,7 +21,7 @@ internal static class GroupMutants
         ),
         Bug(
             "deleted-replica-votes",
-            "Node/Host/Consensus/GroupSettings.cs",
+            "Node/Runtime/Consensus/GroupSettings.cs",
             "message.Type is MessageType.MsgVote or MessageType.MsgPreVote ||",
             ""
         ),

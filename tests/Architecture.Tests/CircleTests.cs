@@ -40,7 +40,12 @@ public class CircleTests
     private static Dictionary<Type, HashSet<Type>> UsesOf(string assembly)
     {
         var ours = CodeGraph.Instance.Assemblies.Single(one => one.GetName().Name == assembly);
-        bool IsOurs(Type type) => type.Assembly == ours && type.Namespace?.StartsWith(assembly, StringComparison.Ordinal) == true;
+
+        // A module's entry point is in the namespace of the seam, although it is at the root of its project.
+        bool IsOurs(Type type) =>
+            type.Assembly == ours
+            && type.Namespace?.StartsWith("Wetware.", StringComparison.Ordinal) == true
+            && !type.IsAssignableTo(typeof(Host.Modules.IWetwareModule));
         return Uses.Value.Where(type => IsOurs(type.Key)).ToDictionary(type => type.Key, type => type.Value.Where(IsOurs).ToHashSet());
     }
 

@@ -3,6 +3,19 @@ namespace Wetware.Architecture.Tests;
 /// <summary>The packed assemblies, and the assemblies that each of them may use.</summary>
 internal static class Layers
 {
+    private static readonly string[] Runtime =
+    [
+        "Wetware.Core",
+        "Wetware.Capnp",
+        "Wetware.Rpc",
+        "Wetware.Protocol",
+        "Wetware.Client",
+        "Wetware.Client.Hosting",
+        "Wetware.Membership",
+        "Wetware.Raft",
+        "Wetware.Queue",
+    ];
+
     public static readonly IReadOnlyDictionary<string, string[]> Below = new Dictionary<string, string[]>(StringComparer.Ordinal)
     {
         ["Wetware.Core"] = [],
@@ -22,12 +35,13 @@ internal static class Layers
             "Wetware.Core",
             "Wetware.Protocol",
             "Wetware.Client",
+            "Wetware.Runtime",
             "Wetware.Host",
         ],
         ["Wetware.Protocol"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc"],
         ["Wetware.Client"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc", "Wetware.Protocol"],
         ["Wetware.Client.Hosting"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
-        ["Wetware.AspNetCore"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client", "Wetware.Host"],
+        ["Wetware.Runtime.AspNetCore"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client", "Wetware.Runtime"],
         ["Wetware.Extensions"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
         ["Wetware.Membership"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Raft"] = ["Wetware.Core"],
@@ -35,19 +49,18 @@ internal static class Layers
         ["Wetware.Wasm"] = ["Wetware.Core"],
         ["Wetware.Wasmtime"] = ["Wetware.Core", "Wetware.Wasm"],
         ["Wetware.Crawler"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
+        ["Wetware.Runtime"] = Runtime,
+        ["Wetware.Modules.Ephemeral"] = [.. Runtime, "Wetware.Runtime"],
+        ["Wetware.Modules.Programs"] = [.. Runtime, "Wetware.Runtime", "Wetware.Wasm"],
+        ["Wetware.Modules.Crawling"] = [.. Runtime, "Wetware.Runtime", "Wetware.Wasm", "Wetware.Crawler", "Wetware.Modules.Programs"],
         ["Wetware.Host"] =
         [
-            "Wetware.Core",
-            "Wetware.Capnp",
-            "Wetware.Rpc",
-            "Wetware.Protocol",
-            "Wetware.Client",
-            "Wetware.Client.Hosting",
-            "Wetware.Membership",
-            "Wetware.Raft",
-            "Wetware.Queue",
-            "Wetware.Wasm",
+            .. Runtime,
+            "Wetware.Runtime",
             "Wetware.Crawler",
+            "Wetware.Modules.Ephemeral",
+            "Wetware.Modules.Programs",
+            "Wetware.Modules.Crawling",
         ],
     };
 

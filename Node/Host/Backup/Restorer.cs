@@ -25,7 +25,7 @@ public static class Restorer
     /// <returns>The log index from which the new cluster continues.</returns>
     /// <exception cref="StorageException">The folder already has a log, or cannot be written.</exception>
     /// <exception cref="LogException">The backup is damaged.</exception>
-    /// <exception cref="WetwareException">The blobs exceed <see cref="WetwareOptions.BlobBytesMax"/>.</exception>
+    /// <exception cref="WetwareException">The blobs exceed <see cref="RuntimeOptions.BlobBytesMax"/>.</exception>
     public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null) =>
         Run(backup, options, progress).Index;
 

@@ -15,7 +15,7 @@ internal sealed class ScratchFolder : IDisposable
 
     public ScratchFolder()
     {
-        var cacheBytes = WetwareOptions.Default.PayloadCacheBytes;
+        var cacheBytes = RuntimeOptions.Default.PayloadCacheBytes;
         try
         {
             _folder = Directory.CreateTempSubdirectory("ww-verify-");

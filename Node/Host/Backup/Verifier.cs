@@ -1,9 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
-using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Core.Identity;
-using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
@@ -23,7 +20,6 @@ public sealed class Verifier
 {
     /// <summary>Damaged messages and values of a state that get a line each.</summary>
     private const int NamedMax = 100;
-    private const string KeyName = "identity.pem";
 
     private readonly Action<string, long, long>? _progress;
     private readonly List<string> _found = [];
@@ -76,26 +72,6 @@ public sealed class Verifier
         return verifier;
     }
 
-    /// <summary>Checks the files beside the log and the blobs, also while a node uses them, and returns the problems.</summary>
-    internal static IReadOnlyList<string> VerifySmallFiles(string folder, LogIdentity owner, bool hasKey)
-    {
-        var (verifier, ns) = (new Verifier(progress: null), FindNamespace(folder, owner.Cluster));
-        new FolderFiles(verifier._found, verifier._problems, progress: null).VerifySmall(folder, ns);
-        try
-        {
-            if (hasKey)
-            {
-                verifier.VerifyKey(Path.Combine(folder, KeyName), owner.Node, ns);
-            }
-        }
-        catch (StorageException failure)
-        {
-            verifier.Complain(failure.Message);
-        }
-
-        return verifier.Problems;
-    }
-
     private void VerifyFolder(string path, string? identityFile)
     {
         var log = Path.Combine(path, "log");
@@ -105,59 +81,18 @@ public sealed class Verifier
             return;
         }
 
+        var files = new FolderFiles(_found, _problems, _progress);
         string? ns = null;
         try
         {
             var identity = VerifyLog(log);
-            ns = FindNamespace(path, identity.Cluster);
-            VerifyKey(identityFile ?? Path.Combine(path, KeyName), identity.Node, ns);
+            ns = FolderFiles.FindNamespace(path, identity.Cluster);
+            files.VerifyKey(identityFile ?? Path.Combine(path, FolderFiles.KeyName), identity.Node, ns);
         }
         finally
         {
-            var files = new FolderFiles(_found, _problems, _progress);
             files.VerifyBlobs(Path.Combine(path, Client.ServiceNames.Blobs));
             files.VerifySmall(path, ns);
-        }
-    }
-
-    /// <summary>The name for which the statements in a folder are signed; null if it is not known. The log has only its hash.</summary>
-    private static string? FindNamespace(string folder, ulong cluster)
-    {
-        string? recorded;
-        try
-        {
-            recorded = SecurityFile.Parse(File.ReadAllBytes(Path.Combine(folder, SecurityGuard.FileName)))?.Namespace;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // Release 0.1.0 has no such file. One that cannot be read is reported with the other small files.
-            recorded = null;
-        }
-
-        var ns = recorded ?? WetwareOptions.Default.Namespace;
-        return ConsensusStore.ClusterOf(ns) == cluster ? ns : null;
-    }
-
-    private void VerifyKey(string file, NodeId owner, string? ns)
-    {
-        using var key = File.Exists(file) ? IdentityFile.Load(file) : null;
-        if (key is null || !MemberInfo.IsOf(owner, key.Peer))
-        {
-            _problems.Add(
-                $"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity"
-            );
-        }
-        else if (!key.Certificate.IsEmpty)
-        {
-            var path = IdentityFile.CertificateOf(file);
-            if (ns is null)
-            {
-                Say($"note      the signature of {path} is not checked, because the folder does not record its namespace");
-            }
-            else if (!MembershipCertificate.TryRead(key.Certificate.Span, ns, out var certificate) || certificate.Peer != key.Peer)
-            {
-                _problems.Add($"{path} is damaged, or belongs to another peer or cluster; issue it again with 'ww auth issue'");
-            }
         }
     }
 

@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Core;
@@ -43,7 +41,7 @@ public static class ServiceCollectionExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(section);
-        var options = OptionsBinder.Bind(section);
+        var options = OptionsBinder.Bind(section, WetwareOptions.Changeable());
         options = configure?.Invoke(options) ?? options;
         options.Validate();
         return services.AddWetware((_, _) => options);
@@ -61,13 +59,8 @@ public static class ServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        HostedConnection.Register(services, isNode: true, "wetware", provider => new HostedNode(
-            () => configure(provider, WetwareOptions.Default).WithMachinesOf(provider),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
-            provider.GetRequiredService<IHostApplicationLifetime>()
-        ));
-        services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
-        services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareNode>().Session);
+        HostedNode.Add(services, static supervisor => new WetwareNode(supervisor), provider => configure(provider, WetwareOptions.Default));
+        services.TryAddSingleton(static provider => (WetwareNode)provider.GetRequiredService<HostedNode>().Node);
         return services;
     }
 

@@ -11,7 +11,7 @@ public class ApiDocumentTests
     [Fact]
     public async Task The_document_is_generated_from_the_operations()
     {
-        var path = Path.Combine(Conformance.Root, "Node/AspNetCore/Api/openapi.json");
+        var path = Path.Combine(Conformance.Root, "Node/Runtime.AspNetCore/Api/openapi.json");
         var generated = await ApiDocumentGenerator.CreateAsync(ApiEndpoints.Operations);
         if (Environment.GetEnvironmentVariable("WW_GOLDEN") == "rewrite")
         {

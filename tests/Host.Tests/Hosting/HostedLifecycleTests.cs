@@ -231,7 +231,7 @@ public sealed class HostedLifecycleTests : IDisposable
     {
         var services = ClientServiceCollectionExtensions.AddWetwareClient(new ServiceCollection(), [Socket("none")]);
         Assert.Contains(services, static service => service.ServiceType == typeof(WetwareSession));
-        Assert.DoesNotContain(typeof(HostedClient).Assembly.GetReferencedAssemblies(), static name => name.Name == "Wetware.Host");
+        Assert.DoesNotContain(typeof(HostedClient).Assembly.GetReferencedAssemblies(), static name => name.Name == "Wetware.Runtime");
     }
 
     private static IHost Build(Action<IServiceCollection> add)

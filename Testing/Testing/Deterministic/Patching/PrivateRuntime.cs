@@ -26,7 +26,14 @@ internal sealed record PrivateRuntime(string Host, string Program)
     ];
 
     /// <summary>They import functions of the C library.</summary>
-    private static readonly string[] s_ownModules = ["Wetware.Core", "Wetware.Rpc", "Wetware.Raft", "Wetware.Host"];
+    private static readonly string[] s_ownModules =
+    [
+        "Wetware.Core",
+        "Wetware.Rpc",
+        "Wetware.Raft",
+        "Wetware.Runtime",
+        "Wetware.Modules.Programs",
+    ];
 
     /// <summary>The runtime looks for its other files beside the real path of these.</summary>
     private static readonly string[] s_anchors = ["libcoreclr.so", "libhostpolicy.so", $"{Framework}.deps.json"];

@@ -1,0 +1,71 @@
+using System.Diagnostics.Metrics;
+using Wetware.Client;
+using Wetware.Host.Consensus;
+using Wetware.Host.Modules;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>This node's part in crawls, and the HTTP requests of its programs. The crawler is not loaded until one of them needs it.</summary>
+internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, NodeParts node) : ModuleInstance
+{
+    private readonly Lazy<Parts> _parts = new(() => Assemble(module, programs, node));
+
+    public override string Name => "crawls";
+
+    internal override IEnumerable<Counter<long>> RareCounters => [Metrics.DescriptorWaits, Metrics.PagesRetried];
+
+    public override IEnumerable<ISessionService> CreateServices() =>
+        [
+            new LazyService(ServiceNames.Crawls, session => new CrawlServer(
+                _parts.Value.Book,
+                _parts.Value.Starter,
+                programs.Bytecode,
+                session.Rights
+            )),
+            new LazyService(ServiceNames.Http, session => _parts.Value.Fetches.NewServer(session.Rights)),
+        ];
+
+    /// <summary>Runs the workers, from the first crawl of the cluster. At a stop, they finish their current pages.</summary>
+    public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
+    {
+        var first = new FirstCrawl(node.Consensus.Machine);
+        _ = node.Consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, node.Consensus.Group.Id) { Subject = (Action)first.Watch });
+        var stopped = Task.Delay(Timeout.Infinite, stopping);
+        if (await Task.WhenAny(stopped, first.Seen).ConfigureAwait(false) == first.Seen)
+        {
+            var runner = _parts.Value.Runner;
+            runner.Start(node.Groups.Jobs);
+            await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await runner.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        if (_parts.IsValueCreated)
+        {
+            _parts.Value.Fetches.Dispose();
+        }
+
+        return base.DisposeAsync();
+    }
+
+    private static Parts Assemble(CrawlingModule module, NodePrograms programs, NodeParts node)
+    {
+        var first = node.Consensus.Group;
+        var router = node.Groups.Router;
+        var book = new CrawlBook(new CrawlStore(router, new Outboxes(router, node.Logger)))
+        {
+            Level = () => first.Status.Level,
+            Handlers = module.PageHandlers,
+            Renewal = module.Renewal,
+        };
+        var roms = new RomLoader(book.Store, programs.Bytecode, programs.Table, programs.Options.ItemTimeMax);
+        var runner = new CrawlRunner(book, () => first.Changed, () => node.Consensus.Machine.NamesVersion, roms, node.Heap, node.Logger);
+        return new(book, new CrawlStarter(book), runner, new FetchService(book, runner.Network));
+    }
+
+    private sealed record Parts(CrawlBook Book, CrawlStarter Starter, CrawlRunner Runner, FetchService Fetches);
+}

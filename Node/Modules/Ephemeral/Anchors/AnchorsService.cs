@@ -1,0 +1,21 @@
+using Wetware.Client;
+using Wetware.Host.Budget;
+using Wetware.Host.Membership;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services.Anchors;
+
+/// <summary>The registers of all nodes, and sessions with those nodes.</summary>
+/// <param name="hosts">The nodes of the cluster.</param>
+/// <param name="budget">The memory of the node.</param>
+internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : ISessionService
+{
+    private readonly Lazy<AnchorTree> _tree = new(() => new(budget.Anchors));
+
+    public string Name => ServiceNames.Anchors;
+
+    /// <summary>Anchors contain sessions.</summary>
+    public bool OpensLast => true;
+
+    public SessionPart Open(SessionContext session) => new(AnchorScope.NewRoot(hosts, _tree, session));
+}

@@ -1,0 +1,57 @@
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Wetware.Client;
+using Wetware.Core.Threading;
+using Wetware.Host.Modules;
+using Wetware.Host.Services.Anchors;
+using Wetware.Host.Services.Channels;
+using Wetware.Host.Services.PubSub;
+using Wetware.Host.Services.Registry;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services;
+
+/// <summary>The anchors, channels, topics and providers of a node. Each costs nothing until it is used.</summary>
+internal sealed class EphemeralServices : ModuleInstance
+{
+    private readonly int _publishesPerSecond;
+    private readonly NodeParts _node;
+    private readonly Lazy<TopicHub> _topics;
+
+    public EphemeralServices(int publishesPerSecond, NodeParts node)
+    {
+        _publishesPerSecond = publishesPerSecond;
+        _node = node;
+        _topics = new(() => new(node.Gossip.PublishAsync, node.Options.Budget.Topics));
+        node.Gossip.Delivered += message => _topics.Value.Deliver(message);
+    }
+
+    public override string Name => "ephemeral services";
+
+    internal override IEnumerable<Counter<long>> RareCounters => [PubSub.Metrics.MessagesLost];
+
+    public override IEnumerable<ISessionService> CreateServices() =>
+        [
+            LazyService.Of(ServiceNames.PubSub, static () => new ConditionalWeakTable<RightsLife, TokenBucketLimiter>(), NewRouterServer),
+            LazyService.Of(
+                ServiceNames.Channels,
+                () => new ChannelHub(_node.Options.Budget.Channels),
+                static (hub, session) => new ChannelsServer(hub, session.Account)
+            ),
+            LazyService.Of(
+                ServiceNames.Registry,
+                static () => new ProviderHub(TimeProvider.System),
+                (hub, session) => new RegistryServer(hub, _node.Hosts, session.Rights)
+            ),
+            new AnchorsService(_node.Hosts, _node.Options.Budget),
+        ];
+
+    /// <summary>In a closed cluster, the sessions of an account share its life, and so one limit. In an open one, accounts cost nothing.</summary>
+    private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, TokenBucketLimiter> limiters, SessionContext session)
+    {
+        var limiter = limiters.GetValue(session.Rights.Life, _ =>
+            new(_publishesPerSecond, burst: _publishesPerSecond, TimeProvider.System)
+        );
+        return new(_topics.Value, limiter, session.Rights);
+    }
+}

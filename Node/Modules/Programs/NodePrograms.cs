@@ -1,0 +1,70 @@
+using System.Diagnostics.Metrics;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Modules;
+using Wetware.Host.Services.Names;
+using Wetware.Host.Services.Processes;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services;
+
+/// <summary>The programs of a node, and their names. No engine is loaded until the first call.</summary>
+internal sealed class NodePrograms : ModuleInstance
+{
+    private static readonly Instrument s_running = Gauges.OfModule<NodePrograms>(
+        "wetware.program.active",
+        "{program}",
+        "Programs that run on the node.",
+        static programs => programs.Count
+    );
+
+    private readonly Lazy<ProcessTable> _table;
+    private readonly Lazy<BytecodeStore> _bytecode;
+    private readonly Lazy<NameBook> _names;
+    private readonly Lazy<NameKeeper> _keeper;
+
+    public NodePrograms(ProcessOptions options, NodeParts node)
+    {
+        Invariant.Check(s_running.IsObservable);
+        Options = options.Within(node.Options.Budget);
+        _table = new(() => new(Options, node.Logger, node.Groups.Jobs) { PeerMemory = node.PeerMemory, Server = node.Server });
+        _bytecode = new(() => new(Options, node.Logger, Table.Shares) { ReadBlob = node.Blobs.Exchange.ReadAllAsync });
+        _names = new(() => new(node.Groups.KeysOf(ServiceNames.Names)));
+        _keeper = new(() => new(_names.Value, Table, node.Hosts));
+        node.Blobs.ProgramHeld += root => Bytecode.Prepare(root);
+    }
+
+    public override string Name => "programs";
+
+    public ProcessOptions Options { get; }
+
+    public ProcessTable Table => _table.Value;
+
+    public BytecodeStore Bytecode => _bytecode.Value;
+
+    /// <summary>How many programs run.</summary>
+    public int Count => _table.IsValueCreated ? Table.Count : 0;
+
+    internal override IEnumerable<Counter<long>> RareCounters => [Processes.Metrics.OutputsLost];
+
+    public override IEnumerable<ISessionService> CreateServices() =>
+        [
+            new ProcessesService(_table, () => Bytecode),
+            new LazyService(ServiceNames.Names, session => new NamesServer(_names.Value, _keeper.Value, session.Rights)),
+        ];
+
+    public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
+    {
+        await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Also if no program has run, so that none starts from now on.
+        await Table.DisposeAsync().ConfigureAwait(false);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await _keeper.Value.DisposeAsync().ConfigureAwait(false);
+        await Table.DisposeAsync().ConfigureAwait(false);
+        await base.DisposeAsync().ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,37 @@
+using Wetware.Client;
+using Wetware.Host.Sessions;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>
+/// Runs programs on the node. The programs of a session form a group, which is killed when the session's last owner is gone.
+/// </summary>
+/// <param name="table">The programs of the node.</param>
+/// <param name="bytecode">Returns the bytecode of the node.</param>
+internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeStore> bytecode) : ISessionService
+{
+    public string Name => ServiceNames.Processes;
+
+    public SessionPart Open(SessionContext session)
+    {
+        var group = new ProcessGroup(ProcessTable.Root, new SessionBudget(session.Rights));
+
+        // When the rights change, the programs end, because they hold capabilities that were granted by the old ones.
+        var change = session.Revoked.UnsafeRegister(_ => End(), null);
+        group.Ended.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => change.Unregister());
+        return new(new LazyServer(NewServer, released: End)) { Borrowed = new LazyServer(NewServer), Ended = group.Ended };
+
+        ICapabilityServer NewServer() => new ExecutorServer(table.Value, bytecode(), group);
+
+        void End()
+        {
+            // In this order, because a table that is created meanwhile starts no program in a group that has ended.
+            group.End();
+            if (table.IsValueCreated)
+            {
+                table.Value.End(group);
+            }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using Wetware.Core;
+using Wetware.Host.Services;
+using Wetware.Host.Services.Processes;
+
+namespace Wetware.Host.Modules;
+
+/// <summary>Runs WebAssembly programs, and keeps their global names: the services <c>processes</c> and <c>names</c>.</summary>
+public sealed class ProgramsModule : IWetwareModule
+{
+    /// <summary>The engines, and the limits for programs.</summary>
+    public ProcessOptions Options { get; init; } = ProcessOptions.Default;
+
+    /// <inheritdoc/>
+    public ModuleInstance Create(ModuleContext node)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        return Options.Reject() is { } reason ? throw new WetwareOptionsException(reason) : new NodePrograms(Options, node.Parts);
+    }
+}

@@ -1,0 +1,197 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Storage;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Admission;
+
+/// <summary>
+/// Keeps the policy of a node up to date: that of its file, if it has one, otherwise that of the cluster. The node remembers the cluster's
+/// policy in its data folder, so that it also applies directly after a restart.
+/// </summary>
+internal sealed class PolicyWatch
+{
+    private const string Source = "the cluster's policy";
+
+    private readonly GrantRules _rules;
+    private readonly DataFolder _folder;
+    private readonly string? _file;
+    private readonly string[] _services;
+    private readonly ILogger _logger;
+    private readonly bool _hasOwnHttp;
+    private readonly Lock _gate = new();
+    private FileStamp _stamp;
+    private bool _isReloadDue;
+    private volatile StoredPolicy _stored = new("", 0);
+    private StoredPolicy? _offered;
+    private StoredPolicy? _tried;
+    private string? _saved;
+
+    /// <summary>Loads the policy.</summary>
+    /// <param name="options">The validated options.</param>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="rules">Receive the policy.</param>
+    /// <param name="logger">Logs each change.</param>
+    /// <exception cref="WetwareOptionsException">The policy file is invalid.</exception>
+    public PolicyWatch(RuntimeOptions options, DataFolder folder, GrantRules rules, ILogger logger)
+    {
+        (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
+        _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
+        _hasOwnHttp = options.Services.Any(static service => service.Name == ServiceNames.Http);
+        if (_file is not null)
+        {
+            _stamp = FileStamp.Of(_file);
+            rules.Adopt(PolicyReader.ReadFile(_file, _services));
+        }
+        else if ((_saved = folder.LoadPolicy()) is { } saved)
+        {
+            // If it is damaged, clients wait for that of the cluster.
+            Adopt(() => Read(saved));
+        }
+        else if (folder.WasUsed && options.Authority is null)
+        {
+            // Without certificates, nodes cannot be told from clients, and must not wait for each other.
+            rules.Adopt(null);
+        }
+    }
+
+    /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
+    public async Task CheckAsync(PolicyBook book)
+    {
+        if (_file is not null)
+        {
+            CheckFile(_file);
+            return;
+        }
+
+        try
+        {
+            // The first time, the state of this replica may not contain the policy yet.
+            var (text, next) = await book.ReadAsync(_stored.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
+            Invariant.Check(next >= _stored.Version);
+            _stored = text is null ? _stored : new(text, next);
+        }
+        catch (WetwareException) when (!_rules.IsKnown)
+        {
+            // No leader has answered yet.
+            return;
+        }
+
+        lock (_gate)
+        {
+            AdoptLatest();
+        }
+    }
+
+    /// <summary>Saves the cluster's policy if it has changed. It applies even if the disk fails, and the next call tries again.</summary>
+    public void Save()
+    {
+        if (_file is null && _rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        {
+            _folder.SavePolicy(current);
+            _saved = current;
+        }
+    }
+
+    /// <summary>Adopts the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
+    /// <param name="policy">The policy; null to forget all offers.</param>
+    public void Offer(StoredPolicy? policy)
+    {
+        lock (_gate)
+        {
+            _offered = policy?.Version < _offered?.Version ? _offered : policy;
+            if (policy is not null && _file is null)
+            {
+                AdoptLatest();
+            }
+        }
+    }
+
+    /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
+    public void Reload() => Volatile.Write(ref _isReloadDue, true);
+
+    /// <summary>Checks a policy before it is stored.</summary>
+    /// <param name="text">The policy.</param>
+    /// <param name="level">The level of the cluster.</param>
+    /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
+    public void Check(string text, int level)
+    {
+        var grants = PolicyReader
+            .ReadGrants(text, Source, _services, isStored: false)
+            .Values.SelectMany(static section => section)
+            .ToList();
+        _ = Read(text);
+        if (
+            level < ClusterLevel.Third
+            && grants.Any(grant => grant.Split('.', '=')[0] == ServiceNames.Http && !(_hasOwnHttp && grant == ServiceNames.Http))
+        )
+        {
+            throw new WetwareException(FailureReason.Unsupported, "a policy with 'http' needs cluster level 3; run 'ww upgrade finalize'");
+        }
+
+        if (grants.Find(grant => LevelOf(grant) > level) is { } newer)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"the spelling '{newer}' needs cluster level {LevelOf(newer)}; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
+            );
+        }
+    }
+
+    /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
+    private static int LevelOf(string grant) =>
+        FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
+        : SecondLevelLimits.CanRead(grant) ? ClusterLevel.Second
+        : ClusterLevel.Third;
+
+    /// <summary>Reads a policy of the cluster.</summary>
+    /// <returns>Null if it is empty: there is no policy.</returns>
+    /// <exception cref="WetwareOptionsException">It is invalid.</exception>
+    private ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
+
+    private void AdoptLatest()
+    {
+        var latest = _offered?.Version > _stored.Version ? _offered : _stored;
+        if (latest.Version == 0)
+        {
+            _rules.AdoptIfUnknown();
+        }
+        else if (latest != _tried && (latest.Text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
+        {
+            Adopt(() => Read(latest.Text));
+        }
+
+        _tried = latest;
+    }
+
+    private void CheckFile(string file)
+    {
+        var stamp = FileStamp.Of(file);
+        if (Interlocked.Exchange(ref _isReloadDue, false) || stamp != _stamp)
+        {
+            _stamp = stamp;
+
+            // A file is empty for a moment while it is written. Peers that it no longer names could get more rights.
+            Adopt(() =>
+                PolicyReader.ReadFile(file, _services) is { Text.Length: > 0 } policy
+                    ? policy
+                    : throw new WetwareOptionsException($"policy {file} is empty")
+            );
+        }
+    }
+
+    private void Adopt(Func<ClusterPolicy?> read)
+    {
+        try
+        {
+            var policy = read();
+            _rules.Adopt(policy);
+            Log.PolicyChanged(_logger, policy?.Source ?? "none", policy?.Count ?? 0);
+        }
+        catch (WetwareOptionsException failure)
+        {
+            Log.PolicyInvalid(_logger, failure.Message);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Services.Blobs;
+using Wetware.Membership.Gossip;
+using Wetware.Protocol.Blobs;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Backup;
+
+/// <summary>Checks the files of a data folder beside its log and its key.</summary>
+/// <param name="found">Receives the content.</param>
+/// <param name="problems">Receives the errors.</param>
+/// <param name="progress">Called with the part that is read, the number of bytes read so far, and their total.</param>
+internal sealed class FolderFiles(List<string> found, List<string> problems, Action<string, long, long>? progress)
+{
+    public const string KeyName = "identity.pem";
+
+    /// <summary>Checks the files beside the log and the blobs, also while a node uses them, and returns the problems.</summary>
+    public static IReadOnlyList<string> VerifySmallFiles(string folder, LogIdentity owner, bool hasKey)
+    {
+        var ns = FindNamespace(folder, owner.Cluster);
+        var problems = new List<string>();
+        var files = new FolderFiles([], problems, progress: null);
+        files.VerifySmall(folder, ns);
+        try
+        {
+            if (hasKey)
+            {
+                files.VerifyKey(Path.Combine(folder, KeyName), owner.Node, ns);
+            }
+        }
+        catch (StorageException failure)
+        {
+            problems.Add(failure.Message);
+        }
+
+        return [.. problems.Distinct(StringComparer.Ordinal)];
+    }
+
+    /// <summary>The name for which the statements in a folder are signed; null if it is not known. The log has only its hash.</summary>
+    public static string? FindNamespace(string folder, ulong cluster)
+    {
+        string? recorded;
+        try
+        {
+            recorded = SecurityFile.Parse(File.ReadAllBytes(Path.Combine(folder, SecurityGuard.FileName)))?.Namespace;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Release 0.1.0 has no such file. One that cannot be read is reported with the other small files.
+            recorded = null;
+        }
+
+        var ns = recorded ?? RuntimeOptions.Default.Namespace;
+        return ConsensusStore.ClusterOf(ns) == cluster ? ns : null;
+    }
+
+    public void VerifyKey(string file, NodeId owner, string? ns)
+    {
+        using var key = File.Exists(file) ? IdentityFile.Load(file) : null;
+        if (key is null || !MemberInfo.IsOf(owner, key.Peer))
+        {
+            problems.Add($"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity");
+        }
+        else if (!key.Certificate.IsEmpty)
+        {
+            var path = IdentityFile.CertificateOf(file);
+            if (ns is null)
+            {
+                found.Add($"note      the signature of {path} is not checked, because the folder does not record its namespace");
+            }
+            else if (!MembershipCertificate.TryRead(key.Certificate.Span, ns, out var certificate) || certificate.Peer != key.Peer)
+            {
+                problems.Add($"{path} is damaged, or belongs to another peer or cluster; issue it again with 'ww auth issue'");
+            }
+        }
+    }
+
+    private const string Held = ".held";
+    private const string Revocations = "revocations";
+
+    /// <summary>Files of one kind whose damage gets a line each.</summary>
+    private const int NamedMax = 100;
+
+    /// <summary>Checks each block against its id, and that each held blob has all its blocks.</summary>
+    public void VerifyBlobs(string folder)
+    {
+        var blocks = BlockFile.List(folder).ToDictionary(static block => block.Cid);
+        var (done, total, damaged) = (0L, blocks.Values.Sum(static block => block.Bytes), new HashSet<Cid>());
+        foreach (var block in blocks.Values)
+        {
+            if (IsDamaged(block) && damaged.Add(block.Cid) && damaged.Count <= NamedMax)
+            {
+                problems.Add($"{block.Path} is damaged; the node deletes this block, and fetches it again if another node has it");
+            }
+
+            progress?.Invoke("blobs", done += block.Bytes, total);
+        }
+
+        var held = Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + Held) : [];
+        foreach (var name in held.Select(Path.GetFileNameWithoutExtension))
+        {
+            if (Cid.TryParse(name, out var root) && CountLacking(root, blocks, damaged) is > 0 and var lacking)
+            {
+                problems.Add($"blob {root} lacks {lacking} blocks; the node fetches them again if another node has them");
+            }
+        }
+
+        if (blocks.Count + held.Length > 0)
+        {
+            found.Add(
+                FormattableString.Invariant(
+                    $"blobs     {total} bytes in {blocks.Count} blocks, {damaged.Count} damaged; {held.Length} blobs held"
+                )
+            );
+        }
+    }
+
+    /// <summary>Reads the small files, and marks those without a checksum or signature, of which only the form is checked.</summary>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="ns">The cluster's name; null if it is not known.</param>
+    public void VerifySmall(string folder, string? ns)
+    {
+        var names = new List<string>();
+        foreach (var path in Directory.GetFiles(folder).Order(StringComparer.Ordinal))
+        {
+            var name = Path.GetFileName(path);
+            if (FormOf(name, ns) is not { } form)
+            {
+                continue;
+            }
+
+            names.Add(name == SecurityGuard.FileName || (name == Revocations && ns is not null) ? name : $"{name} (form only)");
+            try
+            {
+                if (!form.IsValid(File.ReadAllBytes(path)))
+                {
+                    problems.Add($"{path} is damaged; {form.Advice}");
+                }
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                problems.Add($"{path}: {StorageFault.Explain(failure)}");
+            }
+        }
+
+        found.Add($"files     {(names.Count == 0 ? "none" : string.Join(", ", names))}");
+    }
+
+    private static (Func<byte[], bool> IsValid, string Advice)? FormOf(string name, string? ns) =>
+        name switch
+        {
+            "peers" => (static bytes => GossipEndpoint.IsPeersFile(bytes), "the node starts without these peers, so give it --join"),
+            "sequence" or "alone" => (IsNumber, "the node writes it again"),
+            Revocations => (bytes => AreStatements(bytes, ns), "restore or remove it; the node then learns them from the cluster"),
+            "policy" => (IsText, "remove it; the node then learns the policy from the cluster"),
+            SecurityGuard.FileName => (static bytes => SecurityFile.Parse(bytes) is not null, SecurityFile.Advice),
+            "superseded" => (IsText, "it says which cluster continues this one"),
+            _ => null,
+        };
+
+    private static bool IsNumber(byte[] bytes) => ulong.TryParse(bytes, CultureInfo.InvariantCulture, out _);
+
+    private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.Contains((byte)0);
+
+    private static bool AreStatements(byte[] bytes, string? ns) =>
+        Encoding
+            .UTF8.GetString(bytes)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .All(line =>
+                System.Buffers.Text.Base64.IsValid(line) && (ns is null || Statement.Open(Convert.FromBase64String(line), ns) is not null)
+            );
+
+    private static bool IsDamaged(BlockFile block)
+    {
+        try
+        {
+            return block.IsDamaged();
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
+
+    private static int CountLacking(Cid root, Dictionary<Cid, BlockFile> blocks, HashSet<Cid> damaged)
+    {
+        var (seen, open, lacking) = (new HashSet<Cid> { root }, new Stack<Cid>([root]), 0);
+        while (open.TryPop(out var cid))
+        {
+            if (!blocks.TryGetValue(cid, out var block) || damaged.Contains(cid))
+            {
+                lacking++;
+            }
+            else if (cid.IsTree)
+            {
+                TreeBlock.Decode(File.ReadAllBytes(block.Path)).Select(static link => link.Cid).Where(seen.Add).ToList().ForEach(open.Push);
+            }
+        }
+
+        return lacking;
+    }
+}

@@ -1,0 +1,125 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Hosting;
+using Wetware.Host.Admission;
+using Wetware.Host.Health;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Hosting;
+
+/// <summary>A node that starts and stops with the host. If it ends by itself, the host stops.</summary>
+internal sealed class HostedNode : HostedConnection
+{
+    private readonly Func<RuntimeOptions> _options;
+    private readonly ILogger _logger;
+    private readonly IHostApplicationLifetime _lifetime;
+    private readonly NodeSupervisor _supervisor;
+
+    /// <param name="create">Creates the node that the application sees.</param>
+    /// <param name="options">Creates the options. Called once, when the host starts.</param>
+    /// <param name="logger">The logger of the node.</param>
+    /// <param name="lifetime">Stops the host.</param>
+    private HostedNode(
+        Func<NodeSupervisor, WetwareRuntime> create,
+        Func<RuntimeOptions> options,
+        ILogger logger,
+        IHostApplicationLifetime lifetime
+    )
+        : base(lifetime)
+    {
+        (_options, _logger, _lifetime) = (options, logger, lifetime);
+        _supervisor = new NodeSupervisor(isHosted: true, logger);
+        Node = create(_supervisor);
+    }
+
+    public WetwareRuntime Node { get; }
+
+    protected override string? EndReason => _supervisor.Completion.IsCompleted ? _supervisor.Session.Reason : null;
+
+    /// <summary>Adds a node, its session and its health checks to a host.</summary>
+    public static IServiceCollection Add(
+        IServiceCollection services,
+        Func<NodeSupervisor, WetwareRuntime> create,
+        Func<IServiceProvider, RuntimeOptions> options
+    )
+    {
+        Register(services, isNode: true, "wetware", provider => new HostedNode(
+            create,
+            () => options(provider).WithMachinesOf(provider),
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
+            provider.GetRequiredService<IHostApplicationLifetime>()
+        ));
+        services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
+        services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareRuntime>().Session);
+        return services;
+    }
+
+    /// <summary>
+    /// Throws the failure of a node that has ended by itself. So the host's <c>Run</c> throws, and the process ends with a non-zero exit
+    /// code unless the application decides otherwise.
+    /// </summary>
+    public override async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        await _supervisor.StopAsync(cancellationToken).ConfigureAwait(false);
+        await _supervisor.Completion.ConfigureAwait(false);
+    }
+
+    public override Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _supervisor.Running?.AnnounceStop();
+        return Task.CompletedTask;
+    }
+
+    public override ValueTask DisposeAsync() => Node.DisposeAsync();
+
+    protected override async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        await _supervisor.StartAsync(_options(), cancellationToken).ConfigureAwait(false);
+        _ = StopHostAtEndAsync();
+    }
+
+    protected override HealthCheckResult CheckTraffic() => Check(static report => report.TrafficFaults);
+
+    protected override HealthCheckResult CheckRollout() => Check(static report => report.RolloutFaults);
+
+    private HealthCheckResult Check(Func<Health.HealthReport, IEnumerable<HealthCondition>> findFaults)
+    {
+        var report = Node.CheckHealth();
+        var faults = findFaults(report).ToList();
+        var status =
+            faults.Count > 0 ? HealthStatus.Unhealthy
+            : report.Conditions.Any(static one => one.Severity > ConditionSeverity.Info) ? HealthStatus.Degraded
+            : HealthStatus.Healthy;
+        var data = new Dictionary<string, object>(StringComparer.Ordinal);
+        foreach (var kind in report.Conditions.GroupBy(static one => one.Kind))
+        {
+            data[kind.Key.ToString()] = kind.First().Remedy;
+        }
+
+        if (_supervisor.Running is { } run && Exposure.FindPublic(run.Options) is { } address)
+        {
+            data["open"] = address;
+        }
+
+        var shown = faults.Concat(report.Conditions).DistinctBy(static one => one.Kind);
+        return new(status, ConditionText.Join(shown.Select(static one => ConditionText.Reason(one, []))), data: data);
+    }
+
+    private async Task StopHostAtEndAsync()
+    {
+        // Failed cleanups belong to no node, so the host logs them.
+        using var ended = new CancellationTokenSource();
+        _ = Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), ended.Token);
+        await _supervisor.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.CancelAsync().ConfigureAwait(false);
+        if (_supervisor.Completion.Exception?.InnerException is { } failure)
+        {
+            Log.Failed(_logger, failure);
+        }
+
+        _lifetime.StopApplication();
+    }
+}

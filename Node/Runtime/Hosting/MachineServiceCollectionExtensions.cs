@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Hosting;
+
+/// <summary>Registers state machines by dependency injection.</summary>
+public static class MachineServiceCollectionExtensions
+{
+    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine.</summary>
+    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <param name="services">The host's services.</param>
+    /// <param name="name">Its name in the cluster and in policies.</param>
+    /// <param name="version">The highest version that this build has.</param>
+    /// <param name="replicas">The number of replicas if enough nodes register it: 3 or 5.</param>
+    /// <exception cref="WetwareOptionsException">An argument is invalid, or the name is registered already.</exception>
+    public static IServiceCollection AddWetwareMachine<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMachine
+    >(this IServiceCollection services, string name, int version = 1, int replicas = 3)
+        where TMachine : class, IReplicatedMachine =>
+        services.AddWetwareMachine<TMachine>(name, machine => machine with { Version = version, Replicas = replicas });
+
+    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine, with any of its options.</summary>
+    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <param name="services">The host's services.</param>
+    /// <param name="name">Its name in the cluster and in policies.</param>
+    /// <param name="configure">Changes the registration, such as <c>machine =&gt; machine with { Version = 2, HoldUpgrade = true }</c>.</param>
+    /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddWetwareMachine<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMachine
+    >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure)
+        where TMachine : class, IReplicatedMachine
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(configure);
+        var added = new Added(provider => configure(new(name, () => ActivatorUtilities.CreateInstance<TMachine>(provider!))));
+        var earlier = services
+            .Where(static service => service.ServiceType == typeof(Added))
+            .Select(static one => (Added)one.ImplementationInstance!);
+        MachineRegistration.Validate(earlier.Append(added).Select(static one => one.Bind(null)));
+        return services.AddSingleton(added);
+    }
+
+    /// <summary>Adds the machines of a host to the options of its node.</summary>
+    internal static RuntimeOptions WithMachinesOf(this RuntimeOptions options, IServiceProvider provider) =>
+        options with
+        {
+            Machines = [.. options.Machines, .. provider.GetServices<Added>().Select(one => one.Bind(provider))],
+        };
+
+    /// <param name="Bind">Returns the registration. Without services, it can be checked, but creates no machine.</param>
+    private sealed record Added(Func<IServiceProvider?, MachineRegistration> Bind);
+}

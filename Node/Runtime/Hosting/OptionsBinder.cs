@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Configuration;
+using Wetware.Core;
+using Wetware.Host.Settings;
+
+namespace Wetware.Host.Hosting;
+
+/// <summary>Reads the options of a node from a configuration. Their names are the same as in all other places.</summary>
+internal static class OptionsBinder
+{
+    /// <summary>Sets the values of a section in a record, to which no other code may have a reference.</summary>
+    /// <exception cref="WetwareOptionsException">The section contains an unknown name or an invalid value.</exception>
+    public static TOptions Bind<TOptions>(IConfiguration section, TOptions options)
+        where TOptions : RuntimeOptions
+    {
+        foreach (var child in section.GetChildren())
+        {
+            Bind(options, child, child.Key);
+        }
+
+        return options;
+    }
+
+    private static void Bind(RuntimeOptions options, IConfigurationSection section, string name)
+    {
+        if (options.TextSettings.FirstOrDefault(setting => Setting.IsSame(setting.Name, name)) is { } setting)
+        {
+            var refusal = setting.Read(Texts(section, setting.Kind), out var value);
+            Require(refusal is null, $"{section.Path}: {setting.Property} {refusal}");
+            setting.Set(options, value);
+            return;
+        }
+
+        var inner = section.GetChildren().ToArray();
+        Require(
+            inner.Length > 0,
+            $"{section.Path}: there is no option "
+                + $"'{name}'{NearestName.Advice(name, options.TextSettings.Select(static known => known.Property))}"
+        );
+        foreach (var child in inner)
+        {
+            Bind(options, child, $"{name}.{child.Key}");
+        }
+    }
+
+    private static string[] Texts(IConfigurationSection section, SettingKind kind) =>
+        section.Value is { } value ? (kind is SettingKind.List or SettingKind.Map ? Setting.Split(value) : [value])
+        : kind == SettingKind.Map ? [.. section.GetChildren().Select(static child => $"{child.Key}={child.Value}")]
+        : [.. section.GetChildren().Select(static child => child.Value ?? "")];
+
+    private static void Require(bool holds, string what)
+    {
+        if (!holds)
+        {
+            throw new WetwareOptionsException(what);
+        }
+    }
+}

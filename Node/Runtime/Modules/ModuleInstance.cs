@@ -1,0 +1,32 @@
+using System.Diagnostics.Metrics;
+using Wetware.Client;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Modules;
+
+/// <summary>A module during one run of a node. The node disposes it after its connections have closed.</summary>
+public abstract class ModuleInstance : IAsyncDisposable
+{
+    /// <summary>Its name in logs and health conditions.</summary>
+    public abstract string Name { get; }
+
+    /// <summary>Its counters that are exported before their first use; see <see cref="Host.RareCounters"/>.</summary>
+    internal virtual IEnumerable<Counter<long>> RareCounters => [];
+
+    /// <summary>Creates the services that it offers to sessions. Called once. No two services of a node can have the same name.</summary>
+    public virtual IEnumerable<ISessionService> CreateServices() => [];
+
+    /// <summary>Does its work in the background. A failure is logged and becomes a health condition, and the node continues.</summary>
+    /// <param name="session">The node's own session.</param>
+    /// <param name="stopping">
+    /// Canceled when the node begins to stop. The session works until the task ends, or for <see cref="RuntimeOptions.StopTimeout"/>.
+    /// </param>
+    public virtual Task RunAsync(WetwareSession session, CancellationToken stopping) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public virtual ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        return ValueTask.CompletedTask;
+    }
+}

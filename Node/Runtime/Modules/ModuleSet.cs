@@ -1,0 +1,48 @@
+using Wetware.Client;
+using Wetware.Host.Loops;
+
+namespace Wetware.Host.Modules;
+
+/// <summary>The modules of one run of a node. They start in their order, and stop in reverse. One that fails does not affect the others.</summary>
+internal sealed class ModuleSet(JobSupervisor jobs) : IAsyncDisposable
+{
+    private readonly List<ModuleInstance> _instances = [];
+    private readonly Stack<(CancellationTokenSource Stopping, Task Ended)> _running = [];
+
+    public IReadOnlyList<ModuleInstance> Instances => _instances;
+
+    public void Add(IWetwareModule module, NodeParts node) => _instances.Add(module.Create(new(node, [.. _instances])));
+
+    public void Start(WetwareSession session)
+    {
+        foreach (var module in _instances)
+        {
+            var stopping = new CancellationTokenSource();
+            var token = stopping.Token;
+            _running.Push(
+                (stopping, jobs.WatchAsync(module.Name, Task.Run(() => module.RunAsync(session, token), CancellationToken.None), token))
+            );
+        }
+    }
+
+    /// <summary>Ends the background work.</summary>
+    /// <param name="limit">Ends the wait for it.</param>
+    public async Task DrainAsync(CancellationToken limit)
+    {
+        while (_running.TryPop(out var module))
+        {
+            await Task.WhenAll(module.Stopping.CancelAsync(), module.Ended)
+                .WaitAsync(limit)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var module in Enumerable.Reverse(_instances))
+        {
+            await jobs.WatchAsync(module.Name, Task.Run(() => module.DisposeAsync().AsTask()), CancellationToken.None)
+                .ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics.Metrics;
+using Wetware.Host.Consensus.Membership;
+
+namespace Wetware.Host;
+
+/// <summary>
+/// The counters that can stay at zero for long. A counter is exported only after its first use. If it appears with the value 1, it shows
+/// no increase, and an alert misses the event.
+/// </summary>
+internal static class RareCounters
+{
+    private static readonly Counter<long>[] s_plain =
+    [
+        Consensus.Metrics.Doubles,
+        Consensus.Metrics.LeaderChanges,
+        Consensus.Metrics.Repairs,
+        Founding.Metrics.OtherClusters,
+        Membership.Metrics.Twins,
+        Net.Metrics.ConnectionsRefused,
+        Net.Metrics.Pauses,
+        Repair.Metrics.Found,
+        Repair.Metrics.Passes,
+        Repair.Metrics.Repaired,
+        Repair.Metrics.Scrubbed,
+        Services.Digests.Metrics.Mismatches,
+    ];
+
+    /// <summary>Adds zero to each one. Called at each export, because an exporter can start after the node.</summary>
+    public static void Show(IEnumerable<Modules.ModuleInstance> modules)
+    {
+        Array.ForEach([.. s_plain, .. modules.SelectMany(static module => module.RareCounters)], static counter => counter.Add(0));
+        Array.ForEach(Enum.GetValues<MemberChangeReason>(), static reason => Members.Count(reason, 0));
+        Array.ForEach(Membership.MemberNews.Kinds, static kind => Membership.MemberNews.Count(kind, 0));
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Wetware.Host.Backup;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues.Replication;
+using Wetware.Protocol.Queues;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Repair;
+
+/// <summary>
+/// Gives up what is damaged in the only copy of a group, so that the rest goes on: messages and large values, which then fail one by one,
+/// and the frontier of a crawl. Only for the sole member of a group that does not run: another replica may have the data.
+/// </summary>
+internal static class LastCopySalvage
+{
+    /// <summary>Replaces the log by a snapshot. Returns false if more would be lost, which only an operator may decide.</summary>
+    public static bool TryRun(WriteAheadLog log, GroupLog stored, ILogger logger)
+    {
+        try
+        {
+            var payloads = PayloadFiles.Beside(log, RuntimeOptions.Default.PayloadCacheBytes, logger);
+            using var group = OfflineGroup.Replay(log, stored, payloads, DamageTolerance.Payloads);
+            if (
+                !IsAlone(group.Configuration)
+                || group.DoubtedKeys.Any()
+                || !group.Lost.Keys.All(IsOfCrawl)
+                || group.Last != stored.StoredLast
+                || !TryLeaveDamagedFiles(group)
+            )
+            {
+                return false;
+            }
+
+            // A snapshot is named by its index, and the damaged one may have the last.
+            group.Execute(QueueCommand.Tick);
+            var metadata = new SnapshotMetadata(group.Last, group.Term, group.Configuration);
+            // An interrupted attempt may have left a part of that snapshot.
+            log.Snapshots.Begin(stored.Id, metadata).Discard();
+            stored.Install(ConsensusStore.WriteSnapshot(log, stored.Id, metadata, group.Members, group.Machine));
+            stored.SetHardState(stored.HardState with { Commit = group.Last });
+            log.Commit();
+            Log.Salvaged(logger, stored.Id.Value);
+            foreach (var (queue, urls) in group.Lost)
+            {
+                Log.FrontierDropped(logger, queue, urls);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or LogException or InvalidDataException)
+        {
+            Log.Damaged(logger, failure.Message);
+            return false;
+        }
+
+        log.Snapshots.Prune(stored);
+        return true;
+    }
+
+    public static bool IsAlone(ConfState members) => members is { Voters.Length: 1, Learners.IsEmpty: true, VotersOutgoing.IsEmpty: true };
+
+    private static bool IsOfCrawl(string queue) => Encoding.UTF8.GetBytes(queue).AsSpan().StartsWith(QueueLimits.ReservedNames);
+
+    /// <summary>Damaged messages and values stay, and fail one by one.</summary>
+    private static bool TryLeaveDamagedFiles(OfflineGroup group)
+    {
+        var repair = group.Machine.Current.Repair;
+        repair.SearchAll();
+        return repair.List(0, repair.Count).All(damaged => !damaged.IsInDamagedFile || repair.TryMarkLost(damaged));
+    }
+}

@@ -1,0 +1,503 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
+using Wetware.Host.Budget;
+using Wetware.Host.Modules;
+using Wetware.Host.Sessions;
+using Wetware.Host.Settings;
+using Wetware.Membership.Boot;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Host;
+
+/// <summary>
+/// The options of a node. Every value has a default. <see cref="Validate"/> is called at the start and names the first invalid value.
+/// Immutable. Use a <c>with</c> expression to change an option.
+/// </summary>
+public record RuntimeOptions
+{
+    private static readonly Lazy<IReadOnlyList<Setting>> s_settings = new(static () => Setting.Of(typeof(RuntimeOptions)));
+
+    /// <summary>The default options: one loopback TCP port that the system chooses, and no cluster to join.</summary>
+    public static RuntimeOptions Default { get; } = new();
+
+    /// <summary>The version of this build, which clients can query.</summary>
+    public static string Version => WetwareTelemetry.Version;
+
+    /// <summary>The build that the node reports, and the levels at which it runs. Tests play other releases with it.</summary>
+    internal Protocol.Release Release { get; init; } = Protocol.Release.Current;
+
+    /// <inheritdoc cref="Client.Net.Dialer.Network"/>
+    internal Client.Net.INetwork? Network { get; init; }
+
+    /// <summary>The system's clock, from which the time of the cluster starts. Tests play other dates with it.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>False where a test moves the replicated clock, which then is the date.</summary>
+    internal bool KeepsDates { get; init; } = true;
+
+    /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
+    [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
+    public string Namespace { get; init; } = "ww";
+
+    /// <summary>
+    /// Multiaddrs to accept connections on, such as <c>/ip4/127.0.0.1/tcp/9000</c> or <c>/unix/run/ww.sock</c>. Port 0 lets the system
+    /// choose.
+    /// </summary>
+    [Setting(
+        "Address to accept connections on: host:port or a multiaddr. With port 0, the system chooses one. Repeat for several.",
+        "-l",
+        Value = "multiaddr"
+    )]
+    public IReadOnlyList<string> Listen { get; init; } = ["/ip4/127.0.0.1/tcp/0"];
+
+    /// <summary>
+    /// The multiaddrs where others reach this node, if these differ from those that it listens on, for example behind NAT or in a
+    /// container. IPv4, IPv6, or a name such as <c>/dns4/a.example.org/tcp/9000</c>, which is resolved for each connection. TCP and UDP
+    /// must both lead to the same port of this node.
+    /// </summary>
+    [Setting(
+        "Address where others reach this node, if it differs from --listen: behind NAT, in a container. Names "
+            + "(/dns4/a.example.org/tcp/9000) are resolved for each connection. Map TCP and UDP. A node that accepts no "
+            + "connections names another one and /p2p-circuit. Repeat for several.",
+        Value = "multiaddr"
+    )]
+    public IReadOnlyList<string> Advertise { get; init; } = [];
+
+    /// <summary>The multiaddrs of peers to join. Without any, and with an empty data folder, the node founds a new cluster.</summary>
+    [Setting(
+        "Address of a peer to join: host:port or a multiaddr. Without any, a node with an empty data folder founds a new cluster. Repeat for several.",
+        "-j",
+        Value = "multiaddr"
+    )]
+    public IReadOnlyList<string> Join { get; init; } = [];
+
+    /// <summary>
+    /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: a multicast group to survey
+    /// (<c>/ip4/228.8.8.8/udp/8822/multicast/lo</c>, with <c>/survey</c> at the end to ask the nearest peers first), a network to crawl
+    /// (<c>/ip4/10.0.1.0/udp/8822/cidr/24</c>), a port to ask, or any port with 0 (<c>/ip4/127.0.0.1/udp/0</c>), or a peer to dial. A node
+    /// with an empty data folder joins the cluster that it finds, or founds one if it finds none.
+    /// </summary>
+    [Setting(
+        "Where to search for peers. Joins the cluster that it finds, or founds one if there is none. A multicast group (the default one "
+            + "without a value), a network (/ip4/10.0.1.0/udp/8822/cidr/24), a port, 0 for any (/ip4/127.0.0.1/udp/0), or a peer. "
+            + "Repeat for several.",
+        Value = "multiaddr",
+        Bare = BootTarget.Default
+    )]
+    public IReadOnlyList<string> Discover { get; init; } = [];
+
+    /// <summary>
+    /// The folder for the node's identity, its log and its snapshots. Created if it does not exist. No other process can use it while the
+    /// node runs.
+    /// </summary>
+    [Setting("Folder for identity, log and snapshots. Created if it does not exist.", "-d", "--data", Value = "folder")]
+    public string DataFolder { get; init; } = "ww-data";
+
+    /// <summary>
+    /// The file with the node's private key, in PEM. Created if it does not exist; <c>identity.pem</c> in the data folder if null. No other
+    /// user can have access to it.
+    /// </summary>
+    [Setting(
+        "File with the node's private key. Created if it does not exist. Default: identity.pem in the data folder.",
+        "-i",
+        "--identity",
+        Value = "file"
+    )]
+    public string? IdentityFile { get; init; }
+
+    /// <summary>The kind of the key that a new node creates: ECDSA, or Ed25519 for peer ids that start with 12D3Koo.</summary>
+    [Setting("Kind of the key that a new node creates: ecdsa or ed25519.", Value = "ecdsa or ed25519")]
+    public KeyKind KeyType { get; init; } = KeyKind.Ecdsa;
+
+    /// <summary>
+    /// The implementation of this node's keys, key agreement and TLS. Its peers and clients may use another one. Signed records of others
+    /// are always verified by <see cref="CryptoProvider.Auto"/>.
+    /// </summary>
+    [Setting(
+        "Provider of keys and TLS: the operating system or managed code. Auto is system on Linux, and managed elsewhere.",
+        Value = "auto, system or managed"
+    )]
+    public CryptoProvider Crypto { get; init; }
+
+    /// <summary>
+    /// Whether connections are unencrypted, instead of TLS in which both sides prove their peer ids. All nodes and clients of a cluster
+    /// must use the same value. Only for networks that are protected in another way.
+    /// </summary>
+    [Setting("Connect without encryption and without proof of identity. All nodes and clients of a cluster must use the same value.")]
+    public bool Insecure { get; init; }
+
+    /// <summary>
+    /// Peer id of the cluster's authority, a key that signs and revokes the certificates of nodes and clients (<c>ww auth</c>). A node's
+    /// certificate is stored next to its identity. Null for no authority.
+    /// </summary>
+    [Setting(
+        "Peer id of the cluster's authority, as printed by 'ww auth init'. Only nodes and clients with its certificates are accepted.",
+        Value = "peer id"
+    )]
+    public string? Authority { get; init; }
+
+    /// <summary>Peer ids that belong to the cluster, as nodes and clients, whether they have certificates or not.</summary>
+    [Setting("Peer id of a node or client that is accepted without a certificate. Repeat for several.", Value = "peer id")]
+    public IReadOnlyList<string> Allow { get; init; } = [];
+
+    /// <summary>
+    /// A TOML file that says what clients can do on this node, instead of the cluster's policy (<c>ww policy</c>). It is read again when it
+    /// changes. Null for the cluster's policy. See docs/operate/security.md.
+    /// </summary>
+    [Setting(
+        "File that says what clients can do on this node, instead of the cluster's policy. It is read again when it changes.",
+        "--policy",
+        Value = "file"
+    )]
+    public string? PolicyFile { get; init; }
+
+    /// <summary>
+    /// Confirms that every machine that can reach the node may join the cluster. <c>ww start</c> requires it if other machines can reach
+    /// the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set. Every node requires it to start without them if its
+    /// data folder belongs to a closed cluster.
+    /// </summary>
+    [Setting("Accept every machine that can reach this node as a member. For protected networks. Reopens a closed cluster.")]
+    public bool Open { get; init; }
+
+    /// <summary>
+    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (for an allow list, or an
+    /// unrelated authority), <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>) or <c>http-login</c>. One start
+    /// with it is enough. Only <see cref="Open"/> reopens a closed cluster.
+    /// </summary>
+    [Setting(
+        "Start without a protection that the data folder remembers: authority, policy or http-login. Repeat for several.",
+        Value = "name"
+    )]
+    public IReadOnlyList<string> DropSecurity { get; init; } = [];
+
+    /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is none.</summary>
+    internal bool? HasHttpLogin { get; init; }
+
+    /// <summary>Labels for queries. Keys must not contain '='.</summary>
+    [Setting("Label for queries. Repeat for several.", "-m")]
+    public IReadOnlyDictionary<string, string> Meta { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>How long a heartbeat of this node is valid. It is renewed well before that.</summary>
+    [Setting(
+        "How long a heartbeat of this node is valid. A dead node is removed from the routing table after this time.",
+        Min = "1s",
+        Max = "1h"
+    )]
+    public TimeSpan HeartbeatTtl { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Duration of one Raft tick.</summary>
+    [Setting("Duration of one Raft tick.", Min = "1ms", Max = "10s")]
+    public TimeSpan RaftTick { get; init; } = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>
+    /// The number of ticks without a message from a leader before an election. The actual timeout is random, between this and twice this.
+    /// </summary>
+    [Setting("Ticks without a message from a leader before an election. Must exceed --heartbeat-ticks.", Min = "2", Max = "10000")]
+    public int ElectionTicks { get; init; } = 10;
+
+    /// <summary>Ticks between two heartbeats of a leader.</summary>
+    [Setting("Ticks between two heartbeats of a leader.", Min = "1", Max = "1000")]
+    public int HeartbeatTicks { get; init; } = 2;
+
+    /// <summary>The number of applied entries after which the state machine is stored as a snapshot and the log is compacted.</summary>
+    [Setting("Applied log entries after which a snapshot is stored and the log is compacted.", Min = "1")]
+    public ulong SnapshotEntries { get; init; } = 100_000;
+
+    /// <summary>
+    /// The rate at which this node sends snapshots, in bytes per second, for all members together, so that capacity remains for everything
+    /// else. The default is half of a gigabit link. Below 1 MiB, a snapshot may be older than the log before it has arrived.
+    /// </summary>
+    [Setting(
+        "Rate at which this node sends snapshots, in bytes per second, for all members together, and for all backups together.",
+        Min = "1MiB",
+        Max = "1TiB"
+    )]
+    public long SnapshotBytesPerSecond { get; init; } = 64 << 20;
+
+    /// <summary>
+    /// The memory budget of the node: the bytes of the managed heap that it divides among its state, connections, caches and services. Zero
+    /// stands for the heap limit of the process, which leaves nothing aside for the application or for another node. Otherwise at least
+    /// 128 MiB. See docs/operate/memory.md.
+    /// </summary>
+    [Setting("Memory budget of the node, at least 128MiB. 0 for the heap limit of the process.", Min = "0")]
+    public long MemoryBudgetBytes { get; init; }
+
+    /// <summary>
+    /// Whether the node forces garbage collections, some of them blocking, to return memory to the system. They affect the whole process.
+    /// <c>ww start</c> turns this on.
+    /// </summary>
+    [Setting("Force garbage collections in the whole process to return memory to the system. On by default in 'ww start'.")]
+    public bool TrimHeap { get; init; }
+
+    /// <summary>The parts of <see cref="MemoryBudgetBytes"/>.</summary>
+    internal MemoryBudget Budget => MemoryBudget.Of(MemoryBudgetBytes);
+
+    /// <summary>
+    /// Bytes of memory for the payloads of queued messages, and for keys with their values. Others are in files of the data folder.
+    /// The node uses at most a fifth of its budget for them.
+    /// </summary>
+    [Setting("Memory for queued messages, keys and values. The others are in files of the data folder.", Min = "1MiB", Max = "1TiB")]
+    public long PayloadCacheBytes { get; init; } = 256 << 20;
+
+    /// <summary>
+    /// The pause between two passes of the scrubber, which reads and verifies the data at rest. A node that starts with data begins a pass
+    /// after ten seconds. Zero turns the scrubber off: then damage is found and repaired when a reader meets it.
+    /// </summary>
+    [Setting("Pause between two passes of the scrubber, which verifies the data folder. 0 turns it off.", Min = "0s", Max = "30d")]
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// After all nodes were stopped for six hours or more, retention and expiry do not count that time for this long. It may come from a wrong
+    /// clock, which can be corrected meanwhile. Zero lets it count at once.
+    /// </summary>
+    [Setting(
+        "For how long a stop of over six hours deletes nothing, in case the clock is wrong. 0 turns that off.",
+        Min = "0s",
+        Max = "7d"
+    )]
+    public TimeSpan ClockGrace { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>The rate at which the scrubber reads, in bytes per second. The default takes a day and a half for a terabyte.</summary>
+    [Setting("Rate at which the scrubber reads, in bytes per second.", Min = "64KiB", Max = "1TiB")]
+    public long ScrubBytesPerSecond { get; init; } = 8 << 20;
+
+    /// <summary>How long to wait for a proposal before its outcome is reported as unknown.</summary>
+    [Setting("How long to wait for a write before its outcome is reported as unknown.", Min = "1ms", Max = "1h")]
+    public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The timeout for connecting to a peer.</summary>
+    [Setting("Timeout for connecting to a peer.", Min = "1ms", Max = "1h")]
+    public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long a node that was never a member tries to reach the configured peers if none of them answers, as on a busy machine. Each
+    /// attempt has a longer timeout than the last, starting with <see cref="DialTimeout"/>. If the connections are refused, the node gives
+    /// up, unless members find it within <see cref="FoundAfter"/>, because it is a machine of theirs that lost its disk.
+    /// </summary>
+    [Setting(
+        "How long to try to join at the first start while no configured peer answers. "
+            + "A refused connection ends it, unless the peer starts or members find the node within --found-after.",
+        Min = "1ms",
+        Max = "1d"
+    )]
+    public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// How long a node with an empty data folder waits for members of an older cluster before it founds a new one. If the node lost its
+    /// disk, they find it within this time, and it joins them. Not used without a permanent address, or with <see cref="Join"/> or <see
+    /// cref="Discover"/>.
+    /// </summary>
+    [Setting(
+        "How long a node with an empty data folder waits for members of an older cluster before it founds a new one.",
+        Min = "0s",
+        Max = "1h"
+    )]
+    public TimeSpan FoundAfter { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long a voter can be silent before a learner replaces it permanently. If the voter returns, it is a learner. The leader's value
+    /// applies. It must be longer than a restart of a machine.
+    /// </summary>
+    [Setting("How long a voter can be silent before a learner replaces it. The leader's value applies.", Min = "2s", Max = "365d")]
+    public TimeSpan ReplaceDeadAfter { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// How long a graceful stop can take before connections are closed. With <c>AddWetware</c>, the handover of votes has the host's
+    /// shutdown timeout instead.
+    /// </summary>
+    [Setting("How long a graceful stop can take before connections are closed.", Min = "0s", Max = "1h")]
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Whether a graceful stop leaves the cluster for good, for hosts whose disk does not survive them. Other members take the votes and
+    /// replicas of this node, and a group without a substitute continues with fewer voters. The last voter stays a member.
+    /// </summary>
+    [Setting("Leave the cluster for good at a graceful stop, for hosts without stable disks.")]
+    public bool LeaveOnStop { get; init; }
+
+    /// <summary>Whether this node takes part in the Raft groups. Without a vote, it still gossips, answers queries and crawls.</summary>
+    [Setting("Take part in consensus. A node that joins with --votes=false gossips, answers queries and crawls only.")]
+    public bool Votes { get; init; } = true;
+
+    /// <summary>
+    /// Decides which services each account is granted. By default, every account gets all services, which suits a network that is protected
+    /// in another way.
+    /// </summary>
+    public ISessionPolicy SessionPolicy { get; init; } = SessionPolicies.AllowAll;
+
+    /// <summary>Bytes of blobs on the disk of the node. What pinned blobs leave of it is a cache.</summary>
+    [Setting("Size of the blobs on the disk of the node. What pinned blobs leave of it is a cache.", Min = "0")]
+    public long BlobBytesMax { get; init; } = 4L << 30;
+
+    /// <summary>The services that the application adds to those of every node.</summary>
+    public IReadOnlyList<IWetwareService> Services { get; init; } = [];
+
+    /// <summary>The replicated state machines that this node can host.</summary>
+    public IReadOnlyList<MachineRegistration> Machines { get; init; } = [];
+
+    /// <summary>The modules that the application adds. They start in this order, and stop in reverse.</summary>
+    public IReadOnlyList<IWetwareModule> Modules { get; init; } = [];
+
+    /// <summary>The modules that start before <see cref="Modules"/>.</summary>
+    internal virtual IEnumerable<IWetwareModule> BundledModules => [];
+
+    /// <summary>The options of this record that can be given as text.</summary>
+    internal virtual IReadOnlyList<Setting> TextSettings => s_settings.Value;
+
+    /// <summary>Converts a data folder of a format that only <c>Wetware.Host</c> reads, before the node opens it.</summary>
+    internal virtual void MigrateFolder(ILogger logger, CancellationToken cancellationToken) { }
+
+    /// <summary>Checks all values and their combinations.</summary>
+    /// <exception cref="WetwareOptionsException">A value is invalid. The message names it and what to do.</exception>
+    public void Validate()
+    {
+        ValidateEach();
+        Require(
+            !Insecure || (Authority is null && Allow.Count == 0),
+            "Insecure does not verify keys, so it cannot be combined with Authority or Allow",
+            nameof(Insecure),
+            nameof(Authority),
+            nameof(Allow)
+        );
+        Require(
+            PolicyFile is null || Authority is not null || Allow.Count > 0,
+            "PolicyFile needs Authority or Allow: without them, every peer can be a node, which has all rights",
+            nameof(PolicyFile),
+            nameof(Authority),
+            nameof(Allow)
+        );
+        Require(
+            PolicyFile is null || ReferenceEquals(SessionPolicy, SessionPolicies.AllowAll),
+            "PolicyFile and SessionPolicy exclude each other",
+            nameof(PolicyFile)
+        );
+        Require(
+            !Open || (Authority is null && Allow.Count == 0),
+            "Open contradicts Authority and Allow",
+            nameof(Open),
+            nameof(Authority),
+            nameof(Allow)
+        );
+        Require(
+            ElectionTicks > HeartbeatTicks,
+            $"ElectionTicks ({ElectionTicks}) must exceed HeartbeatTicks ({HeartbeatTicks})",
+            nameof(ElectionTicks),
+            nameof(HeartbeatTicks)
+        );
+    }
+
+    /// <summary>Checks each value separately.</summary>
+    /// <exception cref="WetwareOptionsException">A value is invalid. The message names the first one.</exception>
+    internal void ValidateEach()
+    {
+        Require(Namespace.Length is > 0 and <= Limits.NamespaceCharsMax, $"Namespace must have 1 to {Limits.NamespaceCharsMax} characters");
+        Require(Listen.Count > 0, "Listen must name at least one address, such as /ip4/127.0.0.1/tcp/0");
+        foreach (var address in Listen)
+        {
+            Endpoints.ParseListen(address);
+        }
+
+        foreach (var address in Join)
+        {
+            Endpoints.ParseDial(address);
+        }
+
+        foreach (var address in Advertise)
+        {
+            ValidateAdvertised(address);
+        }
+
+        foreach (var target in Discover)
+        {
+            if (!BootTarget.TryParse(target, out var parsed, out var error))
+            {
+                throw new WetwareOptionsException($"Discover '{target}': {error}");
+            }
+
+            if (parsed.Kind == BootKind.Static)
+            {
+                Endpoints.ParseDial(target);
+            }
+        }
+
+        if (Authority is not null || Allow.Count > 0)
+        {
+            ValidatePeers();
+        }
+
+        Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");
+        Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
+        Require(Enum.IsDefined(Crypto), "Crypto is auto, system or managed");
+        Require(
+            MemoryBudgetBytes is <= 0 or >= MemoryBudget.BytesMin,
+            $"MemoryBudgetBytes must be at least {MemoryBudget.BytesMin >> 20}MiB, or 0 for the heap limit of the process"
+        );
+        Require(DataFolder.Length > 0, "DataFolder must not be empty");
+        foreach (var (key, value) in Meta)
+        {
+            Require(key.Length > 0 && !key.Contains('=', StringComparison.Ordinal), $"Meta key '{key}' must not be empty or contain '='");
+            Require(key.Length + value.Length < Limits.MetaCharsMax, $"Meta '{key}' is longer than {Limits.MetaCharsMax} characters");
+            Require(Condition.IsLabelName(key), $"Meta key '{key}' has another meaning in queries; choose another one");
+        }
+
+        MachineRegistration.Validate(Machines);
+        Require(
+            Machines.Count == 0 || Services.All(static service => service.Name != ServiceNames.Machines),
+            $"a node with an own service named '{ServiceNames.Machines}' cannot host Machines; rename the service"
+        );
+        Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
+        Require(
+            // Earlier releases allowed own services with these two names. Such a service takes the place of the node's.
+            Services.All(static service =>
+                service.Name is ServiceNames.Machines or ServiceNames.Http
+                || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
+            )
+                && Services.DistinctBy(static service => service.Name).Count() == Services.Count,
+            $"Services must have different names, none of them empty or one of {string.Join(", ", ServiceNames.All)}"
+        );
+        foreach (var setting in TextSettings)
+        {
+            var refusal = setting.Check(this);
+            Require(refusal is null, refusal ?? "");
+        }
+    }
+
+    private void ValidatePeers()
+    {
+        foreach (var peer in Allow.Concat(Authority is null ? [] : [Authority]))
+        {
+            Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it");
+        }
+
+        var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
+        Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
+    }
+
+    private static void ValidateAdvertised(string address)
+    {
+        Require(
+            Endpoints.ToEndPoint(Endpoints.ParseAdvertised(address)) is not IPEndPoint { Address: var ip }
+                || !(ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any)),
+            $"Advertise '{address}': this address names no machine"
+        );
+        Require(
+            !Endpoints.ParseAdvertised(address).TryFind(MultiaddrProtocol.Tcp, out var tcp) || tcp.Port != 0,
+            $"Advertise '{address}': port 0 cannot be reached"
+        );
+    }
+
+    private static void Require(bool holds, string what, params string[] options)
+    {
+        if (!holds)
+        {
+            throw new WetwareOptionsException(what) { Options = options };
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
+using Wetware.Host.Loops;
+using Wetware.Host.Membership;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>
+/// Content by its id. Every node has it, because every node holds copies of pinned blobs and makes backups. A node without blobs opens
+/// nothing until the first use.
+/// </summary>
+internal sealed class BlobService : ISessionService, IAsyncDisposable
+{
+    private readonly Lazy<Store> _store;
+
+    /// <param name="options">The options of the node.</param>
+    /// <param name="keys">The reserved keys of blobs.</param>
+    /// <param name="pinKeys">Those of the accounts' pins.</param>
+    /// <param name="hosts">The nodes of the cluster.</param>
+    /// <param name="jobs">Watches the upkeep.</param>
+    public BlobService(RuntimeOptions options, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts, JobSupervisor jobs)
+    {
+        var folder = Path.GetFullPath(Path.Combine(options.DataFolder, ServiceNames.Blobs));
+        _store = new(() =>
+        {
+            var blocks = new BlockFolder(folder, options.BlobBytesMax);
+            var pins = new PinStore(keys, pinKeys, blocks.BytesMax);
+            var exchange = new BlockExchange(blocks, hosts);
+            var keeper = new PinKeeper(pins, blocks, exchange, hosts, jobs) { ProgramHeld = root => ProgramHeld?.Invoke(root) };
+            return new(blocks, pins, exchange, keeper, new(Limits.PinCallsMax, holdersPerKey: 1));
+        });
+        if (Directory.Exists(folder))
+        {
+            // Stored blobs need their upkeep without any call.
+            _ = _store.Value;
+        }
+    }
+
+    /// <inheritdoc cref="PinKeeper.ProgramHeld"/>
+    public event Action<Cid>? ProgramHeld;
+
+    public string Name => ServiceNames.Blobs;
+
+    public BlockExchange Exchange => _store.Value.Exchange;
+
+    public PinStore Pins => _store.Value.Pins;
+
+    /// <summary>Returns the stored blocks; null if the node has none.</summary>
+    public BlockFolder? FindBlocks() => _store.IsValueCreated ? _store.Value.Blocks : null;
+
+    public SessionPart Open(SessionContext session) =>
+        new(
+            new LazyServer(() => new BlobsServer(_store.Value.Blocks, Exchange, _store.Value.Keeper, _store.Value.PinCalls, session.Rights))
+        );
+
+    public async ValueTask DisposeAsync()
+    {
+        // Also if it was never used, so that a late call writes nothing.
+        await _store.Value.Keeper.DisposeAsync().ConfigureAwait(false);
+        _store.Value.Blocks.Close();
+    }
+
+    private sealed record Store(
+        BlockFolder Blocks,
+        PinStore Pins,
+        BlockExchange Exchange,
+        PinKeeper Keeper,
+        FairSemaphore<PeerId> PinCalls
+    );
+}

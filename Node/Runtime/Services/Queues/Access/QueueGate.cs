@@ -1,0 +1,382 @@
+using System.Buffers;
+using System.Text;
+using Wetware.Capnp;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Access;
+
+/// <summary>
+/// Decides which queues the commands and queries of a session can use, and how. The queues of the cluster itself are out of reach for all
+/// sessions. Safe for concurrent use.
+/// </summary>
+/// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
+/// <param name="placed">The names of the other queues.</param>
+/// <param name="rights">The rights of the session.</param>
+/// <param name="alarms">Returns what a member of a group has no more memory for.</param>
+/// <param name="memory">Explains an alarm of this node.</param>
+internal sealed class QueueGate(
+    QueueNames names,
+    QueueNames placed,
+    SessionRights rights,
+    Func<GroupId, MemoryAlarms> alarms,
+    StateMemory memory
+)
+{
+    /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
+    private const int ReusedUsesMax = 64;
+
+    private static readonly string[] s_actions = [GrantText.Publish, GrantText.Consume, GrantText.Manage];
+    private readonly uint _account = rights.Number;
+
+    // Only the pattern for all names matches the empty one. Then a key need not become a string.
+    private readonly bool _readsAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Read, "");
+    private readonly bool _writesAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Write, "");
+
+    /// <inheritdoc cref="SessionContext.ReservedKeys"/>
+    public string? ReservedKeys { get; init; }
+
+    /// <summary>Checks a command, and names the account in it if the command creates something.</summary>
+    /// <param name="group">The group of the command.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="copy">Memory for the command with the account; null for an array of its own.</param>
+    /// <exception cref="WetwareException">The session has no access to a queue.</exception>
+    /// <exception cref="DecodeException">The command is malformed.</exception>
+    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer? copy = null)
+    {
+        var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
+        var read = Read(group, command, uses, copy);
+        var raised = alarms(group);
+        foreach (var target in read.Targets ?? [])
+        {
+            raised |= alarms(target.Group);
+        }
+
+        if (raised != MemoryAlarms.None)
+        {
+            var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
+            memory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));
+        }
+
+        var (made, deadLetters) = (read.Opened, read.DeadLetters);
+        foreach (var (queue, action) in uses)
+        {
+            Check(await NameAsync(queue).ConfigureAwait(false), action);
+        }
+
+        if (uses.Count <= ReusedUsesMax)
+        {
+            uses.Clear();
+            Pool<HashSet<(QueueId Queue, string Action)>>.Return(uses);
+        }
+
+        if (made is not null && !await CanOpenAsync(made).ConfigureAwait(false))
+        {
+            Check(made, GrantText.Manage);
+        }
+
+        // A queue publishes its dead messages with the authority of its creator. It can be deleted before this command is applied, so each
+        // command that could create it needs the right.
+        if (deadLetters.Length > 0)
+        {
+            Check(deadLetters, GrantText.Publish);
+        }
+
+        return read;
+    }
+
+    /// <summary>Remembers an opened queue, so that later commands need no lookup, and keep their order.</summary>
+    public void Learn(string name, GroupId group, ReadOnlyMemory<byte> answer)
+    {
+        if (QueueCodec.DecodeReply(answer) is { Status: QueueStatus.Ok } reply)
+        {
+            NamesIn(group).Add(reply.Queue with { Group = group }, name);
+        }
+    }
+
+    /// <summary>Checks a query before it is answered.</summary>
+    /// <exception cref="WetwareException">The session has no access to a queue.</exception>
+    /// <exception cref="DecodeException">The query is malformed.</exception>
+    public async ValueTask CheckQueryAsync(GroupId group, ReadOnlyMemory<byte> query)
+    {
+        var (queue, name, reads) = ReadQuery(query);
+        name ??= queue is { } number ? await NameAsync(number with { Group = group }).ConfigureAwait(false) : null;
+        if (name is null)
+        {
+            return;
+        }
+
+        GrantText.RequireFree(name, "queue");
+        if (reads)
+        {
+            Check(name, GrantText.Consume);
+        }
+        else if (!IsKnown(name))
+        {
+            // Any right would do, and the client may need another one than that to consume.
+            throw rights.Denied($"{ServiceNames.Queues}={name}");
+        }
+    }
+
+    /// <summary>Removes the queues from an answer to which the session has no access.</summary>
+    public ReadOnlyMemory<byte> Filter(ReadOnlyMemory<byte> answer)
+    {
+        using var message = new ScratchReader(answer);
+        var all = message.GetRoot<Wire.Answer.Reader>();
+        if (all.Which != Wire.Answer.Which.Queues)
+        {
+            return answer;
+        }
+
+        var seen = new List<Wire.Answer.QueueInfo.Reader>();
+        foreach (var queue in all.Queues)
+        {
+            if (IsKnown(queue.Name.ToString()))
+            {
+                seen.Add(queue);
+            }
+        }
+
+        using var filtered = new MessageBuilder();
+        var wire = filtered.InitRoot<Wire.Answer.Builder>();
+        (wire.Status, wire.Clock) = (all.Status, all.Clock);
+        var list = wire.InitQueues(seen.Count);
+        for (var i = 0; i < seen.Count; i++)
+        {
+            list[i].Raw.CopyFrom(seen[i].Raw);
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        filtered.WriteTo(output);
+        return output.WrittenSpan.ToArray();
+    }
+
+    /// <summary>To open an existing queue, any right is enough.</summary>
+    private async ValueTask<bool> CanOpenAsync(string name) =>
+        IsKnown(name)
+        && (
+            rights.Allows(ServiceNames.Queues, GrantText.Manage, name)
+            || await names.ExistsAsync(name).ConfigureAwait(false)
+            || await placed.ExistsAsync(name).ConfigureAwait(false)
+        );
+
+    /// <summary>Whether the session may know that the queue exists, because it can do something with it.</summary>
+    public bool IsKnown(string name) =>
+        !name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)
+        && s_actions.Any(action => rights.Allows(ServiceNames.Queues, action, name));
+
+    private void Check(string name, string action)
+    {
+        GrantText.RequireFree(name, "queue");
+        rights.Require(ServiceNames.Queues, action, name);
+    }
+
+    /// <summary>Checks whether a session can wait for messages of a queue.</summary>
+    /// <exception cref="WetwareException">The session cannot consume them.</exception>
+    public async ValueTask CheckAsync(QueueId queue) => Check(await NameAsync(queue).ConfigureAwait(false), GrantText.Consume);
+
+    /// <summary>An unknown number is refused: it could become that of a reserved queue before the command is applied.</summary>
+    public async ValueTask<string> NameAsync(QueueId queue) =>
+        await NamesIn(queue.Group).FindAsync(queue).ConfigureAwait(false)
+        ?? throw new WetwareException(FailureReason.NotFound, $"there is no queue {queue.Value}");
+
+    private QueueNames NamesIn(GroupId group) => group == GroupInfo.First ? names : placed;
+
+    /// <summary>Checks the access to all keys with a prefix. A grant for one name does not include those that start with it.</summary>
+    private void CheckPrefix(ReadOnlySpan<byte> prefix) =>
+        rights.Require(ServiceNames.Queues, GrantText.Read, Encoding.UTF8.GetString(prefix) + "*");
+
+    private void CheckKey(ReadOnlySpan<byte> key, string action)
+    {
+        if (key.StartsWith(QueueLimits.ReservedNames) || !(action == GrantText.Read ? _readsAllKeys : _writesAllKeys))
+        {
+            var name = Encoding.UTF8.GetString(key);
+            if (ReservedKeys is { } own && name.StartsWith(own, StringComparison.Ordinal))
+            {
+                return;
+            }
+
+            GrantText.RequireFree(name, "key");
+            rights.Require(ServiceNames.Queues, action, name);
+        }
+    }
+
+    private static DataReader? KeyOf(Wire.Operation.Reader operation) =>
+        operation.Which switch
+        {
+            Wire.Operation.Which.Expect => operation.Expect.Key,
+            Wire.Operation.Which.Put => operation.Put.Key,
+            Wire.Operation.Which.Delete => operation.Delete,
+            _ => null,
+        };
+
+    /// <summary>Reads a command, and collects what it does with which queues.</summary>
+    private CheckedCommand Read(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        HashSet<(QueueId Queue, string Action)> uses,
+        PooledBuffer? copy
+    )
+    {
+        var creates = false;
+        using var message = new ScratchReader(command);
+        var wire = message.GetRoot<Wire.Command.Reader>();
+        switch (wire.Which)
+        {
+            case Wire.Command.Which.CreateQueue:
+                var (name, deadLetters) = (PeerText.Read(wire.CreateQueue.Name), PeerText.Read(wire.CreateQueue.Retention.DeadLetters));
+                return new(QueueCodec.ForAccount(command, _account)) { Opened = name, DeadLetters = deadLetters };
+            case Wire.Command.Which.Lease:
+                uses.Add((new QueueId(wire.Lease.Queue) { Group = group }, GrantText.Consume));
+                return new(command) { IsLease = true };
+            case Wire.Command.Which.Transact:
+                foreach (var operation in wire.Transact)
+                {
+                    Read(group, operation, uses);
+                    creates |= operation.Which == Wire.Operation.Which.Put;
+                }
+
+                break;
+            case Wire.Command.Which.Across:
+                return new(command) { Targets = Read(group, wire.Across, uses) };
+            case Wire.Command.Which.Purge:
+                uses.Add((new QueueId(wire.Purge.Queue) { Group = group }, GrantText.Manage));
+                break;
+            case Wire.Command.Which.Discard:
+                uses.Add((new QueueId(wire.Discard.Queue) { Group = group }, GrantText.Manage));
+                break;
+            case Wire.Command.Which.UpdateQueue:
+                uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
+                var target = PeerText.Read(wire.UpdateQueue.Options.Retention.DeadLetters);
+                return new(command)
+                {
+                    DeadLetters = target == PeerText.Read(wire.UpdateQueue.Expected.Retention.DeadLetters) ? "" : target,
+                };
+            case Wire.Command.Which.Redrive:
+                uses.Add((new QueueId(wire.Redrive.Queue) { Group = group }, GrantText.Consume));
+                uses.Add((new QueueId(wire.Redrive.Source) { Group = group }, GrantText.Manage));
+                break;
+            case Wire.Command.Which.DeleteQueue:
+                var deleted = new QueueId(wire.DeleteQueue) { Group = group };
+                uses.Add((deleted, GrantText.Manage));
+                return new(command) { Deleted = deleted };
+            case Wire.Command.Which.OpenSession:
+                creates = true;
+                break;
+            case Wire.Command.Which.Tick or Wire.Command.Which.CloseSession:
+                break;
+            default:
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    $"the command is of a kind that this node does not take from clients; it runs Wetware {Release.Current}"
+                );
+        }
+
+        return new(
+            !creates ? command
+            : copy is null ? QueueCodec.ForAccount(command, _account)
+            : QueueCodec.ForAccount(command, _account, copy)
+        );
+    }
+
+    /// <returns>The queues in other groups.</returns>
+    private QueueId[] Read(GroupId group, Wire.Command.Across.Reader wire, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        var (operations, groups) = (wire.Operations, wire.Groups);
+        PeerText.Require("a transaction's number of operations", operations.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
+        for (var i = 0; i < operations.Count; i++)
+        {
+            var home = i < groups.Count ? new GroupId(groups[i]) : throw new DecodeException("an operation has no group");
+            if (home != group && operations[i].Which != Wire.Operation.Which.Enqueue)
+            {
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    $"the transaction has leases or keys in groups {group} and {home}, but only messages can go to another group; "
+                        + "create the queues in one group, and use the keys of that group"
+                );
+            }
+
+            Read(home, operations[i], uses);
+        }
+
+        return [.. uses.Select(static use => use.Queue).Where(queue => queue.Group != group)];
+    }
+
+    private void Read(GroupId group, Wire.Operation.Reader operation, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        if (KeyOf(operation) is { } key)
+        {
+            CheckKey(key.Span, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
+            if (operation.Queue != 0)
+            {
+                // The keys of a reader name its queue, and the machine then leaves that out of automatic splits.
+                uses.Add((new QueueId(operation.Queue) { Group = group }, GrantText.Consume));
+            }
+        }
+        else
+        {
+            uses.Add((new QueueId(operation.Queue) { Group = group }, ActionOf(operation.Which)));
+            CheckHeaders(operation);
+        }
+    }
+
+    /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
+    private static void CheckHeaders(Wire.Operation.Reader operation)
+    {
+        if (operation.Which == Wire.Operation.Which.Enqueue)
+        {
+            _ = QueueFailures.Headers(operation.Enqueue.Headers.Memory);
+        }
+    }
+
+    private static string ActionOf(Wire.Operation.Which operation) =>
+        operation switch
+        {
+            Wire.Operation.Which.Enqueue or Wire.Operation.Which.ExpectOffset => GrantText.Publish,
+            Wire.Operation.Which.Ack or Wire.Operation.Which.Nack or Wire.Operation.Which.Extend => GrantText.Consume,
+            _ => GrantText.Manage,
+        };
+
+    /// <summary>Returns the queue of a query, by number or name, and whether the query reads messages.</summary>
+    private (QueueId? Queue, string? Name, bool Reads) ReadQuery(ReadOnlyMemory<byte> query)
+    {
+        using var message = new ScratchReader(query);
+        var wire = message.GetRoot<Wire.Query.Reader>();
+        switch (wire.Which)
+        {
+            case Wire.Query.Which.Get:
+                CheckKey(wire.Get.Span, GrantText.Read);
+                break;
+            case Wire.Query.Which.List when wire.List.Reserved:
+                CheckKey(QueueLimits.ReservedNames, GrantText.Read);
+                break;
+            case Wire.Query.Which.List:
+                CheckPrefix(wire.List.Prefix.Span);
+                break;
+            case Wire.Query.Which.Transfer:
+                throw new WetwareException(FailureReason.Denied, "only the cluster itself can copy a queue");
+            case Wire.Query.Which.Queues when wire.KeyPatterns.Count > 0:
+                throw new WetwareException(FailureReason.Denied, "only the cluster itself can measure keys");
+            case Wire.Query.Which.Changes:
+                CheckPrefix(wire.Changes.Prefix.Span);
+                break;
+        }
+
+        return wire.Which switch
+        {
+            Wire.Query.Which.Find => (null, wire.Find.ToString(), false),
+            Wire.Query.Which.Stats => (new QueueId(wire.Stats), null, false),
+            Wire.Query.Which.Lanes => (new QueueId(wire.Lanes.Queue), null, true),
+            Wire.Query.Which.Scan => (new QueueId(wire.Scan.Queue), null, true),
+            _ => (null, null, false),
+        };
+    }
+}

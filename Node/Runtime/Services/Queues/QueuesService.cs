@@ -1,0 +1,71 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Budget;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Services.Queues.Quotas;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>The replicated queues.</summary>
+internal sealed class QueuesService(
+    IGroupQueues queues,
+    QueueDirectory homes,
+    Func<Task<IEnumerable<GroupId>>> groups,
+    MemoryBudget budget,
+    StateMemory memory,
+    ILogger logger
+) : ISessionService
+{
+    private readonly QueueNames _names = new(
+        async () => (await queues.AskAsync(QueueQuery.Queues, CancellationToken.None).ConfigureAwait(false)).Queues,
+        () => QueueMove.ListAsync(queues, CancellationToken.None)
+    );
+    private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
+    private readonly Outboxes _outboxes = new(queues, logger);
+    private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
+    private readonly GroupProbes _probes = new(queues);
+    private readonly DeadLetterWarnings _warnings = new(queues, logger);
+    private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
+
+    /// <summary>Returns what a member of a group has no more memory for.</summary>
+    public Func<GroupId, MemoryAlarms> Alarms { get; init; } = static _ => MemoryAlarms.None;
+
+    /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
+    public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
+
+    public string Name => ServiceNames.Queues;
+
+    public SessionPart Open(SessionContext session)
+    {
+        var guarded = session.Rights is { QueueBytesMax: { } quota } rights
+            ? new QuotaGuard(
+                queues,
+                _usages.GetValue(rights.Life, _ =>
+                    new(new TenantMeter(queues, homes, groups, rights.PaysFor, rights.PaidKeys).MeasureAsync, TimeProvider.System)
+                ),
+                quota
+            )
+            : queues;
+        var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory) { ReservedKeys = session.ReservedKeys };
+        var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
+        var server = new QueueServer(
+            guarded,
+            homes,
+            _outboxes,
+            _probes,
+            _warnings,
+            gate,
+            new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
+            new CommandLimiter(_commandBytes),
+            session.Rights
+        );
+        return new(server);
+    }
+}

@@ -1,0 +1,89 @@
+using System.Runtime.CompilerServices;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Sessions;
+
+/// <summary>
+/// An object of a session, as long as the rights of the account are valid. Then it refuses calls, and cancels those in progress. The node's
+/// objects that it returns are guarded in the same way, because the account may have passed them on.
+/// </summary>
+/// <param name="server">The object; owned.</param>
+/// <param name="life">How long it can be used.</param>
+internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IServerWrapper, IDisposable
+{
+    /// <summary>The object, for callers in this process. One that offers them methods checks the rights itself.</summary>
+    public ICapabilityServer Inner => server is LazyServer lazy ? lazy.Value : server;
+
+    public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+    {
+        if (life.Over.IsCancellationRequested)
+        {
+            return ValueTask.FromException(life.Denial);
+        }
+
+        var work = server.DispatchAsync(interfaceId, methodId, call);
+        if (!work.IsCompletedSuccessfully)
+        {
+            return EndAsync(work, call);
+        }
+
+        GuardResults(call);
+        return work;
+    }
+
+    public void Dispose()
+    {
+        Invariant.Check(server is not IAsyncDisposable);
+        (server as IDisposable)?.Dispose();
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask EndAsync(ValueTask work, CallContext call)
+    {
+        await using var end = life.Over.UnsafeRegister(static call => ((CallContext)call!).Cancel(), call).ConfigureAwait(false);
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (life.Over.IsCancellationRequested)
+        {
+            throw life.Denial;
+        }
+
+        GuardResults(call);
+    }
+
+    private void GuardResults(CallContext call)
+    {
+        if (call.ResultCapabilities is not { Count: > 0 } returned)
+        {
+            return;
+        }
+
+        for (var i = 0u; i < returned.Count; i++)
+        {
+            // Objects of applications and other peers, which anchors and channels return, are not the node's.
+            if (
+                returned[i] is Capability capability
+                && capability.TryGetServer<ICapabilityServer>(out var made)
+                && made is not Guarded
+                && made.GetType().Assembly.IsDefined(typeof(NodeAssemblyAttribute), inherit: false)
+            )
+            {
+                returned.Replace(i, Capability.Serve(new Guarded(new Held(capability.AddRef(), made), life)));
+            }
+        }
+    }
+
+    /// <summary>An object together with the reference that keeps it alive.</summary>
+    private sealed class Held(Capability reference, ICapabilityServer server) : ICapabilityServer, IDisposable
+    {
+        public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call) =>
+            server.DispatchAsync(interfaceId, methodId, call);
+
+        public void Dispose() => reference.Dispose();
+    }
+}

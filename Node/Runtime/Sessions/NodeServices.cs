@@ -1,0 +1,59 @@
+using Wetware.Client;
+
+namespace Wetware.Host.Sessions;
+
+/// <summary>The services of a node. Safe for concurrent use.</summary>
+/// <param name="node">This node.</param>
+/// <param name="services">The services. Each can use those before it.</param>
+internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService> services)
+{
+    /// <summary>This node.</summary>
+    public LocalNode Node => node;
+
+    /// <summary>Opens a session. The caller must dispose it after passing it on.</summary>
+    public NodeSession Open(SessionRights rights, bool textPeerIds = false) =>
+        Open(
+            rights,
+            textPeerIds ? node with { HasTextPeerIds = true } : node,
+            service => rights.Includes(service.Name),
+            reservedKeys: null
+        );
+
+    /// <summary>
+    /// Opens a session for the HTTP API, which holds nothing but memory. It always has the queues, for its <see cref="IdempotencyKeys"/>.
+    /// Each other key and queue still needs its right.
+    /// </summary>
+    public NodeSession OpenForHttp(SessionRights rights) =>
+        Open(
+            rights,
+            node,
+            service =>
+                service.Name is ServiceNames.Queues
+                || (
+                    service.Name is ServiceNames.View or ServiceNames.Machines
+                    && service is not ApplicationService
+                    && rights.Includes(service.Name)
+                ),
+            IdempotencyKeys.Of(rights)
+        );
+
+    private NodeSession Open(SessionRights rights, LocalNode local, Func<ISessionService, bool> includes, string? reservedKeys)
+    {
+        var session = new NodeSession(local, rights, services.Select(static service => service.Name));
+        var context = new SessionContext(session, reservedKeys);
+        try
+        {
+            foreach (var service in services.Where(includes))
+            {
+                session.Add(service, service.Open(context));
+            }
+
+            return session;
+        }
+        catch
+        {
+            session.Dispose();
+            throw;
+        }
+    }
+}
