@@ -32,8 +32,8 @@ jobs:
       - name: The same with Schannel
         if: runner.os == 'Windows'
         run: WW_CRYPTO=system .ci/acceptance "$PWD/artifacts/ww/ww"
-      - run: dotnet test --project tests/Core.Tests -p:Analyze=false
-      - run: dotnet test --project tests/Raft.Tests -p:Analyze=false
+      - name: The quick tests, which skip those whose tools are missing
+        run: CI=false dotnet test
   deploy-files:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Wetware.Rpc.Tests;
 
 /// <summary>Two self-signed certificates, and the certificates that each side of a connection accepts.</summary>
+/// <remarks>The system chooses the version of TLS, because macOS and Windows 10 have no server of 1.3.</remarks>
 internal static class Certificates
 {
     private static readonly X509Certificate2 s_server = Make("CN=server");
@@ -16,7 +17,6 @@ internal static class Certificates
         {
             ServerCertificate = s_server,
             ClientCertificateRequired = true,
-            EnabledSslProtocols = System.Security.Authentication.SslProtocols.Tls13,
             RemoteCertificateValidationCallback = (_, shown, _, _) => IsSame(shown, s_client),
         };
 
@@ -27,7 +27,6 @@ internal static class Certificates
         {
             TargetHost = "server",
             ClientCertificates = [impostor ? s_server : s_client],
-            EnabledSslProtocols = System.Security.Authentication.SslProtocols.Tls13,
             RemoteCertificateValidationCallback = (_, shown, _, _) => IsSame(shown, s_server),
         };
 
@@ -46,6 +45,9 @@ internal static class Certificates
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
-        return request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        using var ephemeral = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+
+        // Windows and macOS cannot use a key for TLS that exists only in memory.
+        return X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
     }
 }

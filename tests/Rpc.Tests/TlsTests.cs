@@ -38,7 +38,12 @@ public sealed class TlsTests
         var connecting = Transports.ConnectTlsAsync(listener.EndPoint, Certificates.Client(impostor: true));
         await Assert.ThrowsAsync<AuthenticationException>(() => accepting).WaitAsync(s_patience);
         // With TLS 1.3, the client may believe that it is connected until it reads.
-        await using var connection = RpcConnection.Start(await connecting);
+        await using var connection = await RpcConnectionOfAsync(connecting);
+        if (connection is null)
+        {
+            return;
+        }
+
         using var bench = connection.Bootstrap<Bench.Client>();
         using var answer = bench.Ping(1);
         var error = await Assert.ThrowsAsync<RpcException>(async () => await answer).WaitAsync(s_patience);
@@ -138,11 +143,11 @@ public sealed class TlsTests
         }
     }
 
-    private static async Task<RpcConnection?> RpcConnectionOfAsync(Task<FrameTransport> accepting)
+    private static async Task<RpcConnection?> RpcConnectionOfAsync(Task<FrameTransport> handshake)
     {
         try
         {
-            return RpcConnection.Start(await accepting.WaitAsync(s_patience));
+            return RpcConnection.Start(await handshake.WaitAsync(s_patience));
         }
         catch (Exception refused) when (refused is AuthenticationException or IOException)
         {

@@ -45,6 +45,7 @@ public class WasiTests
     [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
     public void A_C_program_sees_only_what_it_was_granted(string engine)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege there");
         var top = Directory.CreateTempSubdirectory();
         try
         {

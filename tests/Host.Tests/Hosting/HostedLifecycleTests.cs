@@ -271,7 +271,7 @@ public sealed class HostedLifecycleTests : IDisposable
             FoundAfter = TimeSpan.Zero,
         };
 
-    private string Socket(string name) => "/unix" + Path.Combine(_folder, name);
+    private string Socket(string name) => UnixAddress.Of(Path.Combine(_folder, name));
 
     private sealed class Bookends(WetwareSession session) : IHostedService
     {

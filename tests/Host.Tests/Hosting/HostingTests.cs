@@ -23,7 +23,7 @@ public sealed class HostingTests : IDisposable
             new()
             {
                 ["Wetware:DataFolder"] = Path.Combine(_folder, "a"),
-                ["Wetware:Listen:0"] = "/unix" + Path.Combine(_folder, "s"),
+                ["Wetware:Listen:0"] = UnixAddress.Of(Path.Combine(_folder, "s")),
                 ["Wetware:Meta:region"] = "north",
                 ["Wetware:ElectionTicks"] = "7",
                 ["Wetware:HeartbeatTtl"] = "00:00:20",
@@ -33,7 +33,7 @@ public sealed class HostingTests : IDisposable
         );
         var seen = WetwareOptions.Default;
         builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"), options => seen = options);
-        Assert.Equal(["/unix" + Path.Combine(_folder, "s")], seen.Listen);
+        Assert.Equal([UnixAddress.Of(Path.Combine(_folder, "s"))], seen.Listen);
         Assert.Equal(
             (7, TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(2), "north", 1 << 20),
             (seen.ElectionTicks, seen.HeartbeatTtl, seen.JoinTimeout, seen.Meta["region"], (int)seen.Processes.MemoryBytesMax)

@@ -132,7 +132,7 @@ public sealed class ProviderTests
     {
         using var cluster = new ClosedCluster();
         await using var one = await StartAsync("one", first);
-        await using var two = await StartAsync("two", second, one);
+        await using var two = await StartAsync("two", TlsTests.Supported(second), one);
         await ClosedCluster.UntilAsync(one, 2);
         await ClosedCluster.UntilAsync(two, 2);
 

@@ -82,7 +82,7 @@ public sealed class ResumptionTests : IDisposable
     {
         public Side() => Security = new TlsSecurity(Key, "ww", this, this);
 
-        public PeerKey Key { get; } = PeerKey.Create(KeyKind.Ecdsa, CryptoProvider.System);
+        public PeerKey Key { get; } = PeerKey.Create(KeyKind.Ecdsa, TlsTests.Supported(CryptoProvider.System));
 
         public TlsSecurity Security { get; }
 

@@ -16,8 +16,8 @@ namespace Wetware.Host.Tests.Net;
 /// <summary>The same contract for each pair of providers.</summary>
 public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) : IDisposable
 {
-    private readonly PeerKey _server = PeerKey.Create(KeyKind.Ecdsa, serving);
-    private readonly PeerKey _client = PeerKey.Create(KeyKind.Ecdsa, calling);
+    private readonly PeerKey _server = PeerKey.Create(KeyKind.Ecdsa, Supported(serving));
+    private readonly PeerKey _client = PeerKey.Create(KeyKind.Ecdsa, Supported(calling));
     private readonly RpcListener _listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -62,7 +62,14 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
         using var server = new TlsSecurity(_server, "ww", TimeProvider.System);
         using var client = new TlsSecurity(_client, "other", TimeProvider.System);
         var (accepted, dialled) = await MeetAsync(server, client, PeerId.None);
-        Assert.Equal("it has another namespace than 'other', or another major version than 1", dialled.Refusal);
+
+        // The reason is read from the texts of OpenSSL and BouncyCastle. Schannel has others.
+        var knowsWhy = OperatingSystem.IsLinux() || (serving == CryptoProvider.Managed && calling == CryptoProvider.Managed);
+        Assert.StartsWith(
+            knowsWhy ? "it has another namespace than 'other', or another major version than 1" : "",
+            dialled.Refusal,
+            StringComparison.Ordinal
+        );
         Assert.NotNull(accepted.Refusal);
     }
 
@@ -74,6 +81,7 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
     [Long]
     public async Task A_certificate_that_proves_nothing_is_refused_on_either_side_with_the_reason(string flaw, string reason)
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the forgery needs a key that TLS can use and that can be exported");
         using var bad = new TlsSecurity(_server, _ => ProviderOf(Flawed(flaw)), "ww", TimeProvider.System);
         using var good = new TlsSecurity(_client, "ww", TimeProvider.System);
         var (_, dialled) = await MeetAsync(bad, good, PeerId.None);
@@ -85,6 +93,7 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
     [Fact]
     public async Task A_peer_without_certificate_protocol_or_TLS_1_3_is_refused()
     {
+        Supported(CryptoProvider.System);
         using var server = new TlsSecurity(_server, "ww", TimeProvider.System);
         var options = new SslClientAuthenticationOptions
         {
@@ -154,6 +163,13 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
             Assert.Equal(RpcErrorType.Disconnected, (await Assert.ThrowsAsync<RpcException>(() => SayAsync(echo, 10))).Type);
             Assert.Equal(CloseKind.ReceiveFailed, (await served.Closed.WaitAsync(Limit)).Kind);
         }
+    }
+
+    /// <summary>Skips the test where a node refuses the provider.</summary>
+    internal static CryptoProvider Supported(CryptoProvider provider)
+    {
+        Assert.SkipWhen(provider == CryptoProvider.System && !SystemTls.IsSupported, "this system has no TLS 1.3");
+        return provider;
     }
 
     private static async Task SayAsync(Echo.Client echo, int size)

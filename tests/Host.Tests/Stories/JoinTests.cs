@@ -84,7 +84,11 @@ public sealed class JoinTests : IDisposable
         using var other = Core.Identity.PeerKey.Create();
         var address = one.Addresses[0].ToString().Replace(one.Peer.ToString(), other.Peer.ToString(), StringComparison.Ordinal);
         // The Unix socket is a permanent address, at which members may look for the node.
-        var options = Options("2") with { Join = [address], Listen = ["/ip4/127.0.0.1/tcp/0", "/unix" + Path.Combine(_folder, "s")] };
+        var options = Options("2") with
+        {
+            Join = [address],
+            Listen = ["/ip4/127.0.0.1/tcp/0", UnixAddress.Of(Path.Combine(_folder, "s"))],
+        };
         await Assert.ThrowsAsync<WetwareException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
     }
 

@@ -14,7 +14,12 @@ public sealed class SelfJoinTests : IDisposable
     public async Task It_refuses_to_start_and_does_not_wait_in_silence()
     {
         var address = Path.Combine(_folder, "s");
-        var options = WetwareOptions.Default with { DataFolder = _folder, Listen = ["/unix" + address], Join = ["/unix" + address] };
+        var options = WetwareOptions.Default with
+        {
+            DataFolder = _folder,
+            Listen = [UnixAddress.Of(address)],
+            Join = [UnixAddress.Of(address)],
+        };
         var failure = await Assert.ThrowsAsync<WetwareException>(() =>
             WetwareNode.StartAsync(options, cancellationToken: TestContext.Current.CancellationToken)
         );
