@@ -63,6 +63,7 @@ internal sealed class WordReader
     {
         if (IsArgument(word, isData))
         {
+            NoteIfFile(word, isData, "put '--' before it");
             Line.AddArgument(word);
         }
         else if (word is ['@', ..])
@@ -133,6 +134,7 @@ internal sealed class WordReader
         if (value is null && Ahead is { } next && IsValue(option, next))
         {
             value = _words[_next++];
+            NoteIfFile(value, isData: false, $"write {option.Name}={value}");
         }
 
         if (value is null && option.Arity.MinimumNumberOfValues > 0)
@@ -192,6 +194,17 @@ internal sealed class WordReader
         if (laterArguments == 0 && Line.NextArgument is { Name: "value" or "message" } data)
         {
             Line.Notes.Add($"'{word}' is read as {reading}; for the <{data.Name}>, put '--' before it");
+        }
+    }
+
+    /// <summary>Release 0.1.0 read <c>@file</c> as a file of arguments wherever it stood.</summary>
+    private void NoteIfFile(string word, bool isData, string remedy)
+    {
+        if (!isData && word is ['@', .. var path] && File.Exists(path))
+        {
+            Line.Notes.Add(
+                $"'{word}' is read as text, not as a file; for a file of options, put it before the command; for the text, {remedy}"
+            );
         }
     }
 

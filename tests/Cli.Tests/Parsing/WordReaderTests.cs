@@ -93,6 +93,20 @@ public sealed class WordReaderTests
     public void Discovery_without_a_value_searches_the_default_group() =>
         Assert.Equal([Membership.Boot.BootTarget.Default], Read("ls --discover").GetValue<string[]>("--discover")!);
 
+    [Theory]
+    [InlineData("queue pub q @FILE", true)]
+    [InlineData("queue pub q m --key @FILE", true)]
+    [InlineData("kv get @FILE", true)]
+    [InlineData("queue pub q @FILE.absent", false)]
+    [InlineData("queue pub q -- @FILE", false)]
+    [InlineData("queue pub q m --key=@FILE", false)]
+    public void Data_that_names_a_file_gets_a_note(string line, bool hasNote)
+    {
+        using var folder = new Folder();
+        File.WriteAllText(folder.File("a"), "--json");
+        Assert.Equal(hasNote, Line(line.Replace("FILE", folder.File("a"), StringComparison.Ordinal)).Notes.Count > 0);
+    }
+
     [Fact]
     public void A_file_of_arguments_is_read_where_no_data_can_stand()
     {
