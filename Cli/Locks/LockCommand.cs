@@ -79,7 +79,11 @@ internal sealed class LockCommand
 
         await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
         var locks = client.Session.Locks.In(new GroupId(parsed.GetValue(_group)));
-        await using var held = await locks.TryAcquireAsync(name, wait, options, stop).ConfigureAwait(false);
+
+        // The client has the timeout of the command line.
+        await using var held = await locks
+            .TryAcquireAsync(name, wait, options with { Timeout = LockLimits.TimeoutMax }, stop)
+            .ConfigureAwait(false);
         if (held is null)
         {
             var holders = await locks.GetHoldersAsync(name, stop).ConfigureAwait(false);

@@ -7,8 +7,12 @@ internal readonly struct Deadline : IDisposable
     private readonly CancellationTokenRegistration _link;
 
     public Deadline(TimeSpan timeout, CancellationToken cancellationToken)
+        : this(timeout, TimeProvider.System, cancellationToken) { }
+
+    public Deadline(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        _source = Pool<CancellationTokenSource>.Rent();
+        // A source with the timer of another clock cannot be reset, and so never enters the pool.
+        _source = time == TimeProvider.System ? Pool<CancellationTokenSource>.Rent() : new(Timeout.InfiniteTimeSpan, time);
         _source.CancelAfter(timeout);
         _link = cancellationToken.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), _source);
     }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -28,15 +30,43 @@ public static class ClientServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(addresses);
-        string[] nodes = [.. addresses];
-        if (nodes.Length == 0)
-        {
-            throw new WetwareOptionsException("AddWetwareClient requires the address of a node, such as /ip4/10.0.0.1/tcp/9000");
-        }
-
+        var nodes = RequireSome(addresses);
         var options = configure?.Invoke(WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
+        return services.AddWetwareClient(_ => nodes, (_, _) => options);
+    }
+
+    /// <summary>Connects the host to a cluster, whose addresses are read from the configuration when the host starts.</summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="addresses">A section with an array of multiaddrs, or with one text in which commas separate them.</param>
+    /// <param name="configure">Changes the default options, at the same time.</param>
+    /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddWetwareClient(
+        this IServiceCollection services,
+        IConfigurationSection addresses,
+        Func<WetwareClientOptions, WetwareClientOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(addresses);
+        return services.AddWetwareClient(_ => Read(addresses), (_, options) => configure?.Invoke(options) ?? options);
+    }
+
+    /// <summary>Connects the host to a cluster, with addresses and options that come from other services when the host starts.</summary>
+    /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
+    [OverloadResolutionPriority(-2)]
+    public static IServiceCollection AddWetwareClient(
+        this IServiceCollection services,
+        Func<IServiceProvider, IEnumerable<string>> addresses,
+        Func<IServiceProvider, WetwareClientOptions, WetwareClientOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(addresses);
         HostedConnection.Register(services, isNode: false, "wetware-client", provider => new HostedClient(
-            WetwareClient.Create(nodes, options),
+            WetwareClient.Create(
+                RequireSome(addresses(provider)),
+                configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default
+            ),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
             provider.GetRequiredService<IHostApplicationLifetime>()
         ));
@@ -44,4 +74,16 @@ public static class ClientServiceCollectionExtensions
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);
         return services;
     }
+
+    private static IEnumerable<string> Read(IConfigurationSection section) =>
+        section.Value is { Length: > 0 } text
+            ? text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            : section
+                .GetChildren()
+                .Select(static child => child.Value ?? throw new WetwareOptionsException($"{child.Path} is not an address"));
+
+    private static string[] RequireSome(IEnumerable<string> addresses) =>
+        addresses.ToArray() is [_, ..] nodes
+            ? nodes
+            : throw new WetwareOptionsException("AddWetwareClient requires the address of a node, such as /ip4/10.0.0.1/tcp/9000");
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
@@ -41,6 +42,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
         services.AddSingleton(new Marker(isNode));
         services.AddSingleton(create);
+        AddClients(services);
         services.AddHostedService(static provider => provider.GetRequiredService<T>());
         services
             .AddHealthChecks()
@@ -73,6 +75,17 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// <summary>Checks also whether a rollout may stop the next copy.</summary>
     protected virtual HealthCheckResult CheckRollout() => CheckTraffic();
 
+    /// <summary>An application can register the client of another placement group, or a fake.</summary>
+    private static void AddClients(IServiceCollection services)
+    {
+        services.TryAddSingleton<IQueueClient>(static provider => provider.GetService<QueueClient>() ?? SessionOf(provider).Queues);
+        services.TryAddSingleton<IKeyClient>(static provider => provider.GetService<KeyClient>() ?? SessionOf(provider).Keys);
+        services.TryAddSingleton<ILockClient>(static provider => provider.GetService<LockClient>() ?? SessionOf(provider).Locks);
+        services.TryAddSingleton<IMachineClient>(static provider => SessionOf(provider).Machines);
+
+        static WetwareSession SessionOf(IServiceProvider provider) => provider.GetRequiredService<WetwareSession>();
+    }
+
     private HealthCheckResult CheckReady() => CheckStopping() ?? CheckRollout();
 
     private HealthCheckResult CheckServing() => CheckStopping() ?? CheckTraffic();
@@ -89,7 +102,11 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
     private sealed class Check(Func<HealthCheckResult> check) : IHealthCheck
     {
-        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-            Task.FromResult(check());
+        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+        {
+            var result = check();
+            var status = result.Status == HealthStatus.Unhealthy ? context.Registration?.FailureStatus ?? result.Status : result.Status;
+            return Task.FromResult(new HealthCheckResult(status, result.Description, result.Exception, result.Data));
+        }
     }
 }

@@ -113,7 +113,7 @@ internal sealed partial class SingletonRunner(
     {
         try
         {
-            await service.StartAsync(end).ConfigureAwait(false);
+            await HostedLifecycle.StartAsync(service, end).ConfigureAwait(false);
             await WorkOf(service).WaitAsync(end).ConfigureAwait(false);
             await Task.Delay(Timeout.Infinite, end).ConfigureAwait(false);
         }
@@ -129,7 +129,7 @@ internal sealed partial class SingletonRunner(
             try
             {
                 using var abort = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, _shutdownTimeout);
-                await service.StopAsync(abort.Token).ConfigureAwait(false);
+                await HostedLifecycle.StopAsync(service, abort.Token).ConfigureAwait(false);
             }
             finally
             {

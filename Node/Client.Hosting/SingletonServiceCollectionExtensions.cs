@@ -13,7 +13,7 @@ public static class SingletonServiceCollectionExtensions
     /// <summary>
     /// Runs a hosted service on the one instance that holds its lock. It moves when that instance stops, dies or loses the cluster, and
     /// when the service throws. Each run gets a new scope and a new <typeparamref name="TService"/>, whose constructor can take the <see
-    /// cref="LockHandle"/>. A service that ends without an exception keeps the lock, so it is not started again while its host runs.
+    /// cref="ILockHandle"/>. A service that ends without an exception keeps the lock, so it is not started again while its host runs.
     /// </summary>
     /// <typeparam name="TService">The service, usually a <see cref="BackgroundService"/>.</typeparam>
     /// <param name="services">The host's services, with a node or a client. If they have a <see cref="LockClient"/>, that is used.</param>
@@ -29,7 +29,7 @@ public static class SingletonServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         // The full name of a generic type contains versions, which differ during a rolling deployment.
         var key = new Key(name ?? typeof(TService).ToString());
-        _ = Ticket.PrefixOf(key.Name);
+        Ticket.RequireName(key.Name);
         options?.Validate();
         if (services.Any(service => key.Equals(service.ServiceKey)))
         {
@@ -44,6 +44,7 @@ public static class SingletonServiceCollectionExtensions
             scope.GetRequiredService<CurrentLock>().Handle
             ?? throw new InvalidOperationException("only the services of AddWetwareSingleton can take a LockHandle")
         );
+        services.TryAddScoped<ILockHandle>(static scope => scope.GetRequiredService<LockHandle>());
         return services.AddSingleton<IHostedService>(provider => new SingletonRunner(
             provider.GetService<LockClient>() ?? provider.GetRequiredService<WetwareSession>().Locks,
             key.Name,

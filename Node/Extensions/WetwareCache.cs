@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
@@ -15,7 +16,8 @@ namespace Wetware.Extensions;
 /// <param name="keys">The keys.</param>
 /// <param name="prefix">The start of the keys of the entries.</param>
 /// <param name="time">The clock for absolute expirations.</param>
-internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider time) : IDistributedCache
+/// <param name="timeout">Limits each call.</param>
+internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider time, AdapterTimeout timeout) : IBufferDistributedCache
 {
     private const int HeaderBytes = 2 * sizeof(long);
 
@@ -32,9 +34,36 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
         SetAsync(key, value, options).GetAwaiter().GetResult();
 
+    public bool TryGet(string key, IBufferWriter<byte> destination) => TryGetAsync(key, destination).AsTask().GetAwaiter().GetResult();
+
+    public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        if (await ReadAsync(key, token).ConfigureAwait(false) is not { } entry)
+        {
+            return false;
+        }
+
+        destination.Write(entry.Value.Span[HeaderBytes..]);
+        return true;
+    }
+
     public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(value);
+        await SetAsync(key, new ReadOnlySequence<byte>(value), options, token).ConfigureAwait(false);
+    }
+
+    public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
+        SetAsync(key, value, options).AsTask().GetAwaiter().GetResult();
+
+    public async ValueTask SetAsync(
+        string key,
+        ReadOnlySequence<byte> value,
+        DistributedCacheEntryOptions options,
+        CancellationToken token = default
+    )
+    {
         ArgumentNullException.ThrowIfNull(options);
         if (value.Length > EntryBytesMax)
         {
@@ -52,8 +81,9 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         var stored = new byte[HeaderBytes + value.Length];
         BinaryPrimitives.WriteInt64LittleEndian(stored, absolute ?? 0);
         BinaryPrimitives.WriteInt64LittleEndian(stored.AsSpan(sizeof(long)), Milliseconds(options.SlidingExpiration) ?? 0);
-        value.CopyTo(stored, HeaderBytes);
-        await keys.PutAsync(KeyOf(key), stored, new() { TimeToLive = TimeToLive(stored, now) }, token).ConfigureAwait(false);
+        value.CopyTo(stored.AsSpan(HeaderBytes));
+        var put = new PutOptions { TimeToLive = TimeToLive(stored, now) };
+        await timeout.WriteAsync(stop => keys.PutAsync(KeyOf(key), stored, put, stop), token).ConfigureAwait(false);
     }
 
     public void Refresh(string key) => RefreshAsync(key).GetAwaiter().GetResult();
@@ -62,7 +92,8 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
 
     public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => keys.DeleteAsync(KeyOf(key), expectedRevision: null, token);
+    public Task RemoveAsync(string key, CancellationToken token = default) =>
+        timeout.WriteAsync(stop => keys.DeleteAsync(KeyOf(key), expectedRevision: null, stop), token);
 
     private static long? Milliseconds(TimeSpan? time) => time is { } some ? (long)Math.Ceiling(some.TotalMilliseconds) : null;
 
@@ -76,8 +107,10 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         return left > (long)QueueLimits.TimeToLiveMillisecondsMax ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, left));
     }
 
+    private Task<KeyEntry?> ReadAsync(string key, CancellationToken token) => timeout.ReadAsync(stop => TouchAsync(key, stop), token);
+
     /// <summary>Reads an entry, and starts its sliding expiration again.</summary>
-    private async Task<KeyEntry?> ReadAsync(string key, CancellationToken token)
+    private async Task<KeyEntry?> TouchAsync(string key, CancellationToken token)
     {
         var entry = await keys.GetAsync(KeyOf(key), token).ConfigureAwait(false);
         if (entry is { Value.Length: < HeaderBytes })

@@ -10,9 +10,7 @@ namespace Wetware.Extensions;
 /// </summary>
 internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfigurationSource source) : ConfigurationProvider, IDisposable
 {
-    /// <summary>How long an optional source delays the start of the application.</summary>
-    private static readonly TimeSpan s_optionalWait = TimeSpan.FromSeconds(5);
-
+    private readonly AdapterTimeout _timeout = new(keys, source.Timeout, "WetwareConfigurationSource.Timeout");
     private readonly Lock _gate = new();
 
     /// <summary>Ends the current watch. A watch changes the values only under the lock, and only until this is cancelled.</summary>
@@ -21,18 +19,22 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
     /// <summary>Starts a new watch, and waits for its first values.</summary>
     public override void Load()
     {
-        var (stop, loaded) = (new CancellationTokenSource(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (stop, loaded) = (
+            new CancellationTokenSource(),
+            new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
+        );
         var wasLoaded = Replace(stop);
         _ = Task.Run(() => WatchAsync(loaded, stop.Token), CancellationToken.None);
+        Task loading = _timeout.ReadAsync(loaded.Task.WaitAsync, CancellationToken.None);
         if (source.Optional)
         {
-            loaded.Task.WaitAsync(s_optionalWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+            loading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             return;
         }
 
         try
         {
-            loaded.Task.GetAwaiter().GetResult();
+            loading.GetAwaiter().GetResult();
         }
         catch when (!wasLoaded)
         {
@@ -56,7 +58,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
         }
     }
 
-    private async Task WatchAsync(TaskCompletionSource loaded, CancellationToken stop)
+    private async Task WatchAsync(TaskCompletionSource<bool> loaded, CancellationToken stop)
     {
         for (var retry = new Retry(TimeSpan.FromSeconds(1)) { DelayMax = TimeSpan.FromSeconds(30) }; !stop.IsCancellationRequested; )
         {
@@ -86,10 +88,10 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
             }
         }
 
-        loaded.TrySetResult();
+        loaded.TrySetResult(true);
     }
 
-    private async Task LoadUntilChangeAsync(TaskCompletionSource loaded, CancellationToken stop)
+    private async Task LoadUntilChangeAsync(TaskCompletionSource<bool> loaded, CancellationToken stop)
     {
         var (values, isListed) = (new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase), false);
         await foreach (var change in keys.ListAndWatchAsync(source.Prefix, from: 0, stop).ConfigureAwait(false))
@@ -107,7 +109,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
                 case KeyChangeKind.Listed:
                     var hasChanged = TryPublish(values, stop);
                     isListed = true;
-                    loaded.TrySetResult();
+                    loaded.TrySetResult(true);
                     if (hasChanged)
                     {
                         OnReload();

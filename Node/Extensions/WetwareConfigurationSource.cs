@@ -13,6 +13,9 @@ public sealed class WetwareConfigurationSource(KeyClient keys) : IConfigurationS
     /// <summary>Whether the application starts without these values if the cluster does not answer. They are loaded once it does.</summary>
     public bool Optional { get; set; }
 
+    /// <summary>How long a load waits for the cluster: up to an hour, by default 5 seconds. Then it fails, unless the source is optional.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
+
     /// <summary>
     /// Receives each failure to load the values in the background. The last values stay, and the provider tries again. By default, the
     /// failure goes to <see cref="System.Diagnostics.Trace"/>.

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Wetware.Client;
 
 namespace Wetware.Extensions;
@@ -30,7 +31,8 @@ public static class WetwareExtensions
         return services.AddSingleton<IDistributedCache>(provider => new WetwareCache(
             KeysOf(provider),
             prefix,
-            provider.GetService<TimeProvider>() ?? TimeProvider.System
+            provider.GetService<TimeProvider>() ?? TimeProvider.System,
+            new(KeysOf(provider), OptionsOf(provider).CacheTimeout, nameof(WetwareAdapterOptions.CacheTimeout))
         ));
     }
 
@@ -46,7 +48,14 @@ public static class WetwareExtensions
         RequirePrefix(prefix);
         builder
             .Services.AddOptions<KeyManagementOptions>()
-            .Configure<IServiceProvider>((options, provider) => options.XmlRepository = new WetwareXmlRepository(KeysOf(provider), prefix));
+            .Configure<IServiceProvider>(
+                (options, provider) =>
+                    options.XmlRepository = new WetwareXmlRepository(
+                        KeysOf(provider),
+                        prefix,
+                        new(KeysOf(provider), OptionsOf(provider).KeyRingTimeout, nameof(WetwareAdapterOptions.KeyRingTimeout))
+                    )
+            );
         return builder;
     }
 
@@ -65,6 +74,9 @@ public static class WetwareExtensions
         configure?.Invoke(source);
         return builder.Add(source);
     }
+
+    private static WetwareAdapterOptions OptionsOf(IServiceProvider provider) =>
+        provider.GetService<IOptions<WetwareAdapterOptions>>()?.Value ?? new();
 
     private static KeyClient KeysOf(IServiceProvider provider) =>
         provider.GetService<KeyClient>() ?? provider.GetRequiredService<WetwareSession>().Keys;

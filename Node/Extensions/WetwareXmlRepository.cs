@@ -10,16 +10,39 @@ namespace Wetware.Extensions;
 /// <summary>The key ring of Data Protection, with each XML element in a replicated key. Safe for concurrent use.</summary>
 /// <param name="keys">The keys.</param>
 /// <param name="prefix">The start of the keys of the elements.</param>
-internal sealed class WetwareXmlRepository(KeyClient keys, string prefix) : IXmlRepository
+/// <param name="timeout">Limits each read and write.</param>
+internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, AdapterTimeout timeout) : IDeletableXmlRepository
 {
-    public IReadOnlyCollection<XElement> GetAllElements() => [.. keys.ListAsync(prefix).ToBlockingEnumerable().Select(Parse)];
+    public IReadOnlyCollection<XElement> GetAllElements() => List().ConvertAll(Parse);
 
     /// <remarks>The friendly name can be absent or repeated, so it is not part of the key.</remarks>
     public void StoreElement(XElement element, string friendlyName)
     {
         ArgumentNullException.ThrowIfNull(element);
         var value = Encoding.UTF8.GetBytes(element.ToString(SaveOptions.DisableFormatting));
-        keys.PutAsync(prefix + Guid.NewGuid().ToString("N"), value).GetAwaiter().GetResult();
+        Write(stop => keys.PutAsync(prefix + Guid.NewGuid().ToString("N"), value, cancellationToken: stop));
+    }
+
+    /// <remarks>It stops at the first failure, because a revocation must not be deleted before its key.</remarks>
+    public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
+    {
+        ArgumentNullException.ThrowIfNull(chooseElements);
+        var all = List().ConvertAll(static entry => new StoredElement(entry.Key, Parse(entry)));
+        chooseElements(all);
+        try
+        {
+            foreach (var element in all.Where(static one => one.DeletionOrder is not null).OrderBy(static one => one.DeletionOrder))
+            {
+                Write(stop => keys.DeleteAsync(element.Key, expectedRevision: null, stop));
+            }
+
+            return true;
+        }
+        catch (WetwareException failure)
+        {
+            keys.Owner?.Log?.Invoke(failure);
+            return false;
+        }
     }
 
     /// <exception cref="WetwareException">It is not XML. To skip it could bring a revoked key back.</exception>
@@ -35,5 +58,24 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix) : IXml
         {
             throw new WetwareException(FailureReason.Invalid, $"key '{entry.Key}' is not an XML element of Data Protection", failure);
         }
+    }
+
+    /// <summary>On the thread pool, because LINQ would continue on the context of the blocked caller.</summary>
+    private List<KeyEntry> List() =>
+        timeout
+            .ReadAsync(stop => Task.Run(() => keys.ListAsync(prefix, stop).ToListAsync(stop).AsTask(), stop), CancellationToken.None)
+            .GetAwaiter()
+            .GetResult();
+
+    private void Write<T>(Func<CancellationToken, Task<T>> write) =>
+        timeout.WriteAsync(write, CancellationToken.None).GetAwaiter().GetResult();
+
+    private sealed class StoredElement(string key, XElement element) : IDeletableElement
+    {
+        public string Key => key;
+
+        public XElement Element => element;
+
+        public int? DeletionOrder { get; set; }
     }
 }

@@ -15,20 +15,19 @@ internal sealed class ChangeLog(PayloadOptions options)
     private const int OverheadBytes = 64;
 
     private readonly Arena _bytes = new();
-    private readonly List<Change> _changes = [];
-    private int _first;
+    private readonly PagedQueue<Change> _changes = new();
 
     /// <summary>The last revision of which changes may be missing.</summary>
     public ulong Forgotten { get; private set; }
 
     public long BytesHeld => _bytes.BytesHeld;
 
-    private int Count => _changes.Count - _first;
+    private int Count => _changes.Count;
 
     public void Add(ulong revision, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong expires, bool isDeleted)
     {
         Invariant.Check(revision > Forgotten && (Count == 0 || revision >= _changes[^1].Revision));
-        _changes.Add(new Change(revision, _bytes.Store(key), _bytes.Store(value), expires, isDeleted));
+        _changes.Enqueue(new Change(revision, _bytes.Store(key), _bytes.Store(value), expires, isDeleted));
         Shrink();
     }
 
@@ -45,7 +44,7 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>Forgets all changes up to a revision.</summary>
     public void Forget(ulong revision)
     {
-        while (Count > 0 && _changes[_first].Revision <= revision)
+        while (Count > 0 && _changes[0].Revision <= revision)
         {
             RemoveFirst();
         }
@@ -56,7 +55,7 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>The index of the first change from a revision on. It is valid until the next change.</summary>
     public int Find(ulong revision)
     {
-        var (low, high) = (_first, _changes.Count);
+        var (low, high) = (0, _changes.Count);
         while (low < high)
         {
             var middle = (low + high) / 2;
@@ -81,7 +80,7 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>The last revision always stays, for the watchers that wait for it.</summary>
     private void Shrink()
     {
-        while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > options.HistoryBytes && _changes[_first].Revision < _changes[^1].Revision)
+        while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > options.HistoryBytes && _changes[0].Revision < _changes[^1].Revision)
         {
             RemoveFirst();
         }
@@ -89,16 +88,10 @@ internal sealed class ChangeLog(PayloadOptions options)
 
     private void RemoveFirst()
     {
-        Invariant.Check(Count > 0);
-        var change = _changes[_first++];
+        var change = _changes.Dequeue();
         _bytes.Free(change.Key);
         _bytes.Free(change.Value);
         Forgotten = change.Revision;
-        if (_first > _changes.Count / 2)
-        {
-            _changes.RemoveRange(0, _first);
-            _first = 0;
-        }
     }
 
     /// <summary>A change of a key.</summary>

@@ -28,7 +28,7 @@ internal static class IdleConsumers
         while (times.Count < Messages)
         {
             var sent = Stopwatch.GetTimestamp();
-            await queues[times.Count % queues.Length].PublishAsync(new byte[256], default, stop.Token);
+            await queues[times.Count % queues.Length].PublishPooledAsync(new byte[256], default, stop.Token);
             var (stored, leased) = (Stopwatch.GetTimestamp(), await arrivals.Reader.ReadAsync(stop.Token));
             times.Add(
                 (Stopwatch.GetElapsedTime(sent, leased).TotalMilliseconds, Stopwatch.GetElapsedTime(stored, leased).TotalMilliseconds)
@@ -65,7 +65,7 @@ internal static class IdleConsumers
             await foreach (var lease in queue.ConsumeAsync(null, stop.Token))
             {
                 var leased = Stopwatch.GetTimestamp();
-                await lease.AckAsync(stop.Token);
+                await lease.AckPooledAsync(stop.Token);
                 arrivals.Writer.TryWrite(leased);
             }
         }

@@ -97,7 +97,7 @@ internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroke
     private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient, IConsumer
     {
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishAsync(payload);
+            _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishPooledAsync(payload);
 
         public Task PurgeAsync() => queue.Partitions[0].PurgeAsync();
 
@@ -107,7 +107,7 @@ internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroke
                 new ParallelOptions { MaxDegreeOfParallelism = IConsumer.Prefetch / 2 },
                 async (lease, _) =>
                 {
-                    await lease.AckAsync(CancellationToken.None);
+                    await lease.AckPooledAsync(CancellationToken.None);
                     acked();
                 }
             );

@@ -19,7 +19,7 @@ internal static class EmbedBench
     public static Command Command()
     {
         var chosen = new Argument<string[]>("part") { Description = "The parts to run. [default: all]", Arity = ArgumentArity.ZeroOrMore };
-        chosen.AcceptOnlyFromAmong("bytes", "latency", "suite");
+        chosen.AcceptOnlyFromAmong("bytes", "calls", "latency", "suite");
         var smoke = new SmokeOption();
         var command = new Command("embed", "An embedded node through the public API: allocations, and latency against the offered rate.")
         {
@@ -32,9 +32,10 @@ internal static class EmbedBench
                 var isSmoke = parsed.GetValue(smoke);
                 var parts =
                     parsed.GetValue(chosen) is [_, ..] some ? some
-                    : isSmoke ? ["bytes", "latency"]
-                    : ["bytes", "latency", "suite"];
-                var isRight = parts is ["suite"] || await RunAsync(parts, isSmoke, stop);
+                    : isSmoke ? ["bytes", "calls", "latency"]
+                    : ["bytes", "calls", "latency", "suite"];
+                var isRight = !parts.ContainsAny("bytes", "latency") || await RunAsync(parts, isSmoke, stop);
+                isRight &= !parts.Contains("calls") || await CallBench.RunAsync(isSmoke, stop);
                 return isRight && (!parts.Contains("suite") || Suites.Suites.Run([typeof(EmbedSuite)], isSmoke, "*") == 0) ? 0 : 1;
             }
         );

@@ -1,5 +1,6 @@
 using Wetware.Bench.Start;
 using Wetware.Host;
+using Wetware.Protocol.Machines;
 
 namespace Wetware.Bench.Embedding;
 
@@ -16,7 +17,7 @@ internal sealed class EmbeddedHost : IAsyncDisposable
 
     public WetwareNode Node { get; }
 
-    public static async Task<EmbeddedHost> StartAsync(CancellationToken stop)
+    public static async Task<EmbeddedHost> StartAsync(CancellationToken stop, params MachineRegistration[] machines)
     {
         var folder = new TemporaryFolder();
         var options = WetwareOptions.Default with
@@ -24,6 +25,7 @@ internal sealed class EmbeddedHost : IAsyncDisposable
             DataFolder = folder.Take(),
             Listen = ["/ip4/127.0.0.1/tcp/0"],
             FoundAfter = TimeSpan.Zero,
+            Machines = machines,
         };
         return new(folder, await WetwareNode.StartAsync(options, cancellationToken: stop));
     }

@@ -22,7 +22,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
         return loads;
     }
 
-    public ValueTask<PublishResult> PublishOneAsync(CancellationToken stop) => queue.PublishAsync(_payload, cancellationToken: stop);
+    public ValueTask<PublishResult> PublishOneAsync(CancellationToken stop) => queue.PublishPooledAsync(_payload, cancellationToken: stop);
 
     public Task PurgeAsync(CancellationToken stop) => queue.PurgeAsync(stop);
 
@@ -104,7 +104,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
             await using (lease)
             {
                 Check(IsPayload(lease.Payload));
-                await lease.AckAsync(stop);
+                await lease.AckPooledAsync(stop);
             }
 
             acked();
@@ -139,7 +139,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
         stop.ThrowIfCancellationRequested();
     }
 
-    private static void Check(bool isRight)
+    public static void Check(bool isRight)
     {
         if (!isRight)
         {

@@ -54,7 +54,7 @@ internal sealed class FullState(Cluster cluster)
                     var payload = RandomNumberGenerator.GetBytes(PayloadBytes);
                     while (Interlocked.Decrement(ref left) >= 0)
                     {
-                        await queue.PublishAsync(payload, cancellationToken: cancellationToken);
+                        await queue.PublishPooledAsync(payload, cancellationToken: cancellationToken);
                     }
                 })
         );

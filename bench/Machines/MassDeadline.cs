@@ -86,7 +86,7 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
 
         async Task<double> OneAsync(TimeSpan planned)
         {
-            await queue.PublishAsync(new byte[100], cancellationToken: stop);
+            await queue.PublishPooledAsync(new byte[100], cancellationToken: stop);
             return (clock.Elapsed - planned).TotalMilliseconds;
         }
     }

@@ -80,7 +80,7 @@ internal sealed class Writer : IAsyncDisposable
         while (!_end.IsCancellationRequested)
         {
             var number = _written.Begin();
-            await queue.PublishAsync(Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
+            await queue.PublishPooledAsync(Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
             _written.Acknowledge(number);
             var now = Stopwatch.GetTimestamp();
             var gap = now - _last[caller];

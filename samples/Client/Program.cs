@@ -10,12 +10,12 @@ if (args.Length == 0)
 // A program that uses a cluster without running a node only needs the package Wetware.Client.
 await using var client = await WetwareClient.ConnectAsync(args, WetwareClientOptions.Default);
 var orders = await client.Session.Queues.OpenAsync("orders");
-await orders.PublishAsync("tea"u8.ToArray());
+await orders.PublishPooledAsync("tea"u8.ToArray());
 await foreach (var next in orders.ConsumeAsync())
 {
     await using var lease = next;
     Console.WriteLine(Encoding.UTF8.GetString(lease.Payload.Span));
-    await lease.AckAsync();
+    await lease.AckPooledAsync();
     break;
 }
 

@@ -8,7 +8,7 @@ var greetings = await node.Session.Queues.OpenAsync("greetings");
 var replies = await node.Session.Queues.OpenAsync("replies");
 
 // After this call, the message survives the loss of a minority of the nodes.
-await greetings.PublishAsync("hello"u8.ToArray());
+await greetings.PublishPooledAsync("hello"u8.ToArray());
 
 // A message belongs to its consumer until it is acked. If the consumer stops, another one receives the message.
 await foreach (var next in greetings.ConsumeAsync())

@@ -35,13 +35,13 @@ try
 
     await using var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default);
     var ledger = client.Session.Machines.Get(Ledger.Contract);
-    await ledger.ExecuteAsync(new("bank", "alice", 1_000));
+    await ledger.ExecutePooledAsync(new("bank", "alice", 1_000));
     while (!(await client.Session.Groups.ListAsync()).All(group => group is { Voters.Length: 3, IsMoving: false }))
     {
         await Task.Delay(100);
     }
 
-    await ledger.ExecuteAsync(new("alice", "carol", 250, Delay: TimeSpan.FromSeconds(1)));
+    await ledger.ExecutePooledAsync(new("alice", "carol", 250, Delay: TimeSpan.FromSeconds(1)));
     var transfers = Task.WhenAll(Enumerable.Range(0, 500).Select(_ => ledger.ExecuteAsync(new("alice", "bob", 1))));
     nodes[0].Kill();
     Console.WriteLine("killed the first node during 500 transfers of 1 cent");
@@ -51,7 +51,7 @@ try
     Console.WriteLine($"event: {Encoding.UTF8.GetString(payment.Payload.Span)}");
     foreach (var account in new[] { "alice", "bob", "carol", "bank" })
     {
-        Console.WriteLine($"{account}: {await ledger.QueryAsync(account)}");
+        Console.WriteLine($"{account}: {await ledger.QueryPooledAsync(account)}");
     }
 }
 finally

@@ -77,7 +77,7 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Bear
             }
             else
             {
-                await run.AckAsync(held.Token).ConfigureAwait(false);
+                await run.AckPooledAsync(held.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (held.IsCancellationRequested)

@@ -12,11 +12,10 @@ builder.Services.AddQueueConsumer<OrderWorker>("orders", new() { Handling = new(
 
 var app = builder.Build();
 app.MapHealthChecks("/ready");
-MessageQueue? orders = null;
-app.MapPost("/orders/{item}", async (string item, WetwareSession session, CancellationToken stop) =>
+app.MapPost("/orders/{item}", async (string item, IQueueClient queues, CancellationToken stop) =>
 {
-    orders ??= await session.Queues.OpenAsync("orders", cancellationToken: stop);
-    await orders.PublishAsync(Encoding.UTF8.GetBytes(item), cancellationToken: stop);
+    var orders = await queues.OpenAsync("orders", cancellationToken: stop);
+    await orders.PublishPooledAsync(Encoding.UTF8.GetBytes(item), cancellationToken: stop);
     return Results.Accepted();
 });
 await app.RunAsync();

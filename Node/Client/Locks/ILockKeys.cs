@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -11,6 +12,12 @@ internal interface ILockKeys
 
     /// <inheritdoc cref="ISessionSource.Owner"/>
     SessionOwner? Owner => null;
+
+    /// <summary>Carries out a command, which then has its reply.</summary>
+    ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken);
+
+    /// <summary>Answers an encoded query, in the memory of a buffer.</summary>
+    ValueTask<ReadOnlyMemory<byte>> QueryAsync(GroupId group, ReadOnlyMemory<byte> query, PooledBuffer answer, CancellationToken stop);
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken);

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -6,7 +8,7 @@ namespace Wetware.Client;
 /// Locks, counting semaphores and leader elections, through any node. Waiters get a lock in the order of their requests. A lock is not
 /// reentrant. It is stored in the keys <c>locks/NAME/*</c>, which the session must be able to read and write. Safe for concurrent use.
 /// </summary>
-public sealed class LockClient
+public sealed class LockClient : ILockClient
 {
     private readonly ILockKeys _keys;
     private readonly TimeProvider _time;
@@ -24,8 +26,8 @@ public sealed class LockClient
     /// <param name="cancellationToken">Stops waiting. It does not release the acquired lock.</param>
     /// <returns>Dispose it to release the lock.</returns>
     /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered.</exception>
-    public async Task<LockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
-        (await TryAcquireAsync(name, Timeout.InfiniteTimeSpan, options, cancellationToken).ConfigureAwait(false))!;
+    public Task<LockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        TryAcquireAsync(name, Timeout.InfiniteTimeSpan, options, cancellationToken)!;
 
     /// <summary>Acquires a lock, unless others keep it for longer than a time.</summary>
     /// <param name="name">1 to 512 bytes of UTF-8.</param>
@@ -33,26 +35,13 @@ public sealed class LockClient
     /// <param name="options">The time to live, and the number of permits; the defaults if null.</param>
     /// <param name="cancellationToken">Stops waiting. It does not release the acquired lock.</param>
     /// <returns>Null if the time is over. Otherwise, dispose it to release the lock.</returns>
-    /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered.</exception>
-    public async Task<LockHandle?> TryAcquireAsync(
+    /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered within the wait and <see cref="LockOptions.Timeout"/>.</exception>
+    public Task<LockHandle?> TryAcquireAsync(
         string name,
         TimeSpan wait = default,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    )
-    {
-        options ??= LockOptions.Default;
-        options.Validate();
-        if (wait != Timeout.InfiniteTimeSpan && (wait < TimeSpan.Zero || wait > LockLimits.WaitMax))
-        {
-            throw new WetwareException(FailureReason.Invalid, "the wait for a lock must be from zero to 49 days, or infinite");
-        }
-
-        var (store, wanted) = (StoreOf(name), Ticket.New(_group, name, id: "", options));
-        return await new LockWaiter(store, _time).AcquireAsync(wanted, wait, cancellationToken).ConfigureAwait(false) is { } keeper
-            ? new LockHandle(store, keeper, _time)
-            : null;
-    }
+    ) => TakeAsync<LockHandle>(name, wait, options, cancellationToken).AsTask();
 
     /// <summary>
     /// Acquires a lock that nothing renews by itself, for a caller without a process of its own here, such as an HTTP client. Its time to
@@ -105,7 +94,7 @@ public sealed class LockClient
     /// <returns>False if it had expired or was released before.</returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public Task<bool> ReleaseAsync(string name, string id, CancellationToken cancellationToken = default) =>
-        StoreOf(name).RemoveAsync(id, cancellationToken);
+        StoreOf(name).RemoveAsync(id, cancellationToken).AsTask();
 
     /// <summary>Who holds a lock, the oldest first; empty if it is free.</summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
@@ -119,7 +108,30 @@ public sealed class LockClient
     /// <exception cref="WetwareException">The name is too long.</exception>
     public LeaderElection Election(string name) => new(this, name);
 
+    Task<ILockHandle> ILockClient.AcquireAsync(string name, LockOptions? options, CancellationToken cancellationToken) =>
+        TakeAsync<ILockHandle>(name, Timeout.InfiniteTimeSpan, options, cancellationToken).AsTask()!;
+
+    Task<ILockHandle?> ILockClient.TryAcquireAsync(string name, TimeSpan wait, LockOptions? options, CancellationToken cancellationToken) =>
+        TakeAsync<ILockHandle>(name, wait, options, cancellationToken).AsTask();
+
     internal IdempotentLeases WithIdempotencyKey(string name, string key) => new(_keys, _time, _group, name, key);
 
     internal TicketStore StoreOf(string name) => new(_keys, _group, name);
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<THandle?> TakeAsync<THandle>(string name, TimeSpan wait, LockOptions? options, CancellationToken stop)
+        where THandle : class, ILockHandle
+    {
+        options ??= LockOptions.Default;
+        options.Validate();
+        if (wait != Timeout.InfiniteTimeSpan && (wait < TimeSpan.Zero || wait > LockLimits.WaitMax))
+        {
+            throw new WetwareException(FailureReason.Invalid, "the wait for a lock must be from zero to 49 days, or infinite");
+        }
+
+        var waiter = new LockWaiter(StoreOf(name), _time);
+        return await waiter.AcquireAsync(options, wait, stop).ConfigureAwait(false) is { } keeper
+            ? new LockHandle(waiter, keeper) as THandle
+            : null;
+    }
 }

@@ -1,13 +1,15 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core.Threading;
+
 namespace Wetware.Client;
 
 /// <summary>A lock that this process holds. It is renewed until it is released or disposed. Safe for concurrent use.</summary>
-public sealed class LockHandle : IAsyncDisposable
+public sealed class LockHandle : ILockHandle
 {
-    private readonly TicketStore _store;
-    private readonly TimeProvider _time;
+    private readonly LockWaiter _waiter;
     private volatile bool _isReleased;
 
-    internal LockHandle(TicketStore store, TicketKeeper keeper, TimeProvider time) => (_store, Keeper, _time) = (store, keeper, time);
+    internal LockHandle(LockWaiter waiter, TicketKeeper keeper) => (_waiter, Keeper) = (waiter, keeper);
 
     /// <summary>The claim, as other clients see it.</summary>
     public LockLease Lease => Keeper.Ticket.Lease;
@@ -36,22 +38,25 @@ public sealed class LockHandle : IAsyncDisposable
     /// <param name="cancellationToken">Stops waiting. The lock is then released, or expires.</param>
     /// <returns>False if the lock had expired or was released before.</returns>
     /// <exception cref="Core.WetwareException">No quorum answered. The lock expires.</exception>
-    public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default)
+    public Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) => RemoveAsync(cancellationToken).AsTask();
+
+    /// <summary>Releases the lock. It never throws: if the cluster does not answer within 5 seconds, the lock expires.</summary>
+    public ValueTask DisposeAsync() => _isReleased ? default : WithdrawAsync().Preserve();
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<bool> RemoveAsync(CancellationToken cancellationToken)
     {
         await Keeper.StopAsync().ConfigureAwait(false);
-        var existed = await _store.RemoveAsync(Lease.Id, cancellationToken).ConfigureAwait(false);
+        var existed = await _waiter.Store.RemoveAsync(Lease.Id, cancellationToken).ConfigureAwait(false);
         _isReleased = true;
         return existed;
     }
 
-    /// <summary>Releases the lock. It never throws: if the cluster does not answer within 5 seconds, the lock expires.</summary>
-    public async ValueTask DisposeAsync()
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask WithdrawAsync()
     {
-        if (!_isReleased)
-        {
-            _isReleased = true;
-            await Keeper.StopAsync().ConfigureAwait(false);
-            await new LockWaiter(_store, _time).WithdrawAsync(Lease, Task.CompletedTask).ConfigureAwait(false);
-        }
+        _isReleased = true;
+        await Keeper.StopAsync().ConfigureAwait(false);
+        await _waiter.WithdrawAsync(Lease.Id, Lease.TimeToLive, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -31,4 +31,7 @@ internal static class LockLimits
 
     /// <summary>The delay before a failed renewal or watch is tried again.</summary>
     public static TimeSpan RetryDelay => TimeSpan.FromMilliseconds(100);
+
+    /// <summary>With more, a timer could not add it to the longest wait.</summary>
+    public static TimeSpan TimeoutMax => TimeSpan.FromHours(1);
 }

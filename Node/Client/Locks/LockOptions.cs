@@ -29,6 +29,11 @@ public sealed record LockOptions
     /// </summary>
     public string Owner { get; init; } = string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
 
+    /// <summary>
+    /// How long an attempt with a finite wait goes on after that wait, if the cluster does not answer: up to an hour, by default 5 seconds.
+    /// </summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>Checks the options.</summary>
     /// <exception cref="WetwareException">One cannot work.</exception>
     [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
@@ -39,6 +44,11 @@ public sealed record LockOptions
         if (TimeToLive < LockLimits.TimeToLiveMin || TimeToLive > LockLimits.TimeToLiveMax)
         {
             throw new WetwareException(FailureReason.Invalid, "the time to live of a lock must be from 1 second to 1 day");
+        }
+
+        if (Timeout <= TimeSpan.Zero || Timeout > LockLimits.TimeoutMax)
+        {
+            throw new WetwareException(FailureReason.Invalid, "the timeout of a lock must be positive, and at most 1 hour");
         }
 
         if (Permits < 1)

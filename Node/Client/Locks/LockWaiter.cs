@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
 
@@ -6,40 +7,63 @@ namespace Wetware.Client;
 /// <summary>Takes a ticket of a lock, and waits until the lock is granted. A ticket that is lost meanwhile is replaced.</summary>
 internal sealed class LockWaiter(TicketStore store, TimeProvider time)
 {
+    /// <summary>Whether a new ticket is on its way. Its removal must not overtake it.</summary>
+    private bool _isAdding;
+
+    /// <summary>Made only by a removal that has to wait. Each side writes its field with a fence, and then reads the other.</summary>
+    private TaskCompletionSource? _added;
+
+    public TicketStore Store => store;
+
     /// <summary>Returns the keeper of a ticket that holds the lock; null if the wait is over first.</summary>
-    /// <param name="wanted">A ticket that is not stored. Each attempt gives it a new id.</param>
+    /// <param name="options">The options of the ticket. Each attempt gives it a new id.</param>
     /// <param name="wait">How long to wait for others.</param>
     /// <param name="cancellationToken">Gives up the place.</param>
-    public async Task<TicketKeeper?> AcquireAsync(Ticket wanted, TimeSpan wait, CancellationToken cancellationToken)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<TicketKeeper?> AcquireAsync(LockOptions options, TimeSpan wait, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(wait, time);
+        var limit = wait == Timeout.InfiniteTimeSpan ? wait : wait + options.Timeout + (store.Owner?.UntilFounding ?? default);
+        using var deadline = new Deadline(limit, time, cancellationToken);
+        using var waiting = new Deadline(wait == TimeSpan.Zero ? Timeout.InfiniteTimeSpan : wait, time, CancellationToken.None);
+        var timeout = wait == TimeSpan.Zero ? new CancellationToken(canceled: true) : waiting.Token;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (sent, lease) = (time.GetTimestamp(), wanted.Lease with { Id = Guid.NewGuid().ToString("N") });
-            var adding = store.AddAsync(wanted with { Lease = lease });
-            var (keeper, isHeld) = (default(TicketKeeper), false);
+            var sent = time.GetTimestamp();
+            var id = Guid.NewGuid().ToString("N");
+            TicketKeeper? keeper = null;
+            var isHeld = false;
             try
             {
-                keeper = new TicketKeeper(store, await adding.WaitAsync(cancellationToken).ConfigureAwait(false), sent, time);
-                isHeld = await AwaitGrantAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false) && keeper.IsAlive;
+                keeper = new(store, await AddAsync(id, options).WaitAsync(deadline.Token).ConfigureAwait(false), sent, time);
+                var isGranted =
+                    await store.IsOnlyAsync(id, deadline.Token).ConfigureAwait(false)
+                    || await AwaitGrantAsync(keeper, timeout, deadline.Token).ConfigureAwait(false);
+                isHeld = isGranted && keeper.IsAlive;
                 if (isHeld || keeper.IsAlive)
                 {
                     return isHeld ? keeper : null;
                 }
+            }
+            catch (OperationCanceledException late) when (deadline.IsOver)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var message = $"waited {limit.TotalSeconds:0.#} s for lock '{store.Name}', and no quorum has answered";
+                throw new WetwareException(FailureReason.Unavailable, message, late.InnerException);
             }
             finally
             {
                 if (!isHeld)
                 {
                     await (keeper?.StopAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-                    await WithdrawAsync(lease, adding).ConfigureAwait(false);
+                    var stop = cancellationToken.IsCancellationRequested ? CancellationToken.None : deadline.Token;
+                    await WithdrawAsync(id, options.TimeToLive, stop).ConfigureAwait(false);
                 }
             }
 
             if (timeout.IsCancellationRequested)
             {
-                var message = $"waited for lock '{lease.Name}', and could not renew the request within its time to live";
+                var message = $"waited for lock '{store.Name}', and could not renew the request within its time to live";
                 throw new WetwareException(FailureReason.Unavailable, message, keeper.Failure);
             }
         }
@@ -69,17 +93,20 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>Removes a ticket if the cluster answers soon. Otherwise, the attempt continues until the ticket has expired.</summary>
-    /// <param name="lease">The ticket.</param>
-    /// <param name="adding">The command that stores it. The removal must not overtake that.</param>
-    public async Task WithdrawAsync(LockLease lease, Task adding)
+    /// <param name="id">The ticket.</param>
+    /// <param name="timeToLive">When it expires.</param>
+    /// <param name="stop">Ends the wait, and not the attempt.</param>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    public async ValueTask WithdrawAsync(string id, TimeSpan timeToLive, CancellationToken stop)
     {
-        await RemoveAsync().WaitAsync(LockLimits.ReleaseWaitMax, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        async Task RemoveAsync()
+        using var soon = new Deadline(LockLimits.ReleaseWaitMax, time, stop);
+        try
         {
-            await adding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            using var expired = new CancellationTokenSource(lease.TimeToLive, time);
-            await ((Task)store.RemoveAsync(lease.Id, expired.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await RemoveAsync(id, timeToLive).WaitAsync(soon.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The ticket is no longer renewed, so it expires.
         }
     }
 
@@ -160,4 +187,33 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
 
     private static bool IsGranted(Ticket own, Dictionary<string, Ticket> before) =>
         before.Count < own.Permits && Ticket.HoldersOf(before.Values.Append(own)).Count > before.Count;
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<bool> RemoveAsync(string id, TimeSpan timeToLive)
+    {
+        if (Volatile.Read(ref _isAdding))
+        {
+            var added = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Interlocked.Exchange(ref _added, added);
+            await (Volatile.Read(ref _isAdding) ? added.Task : Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        using var expired = new Deadline(timeToLive, time, CancellationToken.None);
+        return await store.RemoveAsync(id, expired.Token).ConfigureAwait(false);
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Ticket> AddAsync(string id, LockOptions options)
+    {
+        _isAdding = true;
+        try
+        {
+            return await store.AddAsync(id, options).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Exchange(ref _isAdding, false);
+            Volatile.Read(ref _added)?.TrySetResult();
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -9,6 +10,16 @@ internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
     public HeldLeases? Held => commands.Held;
 
     public SessionOwner? Owner => commands.Current.Session.Owner;
+
+    public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        commands.Current.ExecuteAsync(command, cancellationToken);
+
+    public ValueTask<ReadOnlyMemory<byte>> QueryAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> query,
+        PooledBuffer answer,
+        CancellationToken stop
+    ) => commands.Current.Calls.QueryAsync(group, isStale: false, query, answer, stop);
 
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken) =>
         commands.ExecuteAsync(command, cancellationToken);

@@ -31,14 +31,15 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
     /// <summary>Holds if the ticket exists, and has not been renewed since <see cref="Revision"/>.</summary>
     public QueueOperation Condition => QueueOperation.Expect(KeyNames.Encode(Key), Revision).In(Lease.Group);
 
-    /// <summary>Creates or renews the ticket. Clients batch no command with a condition, so no two tickets get the same token.</summary>
+    /// <summary>Creates or renews the ticket. Clients batch no conditional creation, so no two tickets get the same token.</summary>
     public QueueCommand Write
     {
         get
         {
-            var milliseconds = (ulong)Math.Ceiling(Lease.TimeToLive.TotalMilliseconds);
-            var value = string.Create(CultureInfo.InvariantCulture, $"{Token} {Permits} {milliseconds} {Lease.Owner}");
-            var put = QueueOperation.Put(KeyNames.Encode(Key), Encoding.UTF8.GetBytes(value), milliseconds);
+            var milliseconds = MillisecondsOf(Lease.TimeToLive);
+            var value = new ArrayBufferWriter<byte>();
+            WriteValue(value, Token, Permits, milliseconds, Lease.Owner);
+            var put = QueueOperation.Put(KeyNames.Encode(Key), value.WrittenMemory, milliseconds);
             return QueueCommand.Transact(Condition, put.In(Lease.Group));
         }
     }
@@ -48,18 +49,45 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
 
     /// <summary>The start of the keys of a lock. Those of a lock named "NAME/more" have it too.</summary>
     /// <exception cref="WetwareException">The name is too long.</exception>
-    public static string PrefixOf(string name)
+    public static string PrefixOf(string name) => $"locks/{RequireName(name)}/";
+
+    /// <exception cref="WetwareException">The name is too long.</exception>
+    public static string RequireName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         PeerText.Require("the name of a lock", Encoding.UTF8.GetByteCount(name), ExceededLimit.Of(LockLimits.NameBytesMax));
-        return $"locks/{name}/";
+        return name;
     }
 
     /// <exception cref="WetwareException">The name is too long, or the id is malformed.</exception>
-    public static string KeyOf(string name, string id) =>
-        IsId(id)
-            ? PrefixOf(name) + id
-            : throw new WetwareException(FailureReason.Invalid, $"the id of a lock's lease must be {IdLength} lower-case hex digits");
+    public static string KeyOf(string name, string id) => PrefixOf(name) + RequireId(id);
+
+    /// <summary>The key for a valid name, in a buffer that the caller returns.</summary>
+    /// <exception cref="WetwareException">The id is malformed.</exception>
+    public static PooledBuffer EncodeKey(string name, string id)
+    {
+        var key = PooledBuffer.Rent();
+        key.Append("locks/"u8);
+        Encoding.UTF8.GetBytes(name, key);
+        key.Append("/"u8);
+        Encoding.UTF8.GetBytes(RequireId(id), key);
+        return key;
+    }
+
+    public static ulong MillisecondsOf(TimeSpan timeToLive) => (ulong)Math.Ceiling(timeToLive.TotalMilliseconds);
+
+    public static void WriteValue(IBufferWriter<byte> value, ulong token, int permits, ulong milliseconds, string owner)
+    {
+        const int DigitsMax = 20;
+        foreach (var number in (ReadOnlySpan<ulong>)[token, (ulong)permits, milliseconds])
+        {
+            _ = number.TryFormat(value.GetSpan(DigitsMax), out var length, provider: CultureInfo.InvariantCulture);
+            value.Advance(length);
+            value.Write(" "u8);
+        }
+
+        Encoding.UTF8.GetBytes(owner, value);
+    }
 
     /// <summary>Returns null if a key with the prefix of the lock is not one of its tickets.</summary>
     /// <exception cref="WetwareException">The value is malformed. To ignore the ticket could admit a second holder.</exception>
@@ -104,4 +132,9 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
         };
 
     private static bool IsId(ReadOnlySpan<char> id) => id.Length == IdLength && !id.ContainsAnyExcept(s_idDigits);
+
+    private static string RequireId(string id) =>
+        IsId(id)
+            ? id
+            : throw new WetwareException(FailureReason.Invalid, $"the id of a lock's lease must be {IdLength} lower-case hex digits");
 }

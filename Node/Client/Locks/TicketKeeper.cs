@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -16,6 +15,11 @@ internal sealed class TicketKeeper
     private readonly TicketStore _store;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _ended = new();
+    private readonly CancellationTokenRegistration _closing;
+
+    /// <summary>Starts the renewals. Most locks are released before, and so need nothing else.</summary>
+    private readonly Deadline _firstRenewal;
+    private bool _isStopped;
     private volatile Ticket _ticket;
     private volatile Exception? _failure;
     private volatile bool _isInDoubt;
@@ -29,10 +33,11 @@ internal sealed class TicketKeeper
     /// <param name="time">The clock.</param>
     public TicketKeeper(TicketStore store, Ticket ticket, long sent, TimeProvider time)
     {
-        (_store, _ticket, _sent, _time, Ended) = (store, ticket, sent, time, _ended.Token);
+        (_store, _ticket, _sent, _time) = (store, ticket, sent, time);
         store.Held?.Add(this);
-        _ = WatchDeadlineAsync();
-        _ = KeepAsync();
+        _closing = (store.Owner?.Ended ?? default).UnsafeRegister(static self => ((TicketKeeper)self!).Close(), this);
+        _firstRenewal = new(Positive(UntilRenewal), time, CancellationToken.None);
+        _firstRenewal.Token.UnsafeRegister(static self => _ = ((TicketKeeper)self!).KeepAsync(), this);
     }
 
     public Ticket Ticket => _ticket;
@@ -40,7 +45,7 @@ internal sealed class TicketKeeper
     /// <summary>Whether a renewal without a reply may have changed the revision of the ticket.</summary>
     public bool IsInDoubt => _isInDoubt;
 
-    public CancellationToken Ended { get; }
+    public CancellationToken Ended => _ended.Token;
 
     /// <summary>Why the last renewal has failed; null if it has not.</summary>
     public Exception? Failure => _failure;
@@ -62,10 +67,21 @@ internal sealed class TicketKeeper
     /// <summary>The time until the ticket counts as lost, unless it is renewed.</summary>
     public TimeSpan Left => (_ticket.Lease.TimeToLive * 4 / 5) - Age;
 
+    private TimeSpan UntilRenewal => (_ticket.Lease.TimeToLive / 3) - Age;
+
     private TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _sent));
 
     /// <summary>Stops the renewals, and waits for the callbacks of <see cref="Ended"/>, so that linked tokens are cancelled too.</summary>
-    public async Task StopAsync() => await _ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    public async Task StopAsync()
+    {
+        if (!Interlocked.Exchange(ref _isStopped, true))
+        {
+            _closing.Unregister();
+            _firstRenewal.Dispose();
+        }
+
+        await _ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Tries one renewal. It ends the keeper if the ticket is gone.</summary>
     /// <returns>Whether the ticket was renewed.</returns>
@@ -99,9 +115,10 @@ internal sealed class TicketKeeper
         return false;
     }
 
+    private static TimeSpan Positive(TimeSpan time) => TimeSpan.FromMilliseconds(Math.Max(1, time.TotalMilliseconds));
+
     private async Task WatchDeadlineAsync()
     {
-        using var closing = (_store.Owner?.Ended ?? default).UnsafeRegister(static self => ((TicketKeeper)self!).Close(), this);
         while (IsAlive)
         {
             await DelayAsync(Left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -116,21 +133,16 @@ internal sealed class TicketKeeper
 
     private async Task KeepAsync()
     {
-        // Renewals are not part of the trace that has acquired the lock.
-        Activity.Current = null;
         var retry = new Retry(LockLimits.RetryDelay, _time);
-        for (var isRenewed = true; ; )
+        _ = WatchDeadlineAsync();
+        while (IsAlive)
         {
-            var pause = isRenewed ? DelayAsync((_ticket.Lease.TimeToLive / 3) - Age) : retry.DelayAsync(Ended);
+            var pause = await RenewAsync().ConfigureAwait(false) ? DelayAsync(UntilRenewal) : retry.DelayAsync(Ended);
             await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!IsAlive)
-            {
-                return;
-            }
-
-            isRenewed = await RenewAsync().ConfigureAwait(false);
         }
+
+        _closing.Unregister();
     }
 
-    private Task DelayAsync(TimeSpan time) => Task.Delay(TimeSpan.FromMilliseconds(Math.Max(1, time.TotalMilliseconds)), _time, Ended);
+    private Task DelayAsync(TimeSpan time) => Task.Delay(Positive(time), _time, Ended);
 }

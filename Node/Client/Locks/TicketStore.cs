@@ -1,22 +1,61 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Client;
 
 /// <summary>Reads and writes the tickets of one lock. Safe for concurrent use.</summary>
 internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
 {
-    public string Prefix { get; } = Ticket.PrefixOf(name);
+    public string Name { get; } = Ticket.RequireName(name);
+
+    public string Prefix => Ticket.PrefixOf(Name);
 
     public HeldLeases? Held => keys.Held;
 
     public SessionOwner? Owner => keys.Owner;
 
     /// <summary>Stores a new ticket behind all others.</summary>
-    public async Task<Ticket> AddAsync(Ticket ticket) =>
-        await TryWriteAsync(ticket, CancellationToken.None).ConfigureAwait(false)
-        ?? throw new WetwareException(FailureReason.Conflict, $"key '{ticket.Key}' exists already");
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<Ticket> AddAsync(string id, LockOptions options)
+    {
+        var key = Ticket.EncodeKey(Name, id);
+        var value = PooledBuffer.Rent();
+        var milliseconds = Ticket.MillisecondsOf(options.TimeToLive);
+        Ticket.WriteValue(value, token: 0, options.Permits, milliseconds, options.Owner);
+        var command = PooledCommand.Transact(2, isStable: true);
+        command.Operations.Add(QueueOperation.Expect(key.Written, 0).In(group));
+        command.Operations.Add(QueueOperation.Put(key.Written, value.Written, milliseconds).In(group));
+        var revision = ResultOf(command, await keys.ExecuteAsync(command, CancellationToken.None).ConfigureAwait(false)).Offset;
+        key.Return();
+        value.Return();
+        return new(new(Name, id, revision, options.Owner, options.TimeToLive, group), options.Permits, revision);
+    }
+
+    /// <summary>Whether a ticket is known to be the only one. It reads a single key, and allocates nothing.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<bool> IsOnlyAsync(string id, CancellationToken cancellationToken)
+    {
+        var key = Ticket.EncodeKey(Name, id);
+        var query = EncodeFirst(key.Written.Span[..^Ticket.IdLength]);
+        var buffer = PooledBuffer.Rent();
+        try
+        {
+            var isOnly = HasOnly(await keys.QueryAsync(group, query.Written, buffer, cancellationToken).ConfigureAwait(false), key);
+            key.Return();
+            query.Return();
+            buffer.Return();
+            return isOnly;
+        }
+        catch (WetwareException)
+        {
+            // The caller lists the tickets, and retries or reports that.
+            return false;
+        }
+    }
 
     /// <summary>Starts the time to live of a ticket again. Returns null if the ticket is gone.</summary>
     public async Task<Ticket?> RenewAsync(Ticket? ticket, CancellationToken cancellationToken)
@@ -36,16 +75,18 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
     }
 
     /// <summary>Returns whether the ticket existed.</summary>
-    public async Task<bool> RemoveAsync(string id, CancellationToken cancellationToken)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<bool> RemoveAsync(string id, CancellationToken cancellationToken)
     {
-        var delete = QueueCommand.Transact(QueueOperation.Delete(KeyNames.Encode(Ticket.KeyOf(name, id))).In(group));
-        var reply = await keys.ExecuteAsync(delete, cancellationToken).ConfigureAwait(false);
-        QueueFailures.ThrowUnlessOk(reply.Status, Prefix);
-        return reply.Outcomes[0].Outcome == OperationOutcome.Done;
+        var key = Ticket.EncodeKey(Name, id);
+        var command = PooledCommand.Of(QueueOperation.Delete(key.Written).In(group), isStable: true);
+        var result = ResultOf(command, await keys.ExecuteAsync(command, cancellationToken).ConfigureAwait(false));
+        key.Return();
+        return result.Outcome == OperationOutcome.Done;
     }
 
     public async Task<Ticket?> FindAsync(string id, CancellationToken cancellationToken) =>
-        (await AskAsync(QueueQuery.Get(KeyNames.Encode(Ticket.KeyOf(name, id))), cancellationToken).ConfigureAwait(false))
+        (await AskAsync(QueueQuery.Get(KeyNames.Encode(Ticket.KeyOf(Name, id))), cancellationToken).ConfigureAwait(false))
             .Keys.Select(Decode)
             .FirstOrDefault();
 
@@ -104,12 +145,41 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
             }
             else if (
                 change.Kind == KeyChangeKind.Put
-                && Ticket.Decode(group, name, change.Key, change.Value.Span, change.Revision) is { } put
+                && Ticket.Decode(group, Name, change.Key, change.Value.Span, change.Revision) is { } put
             )
             {
                 yield return (change.Key, put);
             }
         }
+    }
+
+    /// <summary>A list has its first key whatever its limit.</summary>
+    private static PooledBuffer EncodeFirst(ReadOnlySpan<byte> prefix)
+    {
+        using var message = ScratchBuilder.Begin();
+        var list = message.InitRoot<Wire.Query.Builder>().InitList();
+        list.SetPrefix(prefix);
+        list.Bytes = 1;
+        var query = PooledBuffer.Rent();
+        message.WriteTo(query);
+        return query;
+    }
+
+    private static bool HasOnly(ReadOnlyMemory<byte> answer, PooledBuffer key)
+    {
+        using var message = new ScratchReader(answer);
+        var wire = message.GetRoot<Wire.Answer.Reader>();
+        return wire.Which == Wire.Answer.Which.Keys
+            && wire.Keys is { IsLast: true, List: [var only] }
+            && only.Key.Span.SequenceEqual(key.Written.Span);
+    }
+
+    /// <summary>The result of a command's last operation. It returns the command to its pool.</summary>
+    private OperationResult ResultOf(PooledCommand command, QueueStatus status)
+    {
+        var result = status == QueueStatus.Ok ? command.Outcomes[^1] : throw QueueFailures.Explain(status, Prefix);
+        command.Return();
+        return result;
     }
 
     private async Task<Ticket?> TryWriteAsync(Ticket ticket, CancellationToken cancellationToken)
@@ -131,5 +201,5 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         return answer;
     }
 
-    private Ticket? Decode(KeyValue key) => Ticket.Decode(group, name, KeyNames.Decode(key.Key), key.Value.Span, key.Revision);
+    private Ticket? Decode(KeyValue key) => Ticket.Decode(group, Name, KeyNames.Decode(key.Key), key.Value.Span, key.Revision);
 }

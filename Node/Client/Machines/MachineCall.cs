@@ -40,6 +40,9 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
         return call;
     }
 
+    /// <summary>Writes a value as its body.</summary>
+    public void Write<T>(IPayloadSerializer<T> serializer, T value) => serializer.Serialize(value, _bytes);
+
     /// <summary>Adds a command to a batch.</summary>
     public void Add(MachineCall command) => command.Tag.Write(_bytes, command.Body);
 

@@ -5,7 +5,7 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Client;
 
 /// <summary>The replicated state machines of applications, wherever they are hosted. Safe for concurrent use.</summary>
-public sealed class MachineClient
+public sealed class MachineClient : IMachineClient
 {
     private readonly ISessionSource _source;
     private readonly ConcurrentDictionary<string, RemoteMachine> _machines = new(StringComparer.Ordinal);
@@ -75,6 +75,12 @@ public sealed class MachineClient
     /// <exception cref="WetwareException">The machine is unknown, or has no quorum.</exception>
     public Task AcceptAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(MachineChange.Accept, name, "", cancellationToken);
+
+    IRemoteMachine IMachineClient.Get(string name) => Get(name);
+
+    IRemoteMachine<TCommand, TQuery, TReply> IMachineClient.Get<TCommand, TQuery, TReply>(
+        MachineContract<TCommand, TQuery, TReply> contract
+    ) => Get(contract);
 
     private Task<bool> ChangeAsync(MachineChange change, string name, string newName, CancellationToken cancellationToken)
     {

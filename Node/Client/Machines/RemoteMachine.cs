@@ -12,7 +12,7 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Client;
 
 /// <summary>A replicated state machine of an application, called through any node. Safe for concurrent use.</summary>
-public sealed class RemoteMachine
+public sealed class RemoteMachine : IRemoteMachine
 {
     private readonly MachineLink _link;
     private readonly MachineLink _staleLink;
@@ -48,7 +48,7 @@ public sealed class RemoteMachine
     public ValueTask ExecuteAsync(ReadOnlySpan<byte> command, IBufferWriter<byte> reply, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reply);
-        return WriteReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), reply, cancellationToken);
+        return WriteReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), reply, isStale: false, cancellationToken);
     }
 
     /// <summary>Executes a command once for its key. A repeat from any client gets the first result, until the key expires.</summary>
@@ -75,12 +75,7 @@ public sealed class RemoteMachine
         string? idempotencyKey,
         int version,
         CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
-        var tag = new CommandTag(version, Needed: version, idempotencyKey is null ? UInt128.Zero : HashOf(idempotencyKey));
-        return ReturnReplyAsync(Begin(command, tag, cancellationToken), cancellationToken);
-    }
+    ) => ReturnReplyAsync(Begin(command, TagOf(version, idempotencyKey), cancellationToken), cancellationToken);
 
     /// <summary>Answers a query linearizably: the state includes every command that completed before the call.</summary>
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no quorum answered.</exception>
@@ -91,6 +86,45 @@ public sealed class RemoteMachine
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no replica answered.</exception>
     public Task<byte[]> QueryStaleAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
         AskAsync(_staleLink, Encode(query), cancellationToken);
+
+    /// <summary>Answers a query linearizably, into a buffer and without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="QueryAsync" path="/exception"/>
+    public ValueTask QueryPooledAsync(ReadOnlySpan<byte> query, IBufferWriter<byte> answer, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(answer);
+        return WriteReplyAsync(Encode(query), answer, isStale: false, cancellationToken);
+    }
+
+    /// <summary>Answers a query from what one replica has, into a buffer. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="QueryStaleAsync" path="/exception"/>
+    public ValueTask QueryStalePooledAsync(
+        ReadOnlySpan<byte> query,
+        IBufferWriter<byte> answer,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(answer);
+        return WriteReplyAsync(Encode(query), answer, isStale: true, cancellationToken);
+    }
+
+    Task<byte[]> IRemoteMachine.ExecuteAsync(ReadOnlyMemory<byte> command, string? idempotencyKey, CancellationToken cancellationToken) =>
+        ExecuteAsync(command.Span, idempotencyKey, cancellationToken).AsTask();
+
+    Task<byte[]> IRemoteMachine.QueryAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+        QueryAsync(query.Span, cancellationToken);
+
+    Task<byte[]> IRemoteMachine.QueryStaleAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+        QueryStaleAsync(query.Span, cancellationToken);
+
+    internal static CommandTag TagOf(int version, string? idempotencyKey)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
+        return new(version, Needed: version, idempotencyKey is null ? UInt128.Zero : HashOf(idempotencyKey));
+    }
+
+    /// <summary>Sends a command or a query. <see cref="ReplyOf"/> reads the result.</summary>
+    internal ValueTask<MachineStatus> SendAsync(MachineCall call, bool isStale, CancellationToken cancellationToken) =>
+        call.IsIdempotent ? (isStale ? _staleLink : _link).SendAsync(call, cancellationToken) : SubmitAsync(call, cancellationToken);
 
     /// <summary>Executes a command once for the hash of its key, and tells a repeat from the first. Needs cluster level 5.</summary>
     internal async Task<(MachineStatus Status, byte[] Reply, bool IsReplayed)> ExecuteOnceAsync(
@@ -174,9 +208,9 @@ public sealed class RemoteMachine
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    private async ValueTask WriteReplyAsync(MachineCall call, IBufferWriter<byte> reply, CancellationToken cancellationToken)
+    private async ValueTask WriteReplyAsync(MachineCall call, IBufferWriter<byte> reply, bool isStale, CancellationToken cancellationToken)
     {
-        var status = await SubmitAsync(call, cancellationToken).ConfigureAwait(false);
+        var status = await SendAsync(call, isStale, cancellationToken).ConfigureAwait(false);
         reply.Write(ReplyOf(call, status));
         call.Return();
     }
@@ -213,6 +247,6 @@ public sealed class RemoteMachine
         return answer;
     }
 
-    private ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) =>
+    internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) =>
         status == MachineStatus.Ok ? call.Reply.Span : throw _failures.Of(status, call.Reply.Span, isQuery: call.IsIdempotent);
 }

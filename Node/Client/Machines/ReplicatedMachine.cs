@@ -10,7 +10,8 @@ namespace Wetware.Client;
 /// <param name="contract">Its serializers.</param>
 public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract)
     : IReplicatedMachine,
-        ICommandValidator
+        ICommandValidator,
+        ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>
 {
     /// <summary>Applies a committed command, and returns its reply.</summary>
     public abstract TReply Apply(MachineContext context, TCommand command);
@@ -68,5 +69,10 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
     /// <inheritdoc/>
 #pragma warning disable CA1033 // A public member could collide with one of a derived class.
     int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => contract.VersionOf(contract.Read(command, version));
+
+    RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
+        RemoteMachine<TCommand, TQuery, TReply>,
+        IRemoteMachine<TCommand, TQuery, TReply>
+    >.ClientOf(RemoteMachine machine) => new(machine, contract);
 #pragma warning restore CA1033
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -8,21 +9,23 @@ namespace Wetware.Client;
 /// <param name="type">
 /// The type information from a generated <c>JsonSerializerContext</c>, which also works with ahead-of-time compilation.
 /// </param>
-public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>
+public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>, IReplySerializer
 {
+    /// <summary>Null unless the values are objects, each of which is written as its own type.</summary>
+    private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
+
+    private bool AllowsNull { get; init; }
+
     /// <inheritdoc/>
-    public void Serialize(T value, IBufferWriter<byte> output)
-    {
-        using var writer = new Utf8JsonWriter(output);
-        JsonSerializer.Serialize(writer, value, type);
-    }
+    public void Serialize(T value, IBufferWriter<byte> output) => JsonWriterSlot.Serialize(value, type, output);
 
     /// <inheritdoc/>
     public T Deserialize(ReadOnlySpan<byte> payload)
     {
         try
         {
-            return JsonSerializer.Deserialize(payload, type) ?? throw new FormatException("the payload is the JSON value null");
+            var value = JsonSerializer.Deserialize(payload, type);
+            return AllowsNull ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)
         {
@@ -30,4 +33,13 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
             throw new FormatException(failure.Message, failure);
         }
     }
+
+    IPayloadSerializer<TResult>? IReplySerializer.ForReply<TResult>() =>
+        (IPayloadSerializer<TResult>?)
+            _replies?.GetOrAdd(
+                typeof(TResult),
+                static (result, options) =>
+                    new JsonPayloadSerializer<TResult>((JsonTypeInfo<TResult>)options.GetTypeInfo(result)) { AllowsNull = true },
+                type.Options
+            );
 }

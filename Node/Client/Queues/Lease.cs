@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -7,13 +8,18 @@ namespace Wetware.Client;
 
 /// <summary>
 /// A leased message. Hold it with <c>await using</c>: disposing it without an ack returns the message, and the attempt counts. The lease is
-/// renewed automatically until it ends, as long as the program refers to it; a forgotten one expires after a garbage collection. Not safe
-/// for concurrent use.
+/// renewed automatically until it ends, as long as the program refers to it; a forgotten one expires after a garbage collection, and its
+/// <see cref="Lost"/> token fires. Not safe for concurrent use.
 /// </summary>
 public sealed class Lease : IAsyncDisposable, ILeaseHolder
 {
     private static readonly TimeSpan s_giveBackMax = TimeSpan.FromSeconds(5);
-    private LeaseRenewer _renewer = null!;
+
+    // Both are null in a lease that a test has constructed.
+    private QueueBinding? _binding;
+    private LeaseRenewer? _renewer;
+
+    private readonly string? _queueName;
     private LeaseToken _token;
     private ReadOnlyMemory<byte> _encodedHeaders;
     private IReadOnlyDictionary<string, string>? _headers;
@@ -22,8 +28,28 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     internal Lease(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message) => Begin(binding, renewer, message);
 
+    /// <summary>A lease without a cluster. Ending it only changes its <see cref="State"/>.</summary>
+    internal Lease(string queueName, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> headers, LeaseToken token, int priority)
+    {
+        _queueName = queueName;
+        _encodedHeaders = headers;
+        _token = token;
+        Payload = payload;
+        Attempts = token.Lease;
+        Priority = priority;
+    }
+
     /// <summary>The queue of the message.</summary>
     public MessageQueue Queue => Binding.Queue;
+
+    /// <summary>The name of that queue or partition.</summary>
+    public string QueueName => _queueName ?? Queue.Name;
+
+    /// <summary>The span that has published the message, as a parent or a link for the consumer's span; the default if there is none.</summary>
+    public ActivityContext TraceContext => TraceHeaders.ContextOf(TraceCarrier);
+
+    /// <summary>How the program has ended the lease. If that call has failed, the cluster may not know of it.</summary>
+    public LeaseState State { get; private set; }
 
     /// <summary>The message.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
@@ -49,14 +75,26 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     {
         get
         {
+            var isNew = _lost is null;
             var source = LostSource;
+            if (isNew)
+            {
+                _renewer?.Watch(_token, source);
+            }
+
             _ = _isLost ? source.CancelAsync() : null;
             return source.Token;
         }
     }
 
     /// <summary>The queue in the incarnation that has granted the lease.</summary>
-    internal QueueBinding Binding { get; private set; } = null!;
+    internal QueueBinding Binding =>
+        _binding
+        ?? throw new InvalidOperationException("a constructed message has no queue in a cluster; use QueueName and fakes of the clients");
+
+    /// <summary>The headers; null if there are none or they are malformed, which must not fail a handler that does not read them.</summary>
+    internal IReadOnlyDictionary<string, string>? TraceCarrier =>
+        !_encodedHeaders.IsEmpty && HeaderCodec.IsWellFormed(_encodedHeaders) ? Headers : null;
 
     internal SessionOwner? Owner => Binding.Commands.Session.Owner;
 
@@ -67,7 +105,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal bool IsAlone { get; private set; }
 
     /// <summary>Whether a command that ends the lease has been sent.</summary>
-    internal bool IsSettled { get; private set; }
+    internal bool IsSettled => State != LeaseState.Held;
 
     /// <summary>Made on demand, because most holders never ask.</summary>
     private CancellationTokenSource LostSource => LazyInitializer.EnsureInitialized(ref _lost, static () => new());
@@ -78,7 +116,11 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// held, and the call can be repeated.
     /// </exception>
     /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
-    public ValueTask AckAsync(CancellationToken cancellationToken = default) => SettleAsync(Ack(), cancellationToken);
+    public ValueTask AckAsync(CancellationToken cancellationToken = default) => AckPooledAsync(cancellationToken).Preserve();
+
+    /// <summary>Acks the message without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="AckAsync" path="/exception"/>
+    public ValueTask AckPooledAsync(CancellationToken cancellationToken = default) => SettleAsync(Ack(), cancellationToken);
 
     /// <summary>Acks the message, unless the lease is lost. So a lost lease does not end the loop of a consumer.</summary>
     /// <returns>False if the lease is lost. The message may then be delivered again.</returns>
@@ -89,7 +131,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     {
         try
         {
-            await AckAsync(cancellationToken).ConfigureAwait(false);
+            await AckPooledAsync(cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (WetwareException lost) when (lost.Reason == FailureReason.Conflict)
@@ -101,7 +143,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Returns the message to the queue. It is delivered again after the delay, and the attempt counts.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public ValueTask NackAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) =>
-        SettleAsync(Nack(delay), cancellationToken);
+        SettleAsync(Nack(delay), cancellationToken).Preserve();
 
     /// <summary>Nacks the message with a reason. If this was its last attempt, its <see cref="DeadLetter"/> keeps the reason.</summary>
     /// <param name="error">Why the attempt has failed. Only the first 512 bytes are kept.</param>
@@ -111,7 +153,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     public ValueTask FailAsync(string error, TimeSpan delay = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(error);
-        return SettleAsync(Nack(delay) with { Error = ConsumerErrors.Shorten(error) }, cancellationToken);
+        return SettleAsync(Nack(delay) with { Error = ConsumerErrors.Shorten(error) }, cancellationToken).Preserve();
     }
 
     /// <summary>Asks where and why the message has died, for the consumer of a dead-letter queue.</summary>
@@ -119,6 +161,11 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<DeadLetter?> GetDeadLetterAsync(CancellationToken cancellationToken = default)
     {
+        if (_binding is null)
+        {
+            return null;
+        }
+
         var offset = Offset;
         var answer = await Binding.Commands.QueryAsync(QueueQuery.Scan(Binding.Id, offset, 1), cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, Queue.Name);
@@ -150,30 +197,32 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Becomes a new lease. Nothing may use the former one any more.</summary>
     internal void Begin(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message)
     {
-        (Binding, _renewer, _token) = (binding, renewer, message.Token);
+        (_binding, _renewer, _token) = (binding, renewer, message.Token);
         (Payload, _encodedHeaders, _headers) = (message.Payload, message.Headers, null);
         (Attempts, Priority, IsAlone) = (message.Attempts, message.Priority, message.IsAlone);
-        (IsSettled, _isLost, _lost) = (false, false, _lost?.TryReset() == true ? _lost : null);
-        renewer.Add(_token, this);
+        State = LeaseState.Held;
+        _isLost = false;
+        _lost = _lost?.TryReset() == true ? _lost : null;
+        renewer.Add(_token, this, _lost);
     }
 
-    internal QueueOperation Ack() => QueueOperation.Ack(Binding.Id, _token);
+    internal QueueOperation Ack() => QueueOperation.Ack(_binding?.Id ?? default, _token);
 
     internal QueueOperation Nack(TimeSpan delay) =>
-        QueueOperation.Nack(Binding.Id, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
+        QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
     /// <summary>Cancels <see cref="Lost"/>. Its callbacks run on another thread.</summary>
     internal void Interrupt() => _ = LostSource.CancelAsync();
 
     /// <summary>Stops renewing the lease, so that it expires unless it has ended.</summary>
-    internal void Abandon() => _renewer.Remove(_token);
+    internal void Abandon() => _renewer?.Remove(_token);
 
     /// <summary>Stops renewing the lease, before a command that ends it is sent.</summary>
     /// <exception cref="InvalidOperationException">Such a command was already sent.</exception>
-    internal void BeginSettling()
+    internal void BeginSettling(LeaseState ending)
     {
         RequireHeld();
-        IsSettled = true;
+        State = ending;
         Abandon();
     }
 
@@ -181,8 +230,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal void UndoSettling()
     {
         Invariant.Check(IsSettled);
-        _renewer.Add(_token, this);
-        IsSettled = false;
+        _renewer?.Add(_token, this, _lost);
+        State = LeaseState.Held;
     }
 
     /// <exception cref="InvalidOperationException">The lease has ended.</exception>
@@ -198,8 +247,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <param name="isTry">Whether the attempt counts.</param>
     private async ValueTask GiveBackAsync(bool isTry)
     {
-        BeginSettling();
-        if (_isLost)
+        BeginSettling(isTry ? LeaseState.Nacked : LeaseState.Released);
+        if (_isLost || _binding is null)
         {
             return;
         }
@@ -220,7 +269,12 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        BeginSettling();
+        BeginSettling(operation.Kind == OperationKind.Ack ? LeaseState.Acked : LeaseState.Nacked);
+        if (_binding is null)
+        {
+            return;
+        }
+
         try
         {
             var command = PooledCommand.Of(operation);

@@ -3,7 +3,8 @@ namespace Wetware.Client;
 /// <summary>A leased message with its deserialized value.</summary>
 public sealed class Lease<T> : IAsyncDisposable
 {
-    internal Lease(Lease message, T value) => (Message, Value) = (message, value);
+    /// <summary>Pairs a lease with its value. A test takes the lease from a constructed <see cref="QueueMessage"/>.</summary>
+    public Lease(Lease message, T value) => (Message, Value) = (message, value);
 
     /// <summary>The value.</summary>
     public T Value { get; }
@@ -13,6 +14,9 @@ public sealed class Lease<T> : IAsyncDisposable
 
     /// <inheritdoc cref="Lease.AckAsync"/>
     public ValueTask AckAsync(CancellationToken cancellationToken = default) => Message.AckAsync(cancellationToken);
+
+    /// <inheritdoc cref="Lease.AckPooledAsync"/>
+    public ValueTask AckPooledAsync(CancellationToken cancellationToken = default) => Message.AckPooledAsync(cancellationToken);
 
     /// <inheritdoc cref="Lease.TryAckAsync"/>
     public ValueTask<bool> TryAckAsync(CancellationToken cancellationToken = default) => Message.TryAckAsync(cancellationToken);

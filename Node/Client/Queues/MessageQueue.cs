@@ -11,7 +11,7 @@ namespace Wetware.Client;
 /// After a restore or a recovery of the cluster, the next call finds the queue again by its name. It fails if there is no such queue, or
 /// if that has other options. Leases, scans and readers from before fail as conflicts.
 /// </remarks>
-public sealed class MessageQueue
+public sealed class MessageQueue : IMessageQueue
 {
     /// <summary>How long to wait for a message at a node before its quorum is checked.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
@@ -25,10 +25,25 @@ public sealed class MessageQueue
     private volatile QueueBinding _binding;
     private bool _isChecked;
 
+    /// <summary>The cache entry from which it was opened, until the cluster has confirmed that the queue exists.</summary>
+    private volatile OpenedQueue? _unconfirmed;
+
     internal MessageQueue(QueueCommands commands, PinnedCommands pinned, string name, QueueId id, QueueOptions options)
     {
         (_commands, Name, Options) = (commands, name, options);
         _binding = new QueueBinding(this, pinned, id);
+        pinned.LearnName(id, name);
+    }
+
+    /// <summary>A handle from the cache. Another client may have deleted its queue before, so its first use creates that again.</summary>
+    internal MessageQueue(OpenedQueue cached)
+    {
+        var first = cached.Queue;
+        _commands = first._commands;
+        _binding = new QueueBinding(this, first._binding.Commands, first.Id);
+        _unconfirmed = cached;
+        Name = first.Name;
+        Options = first.Options;
     }
 
     /// <summary>Its name.</summary>
@@ -54,6 +69,9 @@ public sealed class MessageQueue
     /// <summary>The queue in the incarnation of its last use.</summary>
     internal QueueBinding Binding => _binding;
 
+    /// <summary>Whether it was opened from the cache, and not used since.</summary>
+    internal bool IsUnconfirmed => _unconfirmed is { IsDeleted: false };
+
     /// <summary>Publishes a message. After this method has returned, the message survives the loss of a minority of the nodes.</summary>
     /// <param name="payload">At most 8 MiB. Must not change until this method returns.</param>
     /// <param name="options">Its key, delay, time to live, priority and headers.</param>
@@ -62,6 +80,14 @@ public sealed class MessageQueue
     /// The message exceeds a limit, which is named; the queue is full; or no quorum answered.
     /// </exception>
     public ValueTask<PublishResult> PublishAsync(
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => PublishPooledAsync(payload, options, cancellationToken).Preserve();
+
+    /// <summary>Publishes a message without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)" path="/param|/exception"/>
+    public ValueTask<PublishResult> PublishPooledAsync(
         ReadOnlyMemory<byte> payload,
         PublishOptions options = default,
         CancellationToken cancellationToken = default
@@ -74,6 +100,15 @@ public sealed class MessageQueue
     /// <exception cref="WetwareException">A limit is exceeded, which is named; the queue is full; or no quorum answered.</exception>
     [OverloadResolutionPriority(-1)]
     public ValueTask<PublishResult> PublishAsync(
+        ReadOnlySpan<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => PublishPooledAsync(payload, options, cancellationToken).Preserve();
+
+    /// <summary>Publishes a copy of some bytes without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="PublishAsync(ReadOnlySpan{byte}, PublishOptions, CancellationToken)" path="/param|/exception"/>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<PublishResult> PublishPooledAsync(
         ReadOnlySpan<byte> payload,
         PublishOptions options = default,
         CancellationToken cancellationToken = default
@@ -362,7 +397,20 @@ public sealed class MessageQueue
     /// <summary>Returns the queue in the current incarnation of the cluster.</summary>
     /// <exception cref="WetwareException">It does not exist there, or has other options, or no quorum answered for a minute.</exception>
     internal ValueTask<QueueBinding> BindAsync(CancellationToken cancellationToken) =>
-        _binding is { Commands.Session.HasEnded: false } binding ? new(binding) : new(RebindAsync(cancellationToken));
+        _unconfirmed is { IsDeleted: false } cached ? new(ReopenAsync(cached, cancellationToken))
+        : _binding is { Commands.Session.HasEnded: false } binding ? new(binding)
+        : new(RebindAsync(cancellationToken));
+
+    /// <summary>Learns that a command has found the queue.</summary>
+    internal void Confirm() => _unconfirmed = null;
+
+    private async Task<QueueBinding> ReopenAsync(OpenedQueue cached, CancellationToken cancellationToken)
+    {
+        var opened = (await cached.Client.ReopenAsync(this, cancellationToken).ConfigureAwait(false)).Binding;
+        _binding = new QueueBinding(this, opened.Commands, opened.Id);
+        Confirm();
+        return _binding;
+    }
 
     private async Task<QueueBinding> RebindAsync(CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>A replicated queue of values. Safe for concurrent use.</summary>
-public sealed class MessageQueue<T>
+public sealed class MessageQueue<T> : IMessageQueue<T>
 {
     private readonly IPayloadSerializer<T> _serializer;
 
@@ -17,7 +17,19 @@ public sealed class MessageQueue<T>
 
     /// <summary>Publishes a value.</summary>
     /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
-    public ValueTask<PublishResult> PublishAsync(T value, PublishOptions options = default, CancellationToken cancellationToken = default)
+    public ValueTask<PublishResult> PublishAsync(
+        T value,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => PublishPooledAsync(value, options, cancellationToken).Preserve();
+
+    /// <summary>Publishes a value without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="PublishAsync" path="/param|/exception"/>
+    public ValueTask<PublishResult> PublishPooledAsync(
+        T value,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
     {
         var payload = PooledBuffer.Rent();
         _serializer.Serialize(value, payload);

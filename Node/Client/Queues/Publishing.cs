@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -28,20 +29,22 @@ internal static class Publishing
             return (await SendOnceAsync(queue, [payload], options, hasResults: true, cancellationToken).ConfigureAwait(false))[0];
         }
 
-        while (true)
+        // The publish itself confirms a handle from the cache, which saves a read.
+        for (var isGuess = queue.IsUnconfirmed; ; isGuess = false)
         {
-            var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+            var binding = isGuess ? queue.Binding : await queue.BindAsync(cancellationToken).ConfigureAwait(false);
             var command = PooledCommand.Of(QueueFailures.Publish(binding, payload, options), isStable: owner is not null);
             try
             {
                 Require(await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), queue);
             }
-            catch (IncarnationException)
+            catch (WetwareException failure) when (failure is IncarnationException || (isGuess && failure.Reason == FailureReason.NotFound))
             {
                 // The command had no effect.
                 continue;
             }
 
+            queue.Confirm();
             var result = PublishResult.Of(command.Outcomes[0]);
             command.Return();
             owner?.Return();
@@ -59,7 +62,7 @@ internal static class Publishing
         CancellationToken cancellationToken
     )
     {
-        PeerText.Require("a batch's number of messages", payloads.Count, Core.ExceededLimit.Of(QueueLimits.OperationsMax));
+        PeerText.Require("a batch's number of messages", payloads.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
         if (options.IdempotencyKey is not null)
         {
             var published = await SendOnceAsync(queue, payloads, options, !results.IsEmpty, cancellationToken).ConfigureAwait(false);

@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// <summary>
 /// The replicated queues, through any node. A published message survives the loss of a minority of the nodes. Safe for concurrent use.
 /// </summary>
-public sealed class QueueClient
+public sealed class QueueClient : IQueueClient
 {
     private readonly QueuePlacement _placement;
 
@@ -20,13 +20,18 @@ public sealed class QueueClient
     /// <summary>The commands and queries of the queue machine.</summary>
     public QueueCommands Commands { get; }
 
+    internal QueuePlacement Placement => _placement;
+
     /// <summary>
     /// Returns a client that creates its new queues and partitions in other placement groups than the first one.
     /// </summary>
     public QueueClient Placed(QueuePlacement placement) => new(Commands, placement);
 
     /// <summary>Creates a queue, or finds an existing one.</summary>
-    /// <remarks>A dead-letter setting that cannot work is reported in <see cref="MessageQueue.Warnings"/> and in the node's log.</remarks>
+    /// <remarks>
+    /// Finding a queue writes nothing, and one that is opened often comes from a cache. A dead-letter setting that cannot work is reported
+    /// in <see cref="MessageQueue.Warnings"/>, and at its creation in the node's log.
+    /// </remarks>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">The options. An existing queue must have the same ones.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -37,7 +42,10 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        return await Commands.RetryAsync(commands => CreateAsync(commands, name, options, cancellationToken)).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        var commands = Commands.Current;
+        return (commands.Session.Owner?.EndReason is null ? commands.Opened.TryOpen(name, options, _placement) : null)
+            ?? await FindOrCreateAsync(name, options, known: null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
@@ -225,6 +233,7 @@ public sealed class QueueClient
     )
     {
         QueueFailures.ThrowUnlessOk(await commands.DeleteAsync(id, progress, cancellationToken).ConfigureAwait(false), name);
+        commands.Opened.Remove(name, isDeleted: true);
         try
         {
             var keys = new KeyClient(Commands).In(id.Group);
@@ -269,6 +278,25 @@ public sealed class QueueClient
     /// <summary>Starts a transaction whose keys are those of a placement group, such as <see cref="MessageQueue.Group"/>.</summary>
     public QueueTransaction Transaction(GroupId group) => new(Commands, group);
 
+    async Task<IMessageQueue> IQueueClient.OpenAsync(string name, QueueOptions options, CancellationToken cancellationToken) =>
+        await OpenAsync(name, options, cancellationToken).ConfigureAwait(false);
+
+    async Task<IMessageQueue<T>> IQueueClient.OpenAsync<T>(
+        string name,
+        IPayloadSerializer<T> serializer,
+        QueueOptions options,
+        CancellationToken cancellationToken
+    ) => await OpenAsync(name, serializer, options, cancellationToken).ConfigureAwait(false);
+
+    async Task<IMessageQueue> IQueueClient.FindAsync(string name, CancellationToken cancellationToken) =>
+        await FindPartitionedAsync(name, cancellationToken).ConfigureAwait(false);
+
+    IQueueTransaction IQueueClient.Transaction() => Transaction();
+
+    /// <summary>Asks the cluster for the queue of a handle from the cache. As for any handle, its options may have changed since.</summary>
+    internal Task<MessageQueue> ReopenAsync(MessageQueue cached, CancellationToken cancellationToken) =>
+        FindOrCreateAsync(cached.Name, cached.Options, cached.Id, cancellationToken);
+
     /// <summary>Like <see cref="FindPartitionedAsync"/>, with the partitions that an incomplete creation or deletion has left.</summary>
     internal async Task<PartitionedQueue> FindRemainsAsync(string name, CancellationToken cancellationToken)
     {
@@ -288,6 +316,32 @@ public sealed class QueueClient
                 : throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
         }
     }
+
+    /// <summary>Returns null also if only a creation would wait for a quorum, or name the missing right.</summary>
+    private static async Task<QueueInfo?> LookUpAsync(PinnedCommands commands, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await commands.TryDescribeAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+            when (failure.Reason != FailureReason.Unavailable || commands.Session.Owner is not { RetriesQueries: true })
+        {
+            return null;
+        }
+    }
+
+    private Task<MessageQueue> FindOrCreateAsync(string name, QueueOptions options, QueueId? known, CancellationToken stop) =>
+        Commands.RetryAsync(async commands =>
+        {
+            var found = await LookUpAsync(commands, name, stop).ConfigureAwait(false);
+            var queue =
+                found is not null && (found.Options == options || found.Id == known)
+                    ? await CheckAsync(commands, name, found.Id, found.Options, stop).ConfigureAwait(false)
+                    : await CreateAsync(commands, name, options, stop).ConfigureAwait(false);
+            commands.Opened.Add(this, queue);
+            return queue;
+        });
 
     private async Task<MessageQueue> CreateAsync(
         PinnedCommands commands,
@@ -315,15 +369,25 @@ public sealed class QueueClient
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);
+        return await CheckAsync(commands, name, reply.Queue, options, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Checks the placement and the dead letters of a queue, and returns its handle.</summary>
+    private async Task<MessageQueue> CheckAsync(
+        PinnedCommands commands,
+        string name,
+        QueueId id,
+        QueueOptions options,
+        CancellationToken stop
+    )
+    {
         var warning = await DeadLetterCheck.WarnAsync(name, options, FindBesideAsync).ConfigureAwait(false);
-        return
-            placement.Group == default
-            || await commands.Moves.WasInAsync(placement.Group, reply.Queue, cancellationToken).ConfigureAwait(false)
-            ? new MessageQueue(Commands, commands, name, reply.Queue, options) { Warnings = warning is null ? [] : [warning] }
-            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}");
+        return _placement.Group == default || await commands.Moves.WasInAsync(_placement.Group, id, stop).ConfigureAwait(false)
+            ? new MessageQueue(Commands, commands, name, id, options) { Warnings = warning is null ? [] : [warning] }
+            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {id.Group}");
 
         async Task<QueueInfo?> FindBesideAsync(string other) =>
-            (await commands.QueryAsync(QueueQuery.Find(other).In(reply.Queue.Group), cancellationToken).ConfigureAwait(false)).Queue;
+            (await commands.QueryAsync(QueueQuery.Find(other).In(id.Group), stop).ConfigureAwait(false)).Queue;
     }
 
     /// <summary>Finds partitions. For one that does not answer, the directory has the number, and another one the options.</summary>

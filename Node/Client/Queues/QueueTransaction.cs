@@ -12,7 +12,7 @@ namespace Wetware.Client;
 /// Its leases and keys must be in one placement group. Messages for queues of other groups are stored with them, and arrive a moment
 /// later, exactly once and in order.
 /// </remarks>
-public sealed class QueueTransaction
+public sealed class QueueTransaction : IQueueTransaction
 {
     /// <summary>A revision that no key has. A condition that is known to fail is still sent, so that a repeat finds its record.</summary>
     internal const ulong Never = ulong.MaxValue;
@@ -20,7 +20,7 @@ public sealed class QueueTransaction
     private readonly QueueCommands _commands;
     private readonly List<QueueOperation> _operations = [];
     private readonly List<QueueBinding?> _queues = [];
-    private readonly List<Lease> _leases = [];
+    private readonly List<(Lease Lease, LeaseState Ending)> _leases = [];
     private QueueId _keys;
     private QueueBinding? _keysQueue;
     private string? _idempotencyKey;
@@ -82,7 +82,7 @@ public sealed class QueueTransaction
     /// <summary>Ends a lease and removes its message from the queue.</summary>
     public QueueTransaction Ack(Lease lease)
     {
-        Take(lease);
+        Take(lease, LeaseState.Acked);
         return Add(lease.Ack(), lease.Binding);
     }
 
@@ -96,7 +96,7 @@ public sealed class QueueTransaction
     /// <summary>Returns a message to its queue. It is delivered again after the delay.</summary>
     public QueueTransaction Nack(Lease lease, TimeSpan delay = default)
     {
-        Take(lease);
+        Take(lease, LeaseState.Nacked);
         return Add(lease.Nack(delay), lease.Binding);
     }
 
@@ -198,6 +198,26 @@ public sealed class QueueTransaction
         return new(revision, results) { IsReplayed = reply.IsReplayed };
     }
 
+    IQueueTransaction IQueueTransaction.WithIdempotencyKey(string? key) => WithIdempotencyKey(key);
+
+    IQueueTransaction IQueueTransaction.Publish(IMessageQueue queue, ReadOnlyMemory<byte> payload, PublishOptions options) =>
+        Publish(queue is PartitionedQueue parts ? parts.Choose(options) : RequireReal<MessageQueue>(queue), payload, options);
+
+    IQueueTransaction IQueueTransaction.Publish<T>(IMessageQueue<T> queue, T value, PublishOptions options) =>
+        Publish(RequireReal<MessageQueue<T>>(queue), value, options);
+
+    IQueueTransaction IQueueTransaction.Ack(Lease lease) => Ack(lease);
+
+    IQueueTransaction IQueueTransaction.Nack(Lease lease, TimeSpan delay) => Nack(lease, delay);
+
+    IQueueTransaction IQueueTransaction.Put(string key, ReadOnlyMemory<byte> value, TimeSpan timeToLive) => Put(key, value, timeToLive);
+
+    IQueueTransaction IQueueTransaction.Delete(string key) => Delete(key);
+
+    IQueueTransaction IQueueTransaction.Expect(string key, ulong revision) => Expect(key, revision);
+
+    IQueueTransaction IQueueTransaction.ExpectLock(LockLease lease) => ExpectLock(lease);
+
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
@@ -246,6 +266,10 @@ public sealed class QueueTransaction
         return this;
     }
 
+    private static T RequireReal<T>(object queue)
+        where T : class =>
+        queue as T ?? throw new ArgumentException("the transaction of a cluster takes only queues of that cluster", nameof(queue));
+
     private Idempotency? Identify()
     {
         if (_idempotencyKey is null)
@@ -288,12 +312,12 @@ public sealed class QueueTransaction
         }
 
         TieLeases();
-        _leases.ForEach(static lease => lease.RequireHeld());
-        _leases.ForEach(static lease => lease.BeginSettling());
+        _leases.ForEach(static one => one.Lease.RequireHeld());
+        _leases.ForEach(static one => one.Lease.BeginSettling(one.Ending));
         var reply = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
         if (reply.Status != QueueStatus.Ok)
         {
-            _leases.ForEach(static lease => lease.UndoSettling());
+            _leases.ForEach(static one => one.Lease.UndoSettling());
             Throw(reply.Status, Math.Min(reply.Failed, _queues.Count - 1));
         }
 
@@ -400,7 +424,7 @@ public sealed class QueueTransaction
             }
             catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
             {
-                _leases.ForEach(static lease => lease.UndoSettling());
+                _leases.ForEach(static one => one.Lease.UndoSettling());
                 throw;
             }
         }
@@ -413,10 +437,11 @@ public sealed class QueueTransaction
         _keysQueue?.Commands.Session.RequireValidIn(session);
         for (var i = 0; i < _queues.Count; i++)
         {
-            if (_queues[i] is { Commands.Session.HasEnded: true } former && _operations[i].Kind == OperationKind.Enqueue)
+            if (_queues[i] is { } former && _operations[i].Kind == OperationKind.Enqueue)
             {
                 var binding = await former.Queue.BindAsync(cancellationToken).ConfigureAwait(false);
-                (_queues[i], _operations[i]) = (binding, _operations[i].Beside(binding.Id));
+                _queues[i] = binding;
+                _operations[i] = binding == former ? _operations[i] : _operations[i].Beside(binding.Id);
             }
 
             _queues[i]?.Commands.Session.RequireValidIn(session);
@@ -442,16 +467,16 @@ public sealed class QueueTransaction
         }
     }
 
-    private void Take(Lease lease)
+    private void Take(Lease lease, LeaseState ending)
     {
         ArgumentNullException.ThrowIfNull(lease);
         lease.RequireHeld();
-        if (_leases.Contains(lease))
+        if (_leases.Exists(one => one.Lease == lease))
         {
             throw new InvalidOperationException("the transaction already ends this lease");
         }
 
-        _leases.Add(lease);
+        _leases.Add((lease, ending));
     }
 
     private QueueTransaction Add(in QueueOperation operation, QueueBinding? queue)

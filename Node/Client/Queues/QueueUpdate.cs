@@ -55,6 +55,7 @@ internal static class QueueUpdate
             var (queue, options) = await PlanAsync(commands, name, change, cancellationToken).ConfigureAwait(false);
             var update = QueueCommand.UpdateQueue(queue.Id, queue.Options, options);
             var status = (await commands.ExecuteAsync(update, cancellationToken).ConfigureAwait(false)).Status;
+            commands.Opened.Remove(name, isDeleted: false);
             if (status == QueueStatus.Malformed)
             {
                 throw new WetwareException(

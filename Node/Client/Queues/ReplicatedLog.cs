@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -28,7 +29,15 @@ public sealed class ReplicatedLog
         ReadOnlyMemory<byte> entry,
         ulong? expectedOffset = null,
         CancellationToken cancellationToken = default
-    ) => AppendBatchAsync([entry], expectedOffset, cancellationToken);
+    ) => AppendPooledAsync(entry, expectedOffset, cancellationToken).AsTask();
+
+    /// <summary>Appends an entry without an allocation. Await the result once, and do not use it again.</summary>
+    /// <inheritdoc cref="AppendAsync" path="/param|/returns|/exception"/>
+    public ValueTask<ulong> AppendPooledAsync(
+        ReadOnlyMemory<byte> entry,
+        ulong? expectedOffset = null,
+        CancellationToken cancellationToken = default
+    ) => SendAsync(entry, batch: null, expectedOffset, cancellationToken);
 
     /// <summary>Appends all entries at consecutive offsets, or none.</summary>
     /// <param name="entries">At least one, within the limits of a transaction. They must not change until this method returns.</param>
@@ -44,26 +53,7 @@ public sealed class ReplicatedLog
     {
         ArgumentNullException.ThrowIfNull(entries);
         ArgumentOutOfRangeException.ThrowIfZero(entries.Count, nameof(entries));
-        var first = expectedOffset is null ? 0 : 1;
-        PeerText.Require("a transaction's number of operations", first + entries.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
-        var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
-        List<QueueOperation> operations = expectedOffset is { } offset ? [QueueOperation.ExpectOffset(binding.Id, offset)] : [];
-        operations.AddRange(entries.Select(entry => QueueFailures.Publish(binding, entry, default) with { IsRequired = true }));
-        var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false);
-        return reply.Status switch
-        {
-            QueueStatus.Ok when reply.Outcomes[^1].Outcome == OperationOutcome.LimitReached => throw QueueFailures.LeftOut(Queue.Name),
-            QueueStatus.Ok => reply.Outcomes[first].Offset,
-            QueueStatus.OffsetDiffers => throw new WetwareException(
-                FailureReason.Conflict,
-                $"the next offset of log '{Queue.Name}' is not {expectedOffset}"
-            ),
-            QueueStatus.Malformed when reply.Failed < first => throw new WetwareException(
-                FailureReason.Unsupported,
-                "appending at an expected offset needs cluster level 2; run 'ww upgrade finalize'"
-            ),
-            _ => throw QueueFailures.Explain(reply.Status, Queue.Name, Queue.Options),
-        };
+        return await SendAsync(default, entries, expectedOffset, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The offset of the oldest entry; that of the next one if the log is empty.</summary>
@@ -107,6 +97,51 @@ public sealed class ReplicatedLog
         var (status, purged) = await binding.Commands.PurgeAsync(binding.Id, before, null, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(status, Queue.Name);
         return purged;
+    }
+
+    /// <summary>Appends a batch; without one, a single entry.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<ulong> SendAsync(
+        ReadOnlyMemory<byte> single,
+        IReadOnlyList<ReadOnlyMemory<byte>>? batch,
+        ulong? expectedOffset,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = expectedOffset is null ? 0 : 1;
+        var count = batch?.Count ?? 1;
+        PeerText.Require("a transaction's number of operations", first + count, ExceededLimit.Of(QueueLimits.OperationsMax));
+        var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        var id = binding.Id;
+        var command = PooledCommand.Transact(first + count);
+        if (expectedOffset is { } expected)
+        {
+            command.Operations.Add(QueueOperation.ExpectOffset(id, expected));
+        }
+
+        for (var i = 0; i < count; i++)
+        {
+            var entry = QueueFailures.Publish(binding, batch is null ? single : batch[i], default);
+            command.Operations.Add(entry.Beside(id) with { IsRequired = true, TakesTrace = false });
+        }
+
+        var status = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        var offset = status switch
+        {
+            QueueStatus.Ok when command.Outcomes[^1].Outcome == OperationOutcome.LimitReached => throw QueueFailures.LeftOut(Queue.Name),
+            QueueStatus.Ok => command.Outcomes[first].Offset,
+            QueueStatus.OffsetDiffers => throw new WetwareException(
+                FailureReason.Conflict,
+                $"the next offset of log '{Queue.Name}' is not {expectedOffset}"
+            ),
+            QueueStatus.Malformed when command.CopyReply().Failed < first => throw new WetwareException(
+                FailureReason.Unsupported,
+                "appending at an expected offset needs cluster level 2; run 'ww upgrade finalize'"
+            ),
+            _ => throw QueueFailures.Explain(status, Queue.Name, Queue.Options),
+        };
+        command.Return();
+        return offset;
     }
 
     private async IAsyncEnumerable<ScannedMessage> EntriesAsync(

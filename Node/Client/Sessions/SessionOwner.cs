@@ -9,6 +9,8 @@ internal sealed class SessionOwner
 {
     private readonly CancellationTokenSource _ended = new();
     private volatile string? _endReason;
+    private long _startedAt;
+    private TimeSpan _foundAfter;
 
     /// <summary>Cancelled when the node has stopped for good, or the client is disposed.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -24,6 +26,16 @@ internal sealed class SessionOwner
 
     /// <summary>Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for that.</summary>
     public bool IsRecovering { get; set; }
+
+    /// <summary>How long a starting node may still look for a cluster before it founds one. Short timeouts count from then.</summary>
+    public TimeSpan UntilFounding => TimeSpan.FromTicks(Math.Max(0, (_foundAfter - TimeProvider.System.GetElapsedTime(_startedAt)).Ticks));
+
+    /// <summary>Learns that the node has started to look for a cluster.</summary>
+    public void ExpectFounding(TimeSpan after)
+    {
+        _startedAt = TimeProvider.System.GetTimestamp();
+        _foundAfter = TimeSpan.FromTicks(Math.Clamp(after.Ticks, 0, TimeSpan.TicksPerMinute));
+    }
 
     public void End(string reason)
     {

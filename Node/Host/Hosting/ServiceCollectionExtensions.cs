@@ -31,9 +31,9 @@ public static class ServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="section">
     /// The section with the options, by their names: <c>{ "Listen": ["/ip4/0.0.0.0/tcp/9000"], "DataFolder": "data" }</c>. Unknown names
-    /// are rejected. The result is checked at once.
+    /// are rejected. It is checked at once, and the node gets the values that it has when the host starts.
     /// </param>
-    /// <param name="configure">Changes the options from the section.</param>
+    /// <param name="configure">Changes the options from the section. It is called again if the section changes before the start.</param>
     public static IServiceCollection AddWetware(
         this IServiceCollection services,
         IConfiguration section,
@@ -41,10 +41,18 @@ public static class ServiceCollectionExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(section);
-        var options = OptionsBinder.Bind(section, WetwareOptions.Changeable());
-        options = configure?.Invoke(options) ?? options;
-        options.Validate();
-        return services.AddWetware((_, _) => options);
+        var values = section.AsEnumerable().ToHashSet();
+        var first = Bind();
+
+        // Released programs catch errors here, and their callbacks can capture variables that change later.
+        first.Validate();
+        return services.AddWetware((_, _) => values.SetEquals(section.AsEnumerable()) ? first : Bind());
+
+        WetwareOptions Bind()
+        {
+            var options = OptionsBinder.Bind(section, WetwareOptions.Changeable());
+            return configure?.Invoke(options) ?? options;
+        }
     }
 
     /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})" path="/summary|/exception"/>
@@ -64,7 +72,7 @@ public static class ServiceCollectionExtensions
         return services;
     }
 
-    /// <inheritdoc cref="ClientServiceCollectionExtensions.AddWetwareClient"/>
+    /// <inheritdoc cref="ClientServiceCollectionExtensions.AddWetwareClient(IServiceCollection, IEnumerable{string}, Func{WetwareClientOptions, WetwareClientOptions})"/>
     /// <remarks>The package <c>Wetware.Client.Hosting</c> has the same method, and does not need the packages of a node.</remarks>
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,

@@ -39,18 +39,60 @@ public static class HeaderCodec
             return s_none;
         }
 
-        using var message = new MessageReader();
-        message.Open(bytes);
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
+        Read(bytes, headers);
+        return headers;
+    }
+
+    /// <summary>Encodes headers without an allocation.</summary>
+    internal static void Encode(List<KeyValuePair<string, string>> headers, PooledBuffer output)
+    {
+        using var message = ScratchBuilder.Begin();
+        var list = message.InitRoot<Generated.Headers.Builder>().InitList(headers.Count);
+        for (var i = 0; i < headers.Count; i++)
+        {
+            list[i].SetName(headers[i].Key);
+            list[i].SetValue(headers[i].Value);
+        }
+
+        message.WriteTo(output);
+    }
+
+    /// <summary>Whether <see cref="Decode"/> would succeed. It allocates nothing then.</summary>
+    internal static bool IsWellFormed(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            if (!bytes.IsEmpty)
+            {
+                Read(bytes, headers: null);
+            }
+
+            return true;
+        }
+        catch (DecodeException)
+        {
+            return false;
+        }
+    }
+
+    private static void Read(ReadOnlyMemory<byte> bytes, Dictionary<string, string>? headers)
+    {
+        using var message = new ScratchReader(bytes);
         var left = (long)bytes.Length;
         foreach (var header in message.GetRoot<Generated.Headers.Reader>().List)
         {
-            // Pointers can share a text, and empty structs take no room. So a small message could claim any size.
-            left -= sizeof(ulong) + header.Name.Utf8.Length + header.Value.Utf8.Length;
-            headers[header.Name.ToString()] =
-                left >= 0 ? header.Value.ToString() : throw new DecodeException("the headers are larger than their encoding");
-        }
+            var name = header.Name;
+            var value = header.Value;
 
-        return headers;
+            // Pointers can share a text, and empty structs take no room. So a small message could claim any size.
+            left -= sizeof(ulong) + name.Length + value.Length;
+            if (left < 0)
+            {
+                throw new DecodeException("the headers are larger than their encoding");
+            }
+
+            headers?[name.ToString()] = value.ToString();
+        }
     }
 }

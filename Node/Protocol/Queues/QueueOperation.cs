@@ -58,6 +58,9 @@ public readonly record struct QueueOperation
     /// <summary>Whether the transaction has leases of several queues, which a split must not part by itself.</summary>
     internal bool IsTied { get; init; }
 
+    /// <summary>Whether the client still adds the trace context to the headers of a new message. It is not encoded.</summary>
+    internal bool TakesTrace { get; init; }
+
     /// <summary>The new pace of a lane.</summary>
     internal LaneRateLimit? NewPace { get; private init; }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Protocol.Machines;
 
@@ -9,7 +10,7 @@ namespace Wetware.Host.Hosting;
 /// <summary>Registers state machines by dependency injection.</summary>
 public static class MachineServiceCollectionExtensions
 {
-    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine.</summary>
+    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine, and adds its client to the services.</summary>
     /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
     /// <param name="services">The host's services.</param>
     /// <param name="name">Its name in the cluster and in policies.</param>
@@ -17,7 +18,7 @@ public static class MachineServiceCollectionExtensions
     /// <param name="replicas">The number of replicas if enough nodes register it: 3 or 5.</param>
     /// <exception cref="WetwareOptionsException">An argument is invalid, or the name is registered already.</exception>
     public static IServiceCollection AddWetwareMachine<
-        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMachine
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, int version = 1, int replicas = 3)
         where TMachine : class, IReplicatedMachine =>
         services.AddWetwareMachine<TMachine>(name, machine => machine with { Version = version, Replicas = replicas });
@@ -30,7 +31,7 @@ public static class MachineServiceCollectionExtensions
     /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>
     [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddWetwareMachine<
-        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMachine
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure)
         where TMachine : class, IReplicatedMachine
     {
@@ -41,6 +42,7 @@ public static class MachineServiceCollectionExtensions
             .Where(static service => service.ServiceType == typeof(Added))
             .Select(static one => (Added)one.ImplementationInstance!);
         MachineRegistration.Validate(earlier.Append(added).Select(static one => one.Bind(null)));
+        services.AddClientsOf<TMachine>(added.Bind(null).Name, provider => added.Bind(provider).Create());
         return services.AddSingleton(added);
     }
 

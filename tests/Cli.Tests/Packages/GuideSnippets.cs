@@ -19,7 +19,7 @@ public static class GuideSnippets
         await using var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default);
         var orders = await client.Session.Queues.OpenAsync("orders");
         var bills = await client.Session.Queues.OpenAsync("bills");
-        await orders.PublishAsync("tea"u8.ToArray());
+        await orders.PublishPooledAsync("tea"u8.ToArray());
         await orders.ProcessAsync(
             async (order, token) =>
             {
@@ -31,7 +31,7 @@ public static class GuideSnippets
     public static async Task PartitionAsync(WetwareClient client, byte[] order, string customer)
     {
         var orders = await client.Session.Queues.OpenPartitionedAsync("orders", partitions: 8);
-        await orders.PublishAsync(order, new PublishOptions { Group = customer });
+        await orders.PublishPooledAsync(order, new PublishOptions { Group = customer });
         await orders.ProcessAsync(async (message, token) => await Console.Out.WriteLineAsync($"{message.Offset}".AsMemory(), token));
     }
 

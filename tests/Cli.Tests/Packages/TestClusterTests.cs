@@ -11,7 +11,7 @@ public sealed class TestClusterTests
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         var reminders = await cluster.Session.Queues.OpenAsync("reminders");
-        await reminders.PublishAsync("renew"u8.ToArray(), new PublishOptions { Delay = TimeSpan.FromDays(30) });
+        await reminders.PublishPooledAsync("renew"u8.ToArray(), new PublishOptions { Delay = TimeSpan.FromDays(30) });
 
         await cluster.AdvanceAsync(TimeSpan.FromDays(29));
         Assert.Equal(0UL, (await reminders.StatsAsync()).Ready);

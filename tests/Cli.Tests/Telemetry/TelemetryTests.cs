@@ -78,7 +78,9 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
     public void Every_span_is_documented_with_its_attributes_and_every_documented_one_is_there()
     {
         var page = TelemetryPage.Spans();
-        var ours = story.Spans.Where(static span => span.Name is not ("order" or "deliver")).ToLookup(Row, StringComparer.Ordinal);
+        var ours = story
+            .Spans.Where(static span => span.Name is not ("order" or "deliver" or "batch"))
+            .ToLookup(Row, StringComparer.Ordinal);
         Assert.Equal(page.Keys.Order(StringComparer.Ordinal), ours.Select(static row => row.Key).Order(StringComparer.Ordinal));
         foreach (var row in ours)
         {

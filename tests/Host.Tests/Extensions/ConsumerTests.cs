@@ -91,7 +91,7 @@ public class ConsumerTests(QueueNode fixture) : IClassFixture<QueueNode>
     {
         await SetAsync(low: "1", high: "2");
         using var configuration = new ConfigurationManager();
-        configuration.AddWetwareKeys(Session.Keys);
+        configuration.AddWetwareKeys(Session.Keys, static source => source.Timeout = TimeSpan.FromMinutes(2));
         await using var services = new ServiceCollection().Configure<Range>(configuration.GetSection("shop:range")).BuildServiceProvider();
         var (monitor, seen) = (services.GetRequiredService<IOptionsMonitor<Range>>(), Channel.CreateUnbounded<Range>());
         Assert.Equal(new() { Low = 1, High = 2 }, monitor.CurrentValue);
@@ -137,11 +137,27 @@ public class ConsumerTests(QueueNode fixture) : IClassFixture<QueueNode>
         Assert.Equal(262_128, (await cache.GetAsync("key", Stop))!.Length);
     }
 
+    [Fact]
+    public async Task The_key_manager_deletes_the_keys_that_it_chooses()
+    {
+        await using var instance = Instance("deleting");
+        var ring = (XmlKeyManager)instance.GetRequiredService<IKeyManager>();
+        var old = ring.CreateNewKey(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+        var kept = ring.CreateNewKey(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue);
+        ring.RevokeKey(old.KeyId);
+        Assert.True(ring.DeleteKeys(key => key.KeyId == old.KeyId));
+        Assert.Equal(kept.KeyId, Assert.Single(ring.GetAllKeys()).KeyId);
+        Assert.Equal(1, await Session.Keys.ListAsync("deleting/keys/", Stop).CountAsync(Stop));
+    }
+
     private ServiceProvider Instance(string name)
     {
         var services = new ServiceCollection().AddSingleton(Session).AddLogging();
         services.AddWetwareCache($"{name}/cache/").AddSession().AddHybridCache();
         services.AddDataProtection().SetApplicationName(name).PersistKeysToWetware($"{name}/keys/");
+        services.Configure<WetwareAdapterOptions>(static options =>
+            options.CacheTimeout = options.KeyRingTimeout = TimeSpan.FromMinutes(2)
+        );
         return services.BuildServiceProvider();
     }
 

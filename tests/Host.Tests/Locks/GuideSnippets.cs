@@ -45,8 +45,8 @@ public static class GuideSnippets
     public static async Task AppendAsync(WetwareSession session)
     {
         var log = await session.Queues.OpenLogAsync("events");
-        var offset = await log.AppendAsync("opened"u8.ToArray());
-        await log.AppendAsync("closed"u8.ToArray(), expectedOffset: offset + 1);
+        var offset = await log.AppendPooledAsync("opened"u8.ToArray());
+        await log.AppendPooledAsync("closed"u8.ToArray(), expectedOffset: offset + 1);
         await foreach (var entry in log.FollowAsync(from: offset))
         {
             Console.WriteLine($"{entry.Offset}: {entry.Payload.Length} bytes");

@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
@@ -44,7 +45,9 @@ internal sealed class LockLab : IDisposable
         }
     }
 
-    public QueueReply Apply(QueueCommand command)
+    public QueueReply Apply(QueueCommand command) => QueueCodec.DecodeReply(ApplyEncoded(command));
+
+    public ReadOnlyMemory<byte> ApplyEncoded(QueueCommand command)
     {
         var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
         QueueCodec.Encode(command, 0, 0, bytes);
@@ -56,7 +59,7 @@ internal sealed class LockLab : IDisposable
             Signal();
         }
 
-        return QueueCodec.DecodeReply(reply.WrittenMemory);
+        return reply.WrittenMemory;
     }
 
     public QueueAnswer Ask(QueueQuery query)
@@ -112,10 +115,32 @@ internal sealed class LockLab : IDisposable
         /// <summary>The number of watches that it has begun.</summary>
         public int Watches => Volatile.Read(ref _watches);
 
-        public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
+        public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken) =>
+            QueueCodec.DecodeReply(await SendAsync(command, cancellationToken).ConfigureAwait(false));
+
+        public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
+            command.ReadReply(await SendAsync(command.Command, cancellationToken).ConfigureAwait(false));
+
+        public ValueTask<ReadOnlyMemory<byte>> QueryAsync(
+            GroupId group,
+            ReadOnlyMemory<byte> query,
+            PooledBuffer answer,
+            CancellationToken stop
+        )
         {
             RequireConnected();
-            var reply = lab.Apply(command);
+            lock (lab._gate)
+            {
+                lab._machine.Query(query.Span, answer);
+            }
+
+            return new(answer.Written);
+        }
+
+        public async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueueCommand command, CancellationToken cancellationToken)
+        {
+            RequireConnected();
+            var reply = lab.ApplyEncoded(command);
             await Delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
             return LosesReplies ? throw new WetwareException(FailureReason.OutcomeUnknown, "the reply was lost") : reply;
         }

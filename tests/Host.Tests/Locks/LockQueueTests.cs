@@ -46,7 +46,7 @@ public class LockQueueTests
         foreach (var (step, choice) in program.Index())
         {
             var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(1 + (choice % 7)) };
-            await store.AddAsync(Ticket.New(GroupInfo.First, "job", $"{choice:x16}{step:x16}", options));
+            await store.AddAsync($"{choice:x16}{step:x16}", options);
             var all = (await store.ListAsync(Limit)).Tickets.Values.OrderBy(static one => one.Token).ToArray();
             var own = all[choice % all.Length];
             var (window, _) = await store.ListAsync(own.Token, ahead: 2, Limit);

@@ -23,6 +23,21 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    public async Task An_attempt_without_an_answer_ends_after_its_wait_and_timeout_and_leaves_nothing()
+    {
+        var answer = new TaskCompletionSource();
+        var connection = _lab.Connect();
+        connection.Delivery = answer.Task;
+        var trying = connection.Locks.TryAcquireAsync("job", TimeSpan.FromSeconds(1), cancellationToken: Stop);
+        _lab.Advance(5.9);
+        Assert.False(trying.IsCompleted);
+        _lab.Advance(0.1);
+        Assert.Equal(FailureReason.Unavailable, (await Assert.ThrowsAsync<WetwareException>(() => trying)).Reason);
+        answer.SetResult();
+        await _lab.UntilAsync(() => Keys.Count == 0, Stop);
+    }
+
+    [Fact]
     public async Task A_release_hands_the_lock_over_in_one_commit_in_the_order_of_arrival()
     {
         var holder = await AcquireAsync(_lab.Connect());

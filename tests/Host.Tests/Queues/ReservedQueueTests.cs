@@ -22,8 +22,10 @@ public sealed class ReservedQueueTests : IDisposable
         await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
         await node.WhenReadyAsync(Limit);
         await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
-        // The first crawl creates the queues for crawls.
-        await client.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:1/"]), cancellationToken: Limit);
+        // The first crawl creates the queues for crawls. Its site never answers, because the end of a crawl deletes one of them.
+        using var site = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
+        site.Start();
+        await client.Session.Crawls.StartAsync(new CrawlRequest([$"http://{site.LocalEndpoint}/"]), cancellationToken: Limit);
         var own = await client.Session.Queues.OpenAsync("mine", cancellationToken: Limit);
         var commands = client.Session.Queues.Commands;
         Assert.Equal(["mine"], (await commands.QueryAsync(QueueQuery.Queues, Limit)).Queues.Select(static queue => queue.Name));

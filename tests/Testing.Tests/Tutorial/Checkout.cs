@@ -30,7 +30,7 @@ internal static class Checkout
         async Task OrderAsync(int milliseconds, int number)
         {
             await Task.Delay(milliseconds);
-            await orders.PublishAsync(Encoding.UTF8.GetBytes($"order {number}"));
+            await orders.PublishPooledAsync(Encoding.UTF8.GetBytes($"order {number}"));
         }
 
         async ValueTask ChargeAsync(QueueMessage message, CancellationToken stop)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
 
 namespace Wetware.Client;
@@ -46,6 +47,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Whether a second batch could overtake the first, so that it must wait.</summary>
+    protected virtual bool CouldOvertake => false;
+
     /// <summary>Two small batches cost a near cluster twice as much as one, and end no sooner.</summary>
     private bool IsWorthAnotherBatch =>
         !(_isJoined && _isNear)
@@ -73,7 +77,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     {
         var isAdmitted =
             Volatile.Read(ref _resuming) == 0
-            && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch));
+            && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch && !CouldOvertake));
         _startedAt = isAdmitted ? Time.GetTimestamp() : _startedAt;
         return isAdmitted;
     }
@@ -104,6 +108,25 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return true;
     }
 
+    /// <summary>Starts the trace of a batch, with links to the recorded spans of its commands; null if they have none.</summary>
+    private static Activity? StartSpan(List<TCommand> batch)
+    {
+        List<ActivityLink>? links = null;
+        foreach (var command in batch)
+        {
+            if (command.Trace is { Recorded: true } trace)
+            {
+                (links ??= []).Add(new(trace.Context));
+            }
+        }
+
+        return links is null
+            ? null
+            : WetwareTelemetry
+                .Activities.StartActivity(ActivityKind.Client, links: links, name: "batch")
+                ?.SetTag("wetware.batch.size", batch.Count);
+    }
+
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask RunAsync(List<TCommand> batch)
     {
@@ -117,6 +140,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
         if (batch.Count > 0)
         {
+            using var span = batch.Count > 1 && WetwareTelemetry.Activities.HasListeners() ? StartSpan(batch) : null;
             var started = Time.GetTimestamp();
             await SendAsync(batch).ConfigureAwait(false);
             _isNear = Time.GetElapsedTime(started) < s_nearMax;

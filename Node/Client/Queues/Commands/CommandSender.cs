@@ -36,6 +36,8 @@ internal abstract class CommandSender<TStatus>
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
+    public bool HasSession => _sessions.IsOpen;
+
     /// <summary>What a command waits for, in the message of a timeout.</summary>
     protected abstract string Awaited { get; }
 

@@ -22,6 +22,8 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     private Task _opening = Task.CompletedTask;
     private int _sessions;
 
+    public bool IsOpen => Volatile.Read(ref _sessions) > 0;
+
     /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
     public async ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
     {

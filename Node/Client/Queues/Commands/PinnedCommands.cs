@@ -30,6 +30,11 @@ internal sealed class PinnedCommands : IQueueCommands
 
     public QueueCalls Calls { get; }
 
+    public OpenedQueues Opened { get; } = new(TimeProvider.System);
+
+    /// <inheritdoc cref="QueueTelemetry.LearnName"/>
+    public void LearnName(QueueId queue, string name) => SenderOf(queue.Group).Telemetry.LearnName(queue, name);
+
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
@@ -209,7 +214,12 @@ internal sealed class PinnedCommands : IQueueCommands
 
     /// <summary>Finds a queue by its name, in any placement group.</summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
-    public async Task<QueueInfo> DescribeAsync(string name, CancellationToken cancellationToken)
+    public async Task<QueueInfo> DescribeAsync(string name, CancellationToken cancellationToken) =>
+        await TryDescribeAsync(name, cancellationToken).ConfigureAwait(false)
+        ?? throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+
+    /// <summary>The same, with null if there is no such queue.</summary>
+    public async Task<QueueInfo?> TryDescribeAsync(string name, CancellationToken cancellationToken)
     {
         var answer = await QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
         // A split can move the queue between two questions.
@@ -223,6 +233,11 @@ internal sealed class PinnedCommands : IQueueCommands
         {
             asked = group;
             answer = await QueryAsync(QueueQuery.Find(name).In(group), cancellationToken).ConfigureAwait(false);
+        }
+
+        if (answer.Status == QueueStatus.QueueUnknown)
+        {
+            return null;
         }
 
         QueueFailures.ThrowUnlessOk(answer.Status, name);
@@ -243,7 +258,7 @@ internal sealed class PinnedCommands : IQueueCommands
         QueueInfo Place(QueueInfo queue) => queue with { Id = queue.Id with { Group = group } };
     }
 
-    private QueueSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
+    public QueueSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
     private QueueSender NewSender(GroupId group) => new(Calls, group, _inProgress) { OutageMax = _source.OutageMax };
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Wetware.Capnp;
 using Wetware.Core;
@@ -25,6 +26,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private QueueCommand? _given;
     private PooledBuffer? _copies;
     private PooledBuffer? _encoded;
+    private PooledBuffer? _trace;
     private CommandPlace? _place;
     private bool _isStable;
 
@@ -127,6 +129,26 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
     }
 
+    /// <summary>Adds the context of a span to its new messages, once.</summary>
+    public void AddTrace(Activity trace)
+    {
+        if (_trace is not null)
+        {
+            return;
+        }
+
+        if (_given is { Kind: CommandKind.Transact })
+        {
+            QueueOperation[] operations = [.. _given.Operations];
+            _trace = TraceHeaders.Add(trace, operations);
+            _given = _trace is null ? _given : QueueCommand.Transact(operations) with { Idempotency = _given.Idempotency };
+        }
+        else
+        {
+            _trace = TraceHeaders.Add(trace, CollectionsMarshal.AsSpan(Operations));
+        }
+    }
+
     /// <summary>Directs a command for one queue to the group where that is now.</summary>
     public void Follow(QueueMoves moves)
     {
@@ -200,6 +222,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         Outcomes.Clear();
         _copies?.Return();
         _encoded?.Return();
+        _trace?.Return();
+        _trace = null;
         _batch?.Return();
         (_batch, _given, _copies, _encoded, _place) = (null, null, null, null, null);
         (Reply, Messages) = (default, 0);

@@ -49,6 +49,7 @@ internal static class QueueFailures
         return operation with
         {
             Headers = headers,
+            TakesTrace = TraceHeaders.Fit(payload.Length + headers.Length, queue.Options),
             IsScheduled = options.At is not null,
             Priority = (byte)options.Priority,
             Group = NumberOf(options.Group),

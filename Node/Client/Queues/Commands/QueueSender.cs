@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -10,14 +9,20 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 {
     private readonly TransactionBatcher _messages;
     private readonly TransactionBatcher _puts;
-    private readonly QueueTelemetry _telemetry = new();
+    private readonly TransactionBatcher _updates;
 
     /// <param name="target">Takes the commands to the leader.</param>
     /// <param name="group">The placement group.</param>
     /// <param name="allInFlight">Counts the batches of the client's senders; null if this is the only one.</param>
     public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
-        : base(target, group, QueueLimits.SessionWindow) =>
-        (_messages, _puts) = (new TransactionBatcher(this, allInFlight ?? new()), new TransactionBatcher(this, new()));
+        : base(target, group, QueueLimits.SessionWindow)
+    {
+        _messages = new(this, allInFlight ?? new());
+        _puts = new(this, new());
+        _updates = new(this, new());
+    }
+
+    public QueueTelemetry Telemetry { get; } = new();
 
     protected override string Awaited => "a quorum to take the command";
 
@@ -27,21 +32,34 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
         var reply = pending.CopyReply();
         pending.Return();
-        _telemetry.Learn(command, reply);
         return reply;
     }
 
     /// <summary>Carries out a command, which then has its reply. It allocates nothing unless an attempt fails.</summary>
     public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
         QueueTelemetry.NameIfWatched(command) is { } name
-            ? _telemetry.WatchAsync(name, command, this, cancellationToken)
+            ? Telemetry.WatchAsync(name, command, this, cancellationToken)
             : SubmitAsync(command, cancellationToken);
 
-    /// <summary>Sends a command, in a batch if it can share one. A recorded trace shows the way of a single message.</summary>
-    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested || !TransactionBatcher.CanJoin(command) || Activity.Current is { Recorded: true }
-            ? SendAsync(command, cancellationToken)
-            : (TransactionBatcher.IsPut(command) ? _puts : _messages).JoinAsync(command, cancellationToken);
+    /// <summary>Sends a command, in a batch if it can share one.</summary>
+    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken)
+    {
+        if (TraceHeaders.Current is { } trace)
+        {
+            command.AddTrace(trace);
+        }
+
+        if (cancellationToken.IsCancellationRequested || !TransactionBatcher.CanJoin(command))
+        {
+            return SendAsync(command, cancellationToken);
+        }
+
+        var batcher =
+            TransactionBatcher.IsPut(command) ? _puts
+            : TransactionBatcher.IsUpdate(command) ? _updates
+            : _messages;
+        return batcher.JoinAsync(command, cancellationToken);
+    }
 
     /// <summary>Sends a command outside any batch, and returns it to its pool.</summary>
     public async Task<QueueReply> SendAloneAsync(PooledCommand command, CancellationToken cancellationToken)

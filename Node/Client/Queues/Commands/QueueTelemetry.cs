@@ -40,12 +40,12 @@ internal sealed class QueueTelemetry
     /// <summary>Names a command; null if it is not measured, or telemetry has no listener.</summary>
     public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command.Command) : null;
 
-    /// <summary>Remembers the name of a queue that a command has opened.</summary>
-    public void Learn(QueueCommand command, QueueReply reply)
+    /// <summary>Remembers the name of a queue for its spans.</summary>
+    public void LearnName(QueueId queue, string name)
     {
-        if (command.Kind == CommandKind.CreateQueue && reply.Status == QueueStatus.Ok && _names.Count < NamesMax)
+        if (!_names.ContainsKey(queue) && _names.Count < NamesMax)
         {
-            _names[reply.Queue] = command.Name;
+            _names[queue] = name;
         }
     }
 

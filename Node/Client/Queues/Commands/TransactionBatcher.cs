@@ -23,14 +23,27 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
     private int _operations;
 
+    /// <summary>Commands that wait for a session get it in any order.</summary>
+    protected override bool CouldOvertake => !sender.HasSession;
+
     /// <summary>Puts need a batcher of their own: a split leaves a queue behind if it was in a transaction with a key.</summary>
     public static bool IsPut(PooledCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
+
+    /// <summary>
+    /// A compare-and-swap of an existing key. These have a batcher too, so that their conflicts delay no put. The conditional creation of
+    /// a key goes alone, because locks are ordered by its revision.
+    /// </summary>
+    public static bool IsUpdate(PooledCommand command) =>
+        command.Operations
+            is [{ Kind: OperationKind.Expect, Revision: > 0, Key: { } expected }, { Kind: OperationKind.Put, Key: { } put, Queue.Value: 0 }]
+        && expected.Span.SequenceEqual(put.Span);
 
     public static bool CanJoin(PooledCommand command) =>
         command.Operations.Count is > 0 and < OperationsMax
         && command.Bytes < PayloadBytesMax
         && (
             IsPut(command)
+            || IsUpdate(command)
             || command.Operations.TrueForAll(static operation =>
                 operation.Kind
                     is OperationKind.Enqueue
@@ -57,7 +70,9 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     protected override bool Fits(List<PooledCommand> batch, PooledCommand next, long bytes)
     {
         _operations = (batch.Count == 1 ? batch[0].Operations.Count : _operations) + next.Operations.Count;
-        return _operations <= OperationsMax && bytes <= PayloadBytesMax && !(IsPut(next) && HasKeyOf(batch, next));
+        return _operations <= OperationsMax
+            && bytes <= PayloadBytesMax
+            && !(IsPut(next) && HasKeyOf(CollectionsMarshal.AsSpan(batch), next));
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
@@ -67,14 +82,28 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         {
             await SendAloneAsync(batch[0]).ConfigureAwait(false);
         }
-        else if (!await TrySendTogetherAsync(batch).ConfigureAwait(false))
+        else if (HasRivals(batch) || !await TrySendTogetherAsync(batch).ConfigureAwait(false))
         {
             await Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask())).ConfigureAwait(false);
         }
     }
 
+    /// <summary>Conditions apply to the state before a transaction, so two updates of one key would both succeed in it.</summary>
+    private static bool HasRivals(List<PooledCommand> batch)
+    {
+        for (var i = IsUpdate(batch[0]) ? 1 : batch.Count; i < batch.Count; i++)
+        {
+            if (HasKeyOf(CollectionsMarshal.AsSpan(batch)[..i], batch[i]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Two values of one key need two revisions.</summary>
-    private static bool HasKeyOf(List<PooledCommand> batch, PooledCommand put)
+    private static bool HasKeyOf(ReadOnlySpan<PooledCommand> batch, PooledCommand put)
     {
         var key = KeyOf(put);
         foreach (var other in batch)

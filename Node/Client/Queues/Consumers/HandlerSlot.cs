@@ -92,7 +92,7 @@ internal sealed class HandlerSlot
                     !isHandled ? lease.ReleaseAsync()
                     : failure is not null ? FailAsync(lease, failure)
                     : lease.IsSettled ? default
-                    : lease.AckAsync(CancellationToken.None);
+                    : lease.AckPooledAsync(CancellationToken.None);
                 await ending.ConfigureAwait(false);
             }
             catch (Exception unsettled)

@@ -14,9 +14,7 @@ internal readonly struct HandlerTelemetry
     public HandlerTelemetry(Lease lease)
     {
         _started = Duration.Enabled ? Stopwatch.GetTimestamp() : 0;
-        _span = WetwareTelemetry.Activities.HasListeners()
-            ? WetwareTelemetry.Activities.StartActivity($"process {lease.Queue.Name}", ActivityKind.Consumer)
-            : null;
+        _span = WetwareTelemetry.Activities.HasListeners() ? StartSpan(lease) : null;
         if (_span is { IsAllDataRequested: true })
         {
             _span.SetTag("messaging.system", "wetware.queue");
@@ -50,5 +48,20 @@ internal readonly struct HandlerTelemetry
         {
             Duration.Record(Stopwatch.GetElapsedTime(_started).TotalSeconds, tags);
         }
+    }
+
+    /// <summary>The span continues the trace of the publisher. It has a link too, which is what the conventions ask for.</summary>
+    private static Activity? StartSpan(Lease lease)
+    {
+        var headers = lease.TraceCarrier;
+        var publisher = TraceHeaders.ContextOf(headers);
+        ActivityLink[]? links = publisher == default ? null : [new(publisher)];
+        var span = WetwareTelemetry.Activities.StartActivity($"process {lease.QueueName}", ActivityKind.Consumer, publisher, links: links);
+        foreach (var (name, value) in TraceHeaders.BaggageOf(headers))
+        {
+            span?.AddBaggage(name, value);
+        }
+
+        return span;
     }
 }

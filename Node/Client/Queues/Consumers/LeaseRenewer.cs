@@ -31,11 +31,11 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     public CancellationToken Closed { get; init; }
 
     /// <summary>Starts to extend a lease that has just been granted.</summary>
-    public void Add(LeaseToken token, ILeaseHolder holder)
+    public void Add(LeaseToken token, ILeaseHolder holder, CancellationTokenSource? lost = null)
     {
         lock (_gate)
         {
-            _leases.Add(token, new(new(holder), time.GetTimestamp()));
+            _leases.Add(token, new(new(holder), time.GetTimestamp(), lost));
             if (_timer is null)
             {
                 Start();
@@ -44,6 +44,18 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
             if (Closed.IsCancellationRequested)
             {
                 LoseAll();
+            }
+        }
+    }
+
+    /// <summary>Cancels a source if the holder of a lease is collected. The program can have kept only its token.</summary>
+    public void Watch(LeaseToken token, CancellationTokenSource lost)
+    {
+        lock (_gate)
+        {
+            if (_leases.TryGetValue(token, out var entry))
+            {
+                _leases[token] = entry with { Lost = lost };
             }
         }
     }
@@ -89,7 +101,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
             {
                 if (!entry.Holder.TryGetTarget(out _))
                 {
-                    Forget(token);
+                    Lose(token, entry);
                 }
                 else if (time.GetElapsedTime(entry.Since) >= ageMin)
                 {
@@ -128,6 +140,10 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         if (entry.Holder.TryGetTarget(out var holder))
         {
             holder.OnLost();
+        }
+        else
+        {
+            _ = entry.Lost?.CancelAsync();
         }
 
         Forget(token);
@@ -236,5 +252,6 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 
     /// <param name="Holder">Who has the lease.</param>
     /// <param name="Since">The timestamp of its grant or last extension.</param>
-    private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Since);
+    /// <param name="Lost">The source of its token; null if nobody has asked for that.</param>
+    private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Since, CancellationTokenSource? Lost);
 }

@@ -3,7 +3,12 @@ namespace Wetware.Client;
 /// <summary>A message that a handler processes, with its deserialized value.</summary>
 public readonly struct QueueMessage<T>
 {
-    internal QueueMessage(QueueMessage message, T value) => (Message, Value) = (message, value);
+    /// <summary>Constructs the first attempt of a value, with an empty payload, for the test of a handler.</summary>
+    public QueueMessage(T value)
+        : this(new QueueMessage(ReadOnlyMemory<byte>.Empty), value) { }
+
+    /// <summary>Pairs a message with its value.</summary>
+    public QueueMessage(QueueMessage message, T value) => (Message, Value) = (message, value);
 
     /// <summary>The value.</summary>
     public T Value { get; }

@@ -12,7 +12,7 @@ namespace Wetware.Client;
 /// The replicated keys and their values, through any node. A written value survives the loss of a minority of the nodes. Reads return the
 /// latest value. Transactions of <see cref="QueueClient"/> can change keys and queues together. Safe for concurrent use.
 /// </summary>
-public sealed class KeyClient
+public sealed class KeyClient : IKeyClient
 {
     /// <summary>How long a node waits for a change before its quorum is checked.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
@@ -29,6 +29,8 @@ public sealed class KeyClient
     /// The same keys, read from one replica without a quorum. Values can be old by any time, even older than those of an earlier read.
     /// </summary>
     public KeyClient Stale => new(_commands, _group, isStale: true);
+
+    internal SessionOwner? Owner => _commands.Current.Session.Owner;
 
     private KeyCalls Calls => new(_commands, _group, _isStale);
 

@@ -10,7 +10,7 @@ namespace Wetware.Client;
 /// Several queues under one name. Messages with the same group or key go to the same partition, and the consumers divide the partitions
 /// among themselves. Each partition is an ordinary queue with all its guarantees. Safe for concurrent use.
 /// </summary>
-public sealed class PartitionedQueue
+public sealed class PartitionedQueue : IMessageQueue
 {
     /// <summary>Partitions of a queue. Each counts as one of the cluster's queues.</summary>
     public const int PartitionsMax = 128;
@@ -51,6 +51,13 @@ public sealed class PartitionedQueue
         PublishOptions options = default,
         CancellationToken cancellationToken = default
     ) => Choose(options).PublishAsync(payload, options, cancellationToken);
+
+    /// <inheritdoc cref="MessageQueue.PublishPooledAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
+    public ValueTask<PublishResult> PublishPooledAsync(
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => Choose(options).PublishPooledAsync(payload, options, cancellationToken);
 
     /// <summary>Calls a handler for each message of this consumer's share of the partitions. See <see cref="ConsumeAsync"/>.</summary>
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>

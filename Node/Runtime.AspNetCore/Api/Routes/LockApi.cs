@@ -66,6 +66,9 @@ internal static class LockApi
             TimeToLive = call.Get(s_ttl) ?? LockOptions.Default.TimeToLive,
             Permits = call.Get(s_permits) ?? 1,
             Owner = call.Get(s_owner) ?? $"{call.Context.Connection.RemoteIpAddress}",
+
+            // The request has a deadline of its own.
+            Timeout = LockLimits.TimeoutMax,
         };
         using var waiting = call.BeginWaiting();
         var wait = call.Get(Parameter.Wait) ?? default;

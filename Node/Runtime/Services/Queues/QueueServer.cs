@@ -199,8 +199,9 @@ internal sealed class QueueServer(
     private static bool IsForOneItem(ReadOnlyMemory<byte> query)
     {
         using var message = new ScratchReader(query);
-        var kind = message.GetRoot<QueueWire.Query.Reader>().Which;
-        return kind is QueueWire.Query.Which.Get or QueueWire.Query.Which.Find or QueueWire.Query.Which.Stats;
+        var wire = message.GetRoot<QueueWire.Query.Reader>();
+        return wire.Which is QueueWire.Query.Which.Get or QueueWire.Query.Which.Find or QueueWire.Query.Which.Stats
+            || (wire.Which == QueueWire.Query.Which.List && wire.List is { Bytes: 1, Ahead: 0 });
     }
 
     /// <summary>The end of a call from this process can run the application's code, so it must not happen on the loop.</summary>
@@ -273,7 +274,7 @@ internal sealed class QueueServer(
         var request = new GroupRequest(group, isStale ? RequestKind.StaleQuery : RequestKind.Query, query);
         await gate.CheckQueryAsync(group, query).ConfigureAwait(false);
         using var permit = await PermitAsync(request, stop).ConfigureAwait(false);
-        return gate.Filter((await FinishAsync(request, recipient).ConfigureAwait(false)).Reply);
+        return gate.Filter(group, (await FinishAsync(request, recipient).ConfigureAwait(false)).Reply);
     }
 
     private ValueTask<AccountLimiter.Permit> PermitAsync(GroupRequest request, CancellationToken stop) =>

@@ -126,11 +126,16 @@ internal sealed class QueueGate(
         }
     }
 
-    /// <summary>Removes the queues from an answer to which the session has no access.</summary>
-    public ReadOnlyMemory<byte> Filter(ReadOnlyMemory<byte> answer)
+    /// <summary>Removes the queues from an answer to which the session has no access, and remembers a queue that was found.</summary>
+    public ReadOnlyMemory<byte> Filter(GroupId group, ReadOnlyMemory<byte> answer)
     {
         using var message = new ScratchReader(answer);
         var all = message.GetRoot<Wire.Answer.Reader>();
+        if (all.Which == Wire.Answer.Which.Queue)
+        {
+            NamesIn(group).Add(new QueueId(all.Queue.Id) { Group = group }, all.Queue.Name.ToString());
+        }
+
         if (all.Which != Wire.Answer.Which.Queues)
         {
             return answer;
@@ -191,8 +196,13 @@ internal sealed class QueueGate(
     private QueueNames NamesIn(GroupId group) => group == GroupInfo.First ? names : placed;
 
     /// <summary>Checks the access to all keys with a prefix. A grant for one name does not include those that start with it.</summary>
-    private void CheckPrefix(ReadOnlySpan<byte> prefix) =>
-        rights.Require(ServiceNames.Queues, GrantText.Read, Encoding.UTF8.GetString(prefix) + "*");
+    private void CheckPrefix(ReadOnlySpan<byte> prefix)
+    {
+        if (!_readsAllKeys)
+        {
+            rights.Require(ServiceNames.Queues, GrantText.Read, Encoding.UTF8.GetString(prefix) + "*");
+        }
+    }
 
     private void CheckKey(ReadOnlySpan<byte> key, string action)
     {
@@ -331,9 +341,9 @@ internal sealed class QueueGate(
     /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
     private static void CheckHeaders(Wire.Operation.Reader operation)
     {
-        if (operation.Which == Wire.Operation.Which.Enqueue)
+        if (operation.Which == Wire.Operation.Which.Enqueue && !HeaderCodec.IsWellFormed(operation.Enqueue.Headers.Memory))
         {
-            _ = QueueFailures.Headers(operation.Enqueue.Headers.Memory);
+            throw new WetwareException(FailureReason.Invalid, "the message has malformed headers");
         }
     }
 

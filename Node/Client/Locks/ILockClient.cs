@@ -1,0 +1,19 @@
+namespace Wetware.Client;
+
+/// <summary>What handlers need of a <see cref="LockClient"/>, so that their tests can replace it.</summary>
+public interface ILockClient
+{
+    /// <inheritdoc cref="LockClient.AcquireAsync"/>
+    Task<ILockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="LockClient.TryAcquireAsync"/>
+    Task<ILockHandle?> TryAcquireAsync(
+        string name,
+        TimeSpan wait = default,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="LockClient.GetHoldersAsync"/>
+    Task<IReadOnlyList<LockLease>> GetHoldersAsync(string name, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,20 @@
+namespace Wetware.Client;
+
+/// <summary>What handlers need of a <see cref="LockHandle"/>, so that their tests can replace it.</summary>
+public interface ILockHandle : IAsyncDisposable
+{
+    /// <inheritdoc cref="LockHandle.Lease"/>
+    LockLease Lease { get; }
+
+    /// <inheritdoc cref="LockHandle.FencingToken"/>
+    ulong FencingToken { get; }
+
+    /// <inheritdoc cref="LockHandle.Lost"/>
+    CancellationToken Lost { get; }
+
+    /// <inheritdoc cref="LockHandle.IsHeld"/>
+    bool IsHeld { get; }
+
+    /// <inheritdoc cref="LockHandle.ReleaseAsync"/>
+    Task<bool> ReleaseAsync(CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,14 @@
+namespace Wetware.Client;
+
+/// <summary>What handlers need of a <see cref="RemoteMachine"/>. It takes no spans, which mocking libraries cannot pass.</summary>
+public interface IRemoteMachine
+{
+    /// <inheritdoc cref="RemoteMachine.ExecuteAsync(ReadOnlySpan{byte}, string, CancellationToken)"/>
+    Task<byte[]> ExecuteAsync(ReadOnlyMemory<byte> command, string? idempotencyKey = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RemoteMachine.QueryAsync"/>
+    Task<byte[]> QueryAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RemoteMachine.QueryStaleAsync"/>
+    Task<byte[]> QueryStaleAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,32 @@
+namespace Wetware.Client;
+
+/// <summary>What handlers need of a <see cref="MessageQueue"/>, so that their tests can replace it.</summary>
+public interface IMessageQueue
+{
+    /// <inheritdoc cref="MessageQueue.Name"/>
+    string Name { get; }
+
+    /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
+    ValueTask<PublishResult> PublishAsync(
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="MessageQueue.PublishPooledAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
+    ValueTask<PublishResult> PublishPooledAsync(
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => PublishAsync(payload, options, cancellationToken);
+
+    /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
+    Task ProcessAsync(
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
+    IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,22 @@
+namespace Wetware.Client;
+
+/// <summary>What handlers need of a <see cref="MessageQueue{T}"/>, so that their tests can replace it.</summary>
+public interface IMessageQueue<T>
+{
+    /// <inheritdoc cref="MessageQueue{T}.PublishAsync"/>
+    ValueTask<PublishResult> PublishAsync(T value, PublishOptions options = default, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="MessageQueue{T}.PublishPooledAsync"/>
+    ValueTask<PublishResult> PublishPooledAsync(T value, PublishOptions options = default, CancellationToken cancellationToken = default) =>
+        PublishAsync(value, options, cancellationToken);
+
+    /// <inheritdoc cref="MessageQueue{T}.ProcessAsync"/>
+    Task ProcessAsync(
+        Func<QueueMessage<T>, CancellationToken, ValueTask> handler,
+        HandlerOptions? options = null,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="MessageQueue{T}.ConsumeAsync"/>
+    IAsyncEnumerable<Lease<T>> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>A cache of the queues that a program opens again and again, in one incarnation. Safe for concurrent use.</summary>
+internal sealed class OpenedQueues(TimeProvider time)
+{
+    /// <summary>Lookups before a queue is served from the cache. A program that opens it rarely gains nothing from a stale answer.</summary>
+    public const int LookupsMin = 8;
+
+    /// <summary>Queues at which the cache starts empty again.</summary>
+    private const int QueuesMax = 4_096;
+
+    /// <summary>How long an opening can miss what another client has done to the queue.</summary>
+    private static readonly TimeSpan s_timeToLive = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, OpenedQueue> _queues = new(StringComparer.Ordinal);
+
+    /// <summary>Returns null if the cluster must be asked.</summary>
+    public MessageQueue? TryOpen(string name, in QueueOptions options, QueuePlacement placement) =>
+        _queues.TryGetValue(name, out var cached)
+        && cached.Lookups >= LookupsMin
+        && time.GetElapsedTime(cached.SeenAt) < s_timeToLive
+        && cached.Queue.Options == options
+        && cached.Client.Placement == placement
+            ? new MessageQueue(cached)
+            : null;
+
+    /// <summary>Learns that the cluster has a queue. A count that a race loses only costs another lookup.</summary>
+    public void Add(QueueClient client, MessageQueue queue)
+    {
+        if (!_queues.TryGetValue(queue.Name, out var cached) || cached.Queue.Id != queue.Id || cached.Queue.Options != queue.Options)
+        {
+            if (_queues.Count >= QueuesMax)
+            {
+                _queues.Clear();
+            }
+
+            cached = new(client, queue);
+            _queues[queue.Name] = cached;
+        }
+
+        // Only a lookup notices when a warning ends.
+        cached.Lookups = queue.Warnings.Count == 0 ? cached.Lookups + 1 : 0;
+        cached.SeenAt = time.GetTimestamp();
+    }
+
+    /// <summary>Learns that this client has changed or deleted a queue.</summary>
+    public void Remove(string name, bool isDeleted)
+    {
+        if (_queues.TryRemove(name, out var cached))
+        {
+            cached.IsDeleted = isDeleted;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Carries a trace in the headers of messages, as the application's <see cref="DistributedContextPropagator"/> does in those of HTTP.
+/// A message or a command that would then exceed its size limit goes without it.
+/// </summary>
+internal static class TraceHeaders
+{
+    /// <summary>Bytes of an encoded context. A larger one loses all but its first field, which names the span.</summary>
+    private const int BytesMax = 2 << 10;
+
+    /// <summary>More than an operation takes in a command besides its payload, key and headers.</summary>
+    private const int OperationBytes = 256;
+
+    /// <summary>The span to pass on. ASP.NET Core also starts spans only for its log, which should not make each message larger.</summary>
+    public static Activity? Current =>
+        Activity.Current is { } span && (span.Recorded || WetwareTelemetry.Activities.HasListeners()) ? span : null;
+
+    /// <summary>Whether a message of some size has room for a context.</summary>
+    public static bool Fit(int bytes, in QueueOptions queue) =>
+        bytes + BytesMax <= QueueLimits.PayloadBytesMax && (queue.BytesMax == 0 || (ulong)(bytes + BytesMax) <= queue.BytesMax);
+
+    /// <summary>Adds a context to the new messages among some operations, unless their publisher has given them one.</summary>
+    /// <returns>The memory of the headers, for the caller to return; null if there is no such message.</returns>
+    public static PooledBuffer? Add(Activity trace, Span<QueueOperation> operations)
+    {
+        var count = 0L;
+        var room = (long)QueueLimits.CommandBytesMax;
+        foreach (ref readonly var operation in operations)
+        {
+            count += operation.TakesTrace ? 1 : 0;
+            room -= OperationBytes + (long)operation.Payload.Length + operation.Headers.Length + (operation.Key?.Length ?? 0);
+        }
+
+        if (count == 0)
+        {
+            return null;
+        }
+
+        var fields = Pool<Fields>.Rent();
+        var encoded = Encode(trace, fields);
+        foreach (ref var operation in fields.Count > 0 && count * encoded.Written.Length <= room ? operations : [])
+        {
+            if (operation.TakesTrace)
+            {
+                operation = operation with { Headers = operation.Headers.IsEmpty ? encoded.Written : Merge(operation.Headers, fields) };
+            }
+        }
+
+        fields.Clear();
+        Pool<Fields>.Return(fields);
+        return encoded;
+    }
+
+    /// <summary>The context in some headers; the default if they have no valid one.</summary>
+    public static ActivityContext ContextOf(IReadOnlyDictionary<string, string>? headers)
+    {
+        DistributedContextPropagator.Current.ExtractTraceIdAndState(headers, Get, out var parent, out var state);
+        return ActivityContext.TryParse(parent, state, isRemote: true, out var context) ? context : default;
+    }
+
+    public static IEnumerable<KeyValuePair<string, string?>> BaggageOf(IReadOnlyDictionary<string, string>? headers) =>
+        DistributedContextPropagator.Current.ExtractBaggage(headers, Get) ?? [];
+
+    private static void Get(object? headers, string name, out string? value, out IEnumerable<string>? values)
+    {
+        value = (headers as IReadOnlyDictionary<string, string>)?.GetValueOrDefault(name);
+        values = null;
+    }
+
+    private static PooledBuffer Encode(Activity trace, Fields fields)
+    {
+        DistributedContextPropagator.Current.Inject(trace, fields, static (fields, name, value) => ((Fields)fields!).Add(new(name, value)));
+        var encoded = PooledBuffer.Rent();
+        HeaderCodec.Encode(fields, encoded);
+        if (encoded.Written.Length >= BytesMax)
+        {
+            fields.RemoveRange(1, fields.Count - 1);
+            encoded.Clear();
+            HeaderCodec.Encode(fields, encoded);
+        }
+
+        return encoded;
+    }
+
+    private static ReadOnlyMemory<byte> Merge(ReadOnlyMemory<byte> own, Fields fields)
+    {
+        var headers = new Dictionary<string, string>(HeaderCodec.Decode(own), StringComparer.Ordinal);
+        if (headers.ContainsKey(fields[0].Key))
+        {
+            return own;
+        }
+
+        foreach (var (name, value) in fields)
+        {
+            headers.TryAdd(name, value);
+        }
+
+        return HeaderCodec.Encode(headers);
+    }
+
+    private sealed class Fields : List<KeyValuePair<string, string>>;
+}

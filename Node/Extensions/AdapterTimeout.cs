@@ -1,0 +1,42 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+
+namespace Wetware.Extensions;
+
+/// <summary>Ends the calls of an adapter long before its client would. Safe for concurrent use.</summary>
+/// <param name="keys">The keys of the adapter.</param>
+/// <param name="timeout">The time for a call.</param>
+/// <param name="option">The option that sets it.</param>
+internal sealed class AdapterTimeout(KeyClient keys, TimeSpan timeout, string option)
+{
+    private readonly TimeSpan _timeout =
+        timeout > TimeSpan.Zero && timeout <= TimeSpan.FromHours(1)
+            ? timeout
+            : throw new WetwareOptionsException($"{option} must be positive, and at most 1 hour");
+
+    public Task<T> ReadAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken stop) =>
+        RunAsync(read, FailureReason.Unavailable, stop);
+
+    public Task<T> WriteAsync<T>(Func<CancellationToken, Task<T>> write, CancellationToken stop) =>
+        RunAsync(write, FailureReason.OutcomeUnknown, stop);
+
+    private async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, FailureReason reason, CancellationToken stop)
+    {
+        var limit = _timeout + (keys.Owner?.UntilFounding ?? default);
+        using var deadline = new Deadline(limit, stop);
+        try
+        {
+            return await call(deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException late) when (deadline.IsOver)
+        {
+            stop.ThrowIfCancellationRequested();
+            throw new WetwareException(
+                reason,
+                $"no quorum has answered within {limit.TotalSeconds:0.###} s ({option})",
+                late.InnerException
+            );
+        }
+    }
+}
