@@ -38,6 +38,9 @@ internal sealed class Interruption : IDisposable
         ];
     }
 
+    /// <summary>Whether the first signal was SIGINT.</summary>
+    public static bool IsInterrupt { get; private set; }
+
     public CancellationToken Token => _cancellation.Token;
 
     /// <summary>Marks a call that no token can cancel. If it lasts a second after a signal, the process ends.</summary>
@@ -69,6 +72,7 @@ internal sealed class Interruption : IDisposable
         }
 
         context.Cancel = true;
+        IsInterrupt = context.Signal == PosixSignal.SIGINT;
         _cancellation.Cancel();
 
         void Check()

@@ -7,6 +7,11 @@ namespace Wetware.Queue;
 /// </summary>
 internal sealed class DeadLetterLedger
 {
+    private readonly Dictionary<(string Source, LiveQueue Holder), long> _moved = [];
+
+    /// <summary>The bytes of the letters that have left their queues, with their records.</summary>
+    public IReadOnlyDictionary<(string Source, LiveQueue Holder), long> Moved => _moved;
+
     /// <summary>About how many bytes of memory the records take. Replicated, because it decides whether there is room.</summary>
     public long Bytes { get; private set; }
 
@@ -22,6 +27,7 @@ internal sealed class DeadLetterLedger
     {
         Remove(queue, offset);
         queue.Letters = queue.Letters.Add(offset, record);
+        Count(queue, record, 1);
         (Bytes, HashSum) = (Bytes + record.Bytes, HashSum + HashOf(queue, offset, record));
     }
 
@@ -31,10 +37,27 @@ internal sealed class DeadLetterLedger
         if (Find(queue, offset) is { } record)
         {
             queue.Letters = queue.Letters.Remove(offset);
+            Count(queue, record, -1);
             (Bytes, HashSum) = (Bytes - record.Bytes, HashSum - HashOf(queue, offset, record));
         }
     }
 
     private static ulong HashOf(LiveQueue queue, ulong offset, DeadLetterRecord record) =>
         StateHash.Mix(StateHash.Mix((ulong)queue.Number, offset), record.Hash);
+
+    private void Count(LiveQueue holder, DeadLetterRecord record, int sign)
+    {
+        if (record.IsFrom(holder))
+        {
+            return;
+        }
+
+        var key = (System.Text.Encoding.UTF8.GetString(record.Source), holder);
+        _moved.Remove(key, out var bytes);
+        bytes += sign * (record.PayloadBytes + record.Bytes);
+        if (bytes > 0)
+        {
+            _moved.Add(key, bytes);
+        }
+    }
 }

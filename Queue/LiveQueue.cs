@@ -62,6 +62,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public ulong NextOffset;
 
+    public QueueRecovery Recovery;
+
     /// <summary>The place of the next ready message. Places start at 1.</summary>
     public ulong NextOrder = 1;
 
@@ -101,6 +103,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     private ulong _hash;
 
     public bool IsServing => Phase == QueuePhase.Serving;
+
+    /// <summary>New leases have higher numbers. So the token of a lease that a recovery has lost acks no message with the same offset.</summary>
+    public uint LeaseFloor => Recovery.Count << 24;
 
     public bool IsOfClients => Lanes is null && !Name.AsSpan().StartsWith(QueueLimits.ReservedNames);
 
@@ -212,6 +217,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
         hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (Lanes is { IsPaused: true } ? 4u : 0);
         hash += (Lanes?.Progress.Hash ?? 0) + ((Opening?.Done ?? 0) << 8);
+        hash += Recovery.Count == 0 ? 0 : StateHash.Mix(Recovery.Count, Recovery.ReusedFrom);
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

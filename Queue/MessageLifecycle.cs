@@ -64,7 +64,10 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         var (tries, isTimed) = (_messages.TriesOf(slot), _messages.DueOf(slot) > 0);
         mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : mark;
-        _messages.SetTries(slot, new(tries.Lease + 1, Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax), mark));
+        _messages.SetTries(
+            slot,
+            new(Math.Max(tries.Lease, queue.LeaseFloor) + 1, Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax), mark)
+        );
         Become(queue, slot, MessageState.Leased, owner.Clock + visibility);
         if (isTimed)
         {
@@ -373,6 +376,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         var offset = _messages.OffsetOf(slot);
         var record = owner.IsBounded
             ? new DeadLetterRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, DeadLetterRecord.Shorten(error), owner.Date)
+            {
+                PayloadBytes = _messages.Read(slot).Payload.Length,
+            }
             : null;
         if (
             queue.DeadLetters.Length > 0

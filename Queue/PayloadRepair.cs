@@ -33,12 +33,15 @@ public sealed class PayloadRepair
         [.. _state.Payloads.Damaged.Skip(skipped).Take(countMax).ToArray().Select(Describe)];
 
     /// <summary>The first chunk on a disk with at least this number; null if there is none. Known damage is left out.</summary>
-    public StoredChunk? FindStored(int from)
+    public StoredChunk? FindStored(int from) => FindStored(from, isUnread: false);
+
+    /// <summary>The same, optionally only among the chunks whose damage from before the last snapshot is not known yet.</summary>
+    internal StoredChunk? FindStored(int from, bool isUnread)
     {
         var chunks = _state.Payloads.Chunks.Items;
         foreach (var chunk in chunks[Math.Min(from, chunks.Length)..])
         {
-            if (chunk is { IsStored: true, IsDamaged: false, Live: > 0 })
+            if (chunk is { IsStored: true, IsDamaged: false, Live: > 0 } && (chunk.IsUnread || !isUnread))
             {
                 var (source, position) = _state.Payloads.SourceOf(chunk);
                 return new StoredChunk(chunk, source, position);
@@ -150,6 +153,19 @@ public sealed class PayloadRepair
         }
 
         return queue.Backlog is null;
+    }
+
+    /// <summary>The same for the value of a key that exists.</summary>
+    /// <returns>False for a key of the cluster itself, which cannot do without it.</returns>
+    internal bool TryCondemn(byte[] key)
+    {
+        if (_state.Level == ClusterLevel.First || key.AsSpan().StartsWith(QueueLimits.ReservedNames))
+        {
+            return false;
+        }
+
+        _state.Payloads.MarkLost(_state.Keys.Condemn(key));
+        return true;
     }
 
     internal DamagedPayload Describe(DamagedRecord record) => PayloadOwner.Of(_state, record).Describe(record.Health);

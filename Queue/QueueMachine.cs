@@ -233,6 +233,9 @@ public sealed class QueueMachine : IDisposable
         return false;
     }
 
+    /// <inheritdoc cref="QueueState.IsQueued"/>
+    internal bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) => _state.IsQueued(prefix, token, ahead);
+
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
@@ -291,6 +294,24 @@ public sealed class QueueMachine : IDisposable
         queue.NextOffset += count;
         queue.Dropped += count;
         _state.Dirty.Add(queue);
+        _state.Seal();
+    }
+
+    /// <inheritdoc cref="RecoveryMarks.MarkQueues"/>
+    internal void MarkRecovery() => RecoveryMarks.MarkQueues(_state);
+
+    /// <inheritdoc cref="RecoveryMarks.FenceReaders"/>
+    internal void FenceReaders() => RecoveryMarks.FenceReaders(_state);
+
+    /// <summary>Frees the memory of the packed queues, which then answer like moving ones. No command may follow.</summary>
+    internal void ShedPacked()
+    {
+        foreach (var queue in _state.Queues.All.Where(static queue => queue.Backlog is not null))
+        {
+            _state.Lifecycle.Purge(queue, ulong.MaxValue, int.MaxValue);
+            queue.Phase = QueuePhase.Leaving;
+        }
+
         _state.Seal();
     }
 

@@ -8,9 +8,10 @@ public sealed class StoredChunk
 {
     private readonly IStoredBytes _source;
     private readonly long _position;
+    private readonly Chunk _chunk;
 
     internal StoredChunk(Chunk chunk, IStoredBytes source, long position) =>
-        (Number, Bytes, _source, _position) = (chunk.Number, chunk.Used, source, position);
+        (_chunk, Number, Bytes, _source, _position) = (chunk, chunk.Number, chunk.Used, source, position);
 
     /// <summary>Its number in the machine.</summary>
     public int Number { get; }
@@ -28,7 +29,13 @@ public sealed class StoredChunk
         try
         {
             _source.Read(_position, buffer[..Bytes]);
-            return !PayloadRecord.HasLost(buffer[..Bytes]);
+            if (PayloadRecord.HasLost(buffer[..Bytes]))
+            {
+                return false;
+            }
+
+            _chunk.IsUnread = false;
+            return true;
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {

@@ -36,8 +36,7 @@ internal static class GuardedProcess
     {
         var start = new ProcessStartInfo(program[0], program[1..]) { RedirectStandardOutput = output is not null };
         start.Environment["WETWARE_FENCING_TOKEN"] = held.FencingToken.ToString(CultureInfo.InvariantCulture);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        using var hangup = Hangup.Handle(stop.Cancel);
+
         using var group = TryStart(start, held, out var code);
         if (group is null)
         {
@@ -48,12 +47,12 @@ internal static class GuardedProcess
         var copied = output is null
             ? Task.CompletedTask
             : Task.Run(() => CopyAsync(group.Output!, output, abandon.Token), CancellationToken.None);
-        await SuperviseAsync(group, held, stop.Token).ConfigureAwait(false);
+        await SuperviseAsync(group, held, interrupted).ConfigureAwait(false);
         code = held.IsHeld ? await group.Exited.ConfigureAwait(false) : ReportLoss(group, held);
 
         // A daemon that has left the group can keep the output open. It does not keep the lock.
         await held.DisposeAsync().ConfigureAwait(false);
-        await using (stop.Token.Register(() => abandon.CancelAfter(s_lastOutput)))
+        await using (interrupted.Register(() => abandon.CancelAfter(s_lastOutput)))
         {
             await copied.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -84,14 +83,19 @@ internal static class GuardedProcess
         var clock = Stopwatch.StartNew();
         var nextDeadline = tenth;
         TimeSpan? killAt = null;
+        var isTerminated = false;
         while (!group.IsEmpty && (held.IsHeld || killAt is null || clock.Elapsed < killAt + s_killMax))
         {
             var now = clock.Elapsed;
             if (!held.IsHeld || interrupted.IsCancellationRequested)
             {
-                if (killAt is null)
+                // The steps that a shell runs in the background ignore SIGINT. They get SIGTERM when the shell has ended.
+                var interrupts = Interruption.IsInterrupt && held.IsHeld && !group.Exited.IsCompleted;
+                if (interrupts ? killAt is null : !isTerminated)
                 {
-                    group.Terminate();
+                    Action ask = interrupts ? group.Interrupt : group.Terminate;
+                    ask();
+                    isTerminated = !interrupts;
 
                     // That may have found further groups.
                     nextDeadline = now;

@@ -14,6 +14,9 @@ internal interface IProcessGroup : IDisposable
     /// <summary>Asks all processes to end. Where the system has no such request, it kills them.</summary>
     void Terminate();
 
+    /// <summary>The same, as Ctrl+C does.</summary>
+    void Interrupt() => Terminate();
+
     void Kill();
 
     /// <summary>Sets the time from now after which they are killed, even if ww is suspended.</summary>

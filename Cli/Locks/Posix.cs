@@ -5,6 +5,7 @@ namespace Wetware.Cli.Locks;
 /// <summary>The calls for job control that .NET does not offer. Where numbers differ, the second is that of macOS and the BSDs.</summary>
 internal static partial class Posix
 {
+    public const int SigHup = 1;
     public const int SigInt = 2;
     public const int SigQuit = 3;
     public const int SigKill = 9;

@@ -31,6 +31,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
     private readonly PosixSignalRegistration[] _forwarded;
     private readonly int _leader;
     private bool _isInterruptedAtTerminal;
+    private volatile bool _isInterruptedByWw;
 
     /// <exception cref="System.ComponentModel.Win32Exception">The command cannot be started.</exception>
     public UnixProcessGroup(ProcessStartInfo start, LockHandle held, TimeSpan deadline)
@@ -58,7 +59,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
         Posix.SetAction(Posix.SigTtou, Posix.Ignore);
         _terminal = new(_leader);
         Continue();
-        _forwarded = Array.ConvertAll([Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
+        _forwarded = Array.ConvertAll([Posix.SigHup, Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
         new Thread(Reap) { IsBackground = true, Name = "children" }.Start();
     }
 
@@ -80,13 +81,12 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
     }
 
-    public void Terminate()
+    public void Terminate() => Ask(Posix.SigTerm);
+
+    public void Interrupt()
     {
-        Signal(Posix.SigTerm);
-        if (_held.IsHeld)
-        {
-            Signal(Posix.SigCont);
-        }
+        _isInterruptedByWw = true;
+        Ask(Posix.SigInt);
     }
 
     public void Kill() => Signal(Posix.SigKill);
@@ -103,6 +103,16 @@ internal sealed class UnixProcessGroup : IProcessGroup
             // A script that has called ww has not seen Ctrl+C. It ends only if ww dies of that signal too.
             Posix.SetAction(Posix.SigInt, Posix.DefaultAction);
             _ = Posix.Kill(0, Posix.SigInt);
+        }
+    }
+
+    /// <summary>A stopped process must continue to handle a signal.</summary>
+    private void Ask(int signal)
+    {
+        Signal(signal);
+        if (_held.IsHeld)
+        {
+            Signal(Posix.SigCont);
         }
     }
 
@@ -143,7 +153,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
                 continue;
             }
 
-            _isInterruptedAtTerminal = signal == Posix.SigInt && _terminal.IsLent;
+            _isInterruptedAtTerminal = signal == Posix.SigInt && _terminal.IsLent && !_isInterruptedByWw;
 
             // Processes in the background ignore Ctrl+C, so from here on it is for ww.
             _terminal.TakeBack();

@@ -50,7 +50,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
             }
 
             // Slow downloads may hold the memory for long. This one does not wait for them, unless there is no room for a file either.
-            using var rest = new SpilledBytes(permit.Budget);
+            using var rest = new SpilledBytes(permit.Budget, permit.Account);
             isWhole = await rest.FillAsync(stream, bytesMax + 1 - count, cancellationToken).ConfigureAwait(false);
             length = Math.Max(isWhole ? 0 : length, count + rest.Count + 1);
             var room = isWhole ? permit.HoldAsync(length > Limits.SmallBodyBytesMax) : permit.GrowAsync(length - count, cancellationToken);

@@ -10,11 +10,18 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="stop">Ends the wait for decoding. The time for a request does not, because the server is not at fault.</param>
 internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : IDisposable
 {
-    private readonly CrawlBudget.Download _download = new();
+    private readonly CrawlBudget.Download _download = new(account: 0);
     private readonly List<byte[]> _buffers = [];
     private bool _isDecoding;
 
     public CrawlBudget Budget => budget;
+
+    /// <summary>Who pays for it.</summary>
+    public uint Account
+    {
+        get => _download.Account;
+        init => _download = new(value);
+    }
 
     /// <summary>The time of the current request.</summary>
     public FetchDeadline? Deadline { get; set; }
@@ -61,19 +68,23 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
         await (Visit?.AcquireBodyAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
         if (isLarge && !_isDecoding)
         {
-            await budget.Decoder.WaitAsync(stop).ConfigureAwait(false);
+            await budget.Decoder.AcquireAsync(Account, weight: 1, stop).ConfigureAwait(false);
             _isDecoding = true;
         }
     }
 
     /// <summary>Takes the permit for a large body if it is free.</summary>
-    public bool TryHoldLarge() => _isDecoding = _isDecoding || budget.Decoder.Wait(0, CancellationToken.None);
+    public bool TryHoldLarge() => _isDecoding = _isDecoding || budget.Decoder.TryAcquire(Account);
 
     public void Dispose()
     {
         _buffers.ForEach(PageBuffers.Return);
         _buffers.Clear();
-        Invariant.Check(!_isDecoding || budget.Decoder.Release() == 0);
+        if (_isDecoding)
+        {
+            budget.Decoder.Release(Account);
+        }
+
         _isDecoding = false;
         budget.Release(_download);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 using Wetware.Core.Threading;
 
@@ -8,21 +7,21 @@ namespace Wetware.Crawler.Fetch;
 /// What all crawls of a node share: memory for downloads, room in temporary files, the permit for a large body, and a number of visits.
 /// Beyond the memory, one download at a time may go on, so that they cannot all wait for each other. Safe for concurrent use.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "Its semaphore has no wait handle.")]
 internal sealed class CrawlBudget
 {
     // The lock guards the waiters, the holder of the overdraft and the bytes. Invariant: no waiter could be admitted.
     private readonly Lock _lock = new();
     private readonly List<(Download Download, int Bytes, TaskCompletionSource Admitted)> _waiting = [];
     private readonly ChangeSignal _freed = new();
+    private readonly Shares _memory = new();
+    private readonly Shares _spilled = new();
     private Download? _overdraft;
-    private long _bytes;
-    private long _spilledBytes;
+
     private int _visits;
     private int _partitions;
 
-    /// <summary>The permit for a large body.</summary>
-    public SemaphoreSlim Decoder { get; } = new(1);
+    /// <summary>The permit for a large body. Accounts get it in turn.</summary>
+    public FairSemaphore<uint> Decoder { get; } = new(capacity: 1, holdersPerKey: 1);
 
     /// <summary>The number of running visits.</summary>
     public int Visits => Volatile.Read(ref _visits);
@@ -39,11 +38,13 @@ internal sealed class CrawlBudget
 
     /// <summary>Counts bytes in temporary files, or with a negative number, those that are gone.</summary>
     /// <returns>Whether all of them are within the limit.</returns>
-    public bool AddSpilled(long bytes)
+    public bool AddSpilled(uint account, long bytes)
     {
-        var all = Interlocked.Add(ref _spilledBytes, bytes);
-        Invariant.Check(all >= 0);
-        return all <= Limits.SpilledBytesMax;
+        lock (_lock)
+        {
+            _spilled.Add(account, bytes);
+            return _spilled.Fits(account, 0, Limits.SpilledBytesMax);
+        }
     }
 
     /// <summary>Whether a download may grow now, without taking the overdraft.</summary>
@@ -83,8 +84,8 @@ internal sealed class CrawlBudget
     {
         lock (_lock)
         {
-            (_bytes, download.Bytes) = (_bytes - download.Bytes, 0);
-            Invariant.Check(_bytes >= 0);
+            _memory.Add(download.Account, -download.Bytes);
+            download.Bytes = 0;
             _overdraft = _overdraft == download ? null : _overdraft;
             _waiting.RemoveAll(waiter => TryAdmit(waiter.Download, waiter.Bytes) && waiter.Admitted.TrySetResult());
         }
@@ -106,19 +107,43 @@ internal sealed class CrawlBudget
     private bool TryCharge(Download download, int bytes)
     {
         // Large bodies leave half of the budget to ordinary pages.
-        if (_bytes + bytes > Limits.DownloadBytesMax / (download.Bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1))
+        if (!_memory.Fits(download.Account, bytes, Limits.DownloadBytesMax / (download.Bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1)))
         {
             return false;
         }
 
-        (_bytes, download.Bytes) = (_bytes + bytes, download.Bytes + bytes);
+        _memory.Add(download.Account, bytes);
+        download.Bytes += bytes;
         return true;
     }
 
-    /// <summary>The account of one visit.</summary>
-    internal sealed class Download
+    /// <summary>The charge of one visit.</summary>
+    internal sealed class Download(uint account)
     {
+        public uint Account => account;
+
         /// <summary>What it is charged. Only the budget changes it, under its lock.</summary>
         public long Bytes { get; set; }
+    }
+
+    /// <summary>Bytes in use. One account can have three quarters of a limit; the node itself, which is account 0, can have all.</summary>
+    private sealed class Shares
+    {
+        private readonly Dictionary<uint, long> _byAccount = [];
+        private long _all;
+
+        public bool Fits(uint account, long bytes, long limit) =>
+            _all + bytes <= limit && (account == 0 || _byAccount.GetValueOrDefault(account) + bytes <= limit / 4 * 3);
+
+        public void Add(uint account, long bytes)
+        {
+            _byAccount.Remove(account, out var own);
+            _all += bytes;
+            Invariant.Check(own + bytes >= 0);
+            if (own + bytes > 0)
+            {
+                _byAccount.Add(account, own + bytes);
+            }
+        }
     }
 }

@@ -216,7 +216,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         var keeper = new LeaseKeeper(store, Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
-        using var permit = new BodyPermit(options.Budget, stop.Token) { Visit = visit };
+        using var permit = new BodyPermit(options.Budget, stop.Token) { Visit = visit, Account = options.Account };
         var decision = plan.Separate(leased, await visitor.VisitAsync(leased, now, permit, stop.Token).ConfigureAwait(false));
         foreach (var command in decision.Before)
         {

@@ -8,4 +8,7 @@ internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMillis
 {
     /// <summary>What the workers of the node share.</summary>
     public CrawlBudget Budget { get; init; } = new();
+
+    /// <summary>The account that has started the crawl.</summary>
+    public uint Account { get; init; }
 }

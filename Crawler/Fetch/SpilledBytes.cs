@@ -6,7 +6,7 @@ namespace Wetware.Crawler.Fetch;
 /// The rest of a download for which there is no memory. Its file has no name, so it cannot outlive the process.
 /// Invariant: the first <c>_stored</c> bytes are in the file and count for the node, and the others are in the chunk.
 /// </summary>
-internal sealed class SpilledBytes(CrawlBudget budget) : IDisposable
+internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposable
 {
     private const int ChunkBytes = 32 << 10;
     private readonly byte[] _chunk = GC.AllocateUninitializedArray<byte>(ChunkBytes);
@@ -52,7 +52,7 @@ internal sealed class SpilledBytes(CrawlBudget budget) : IDisposable
     public void Dispose()
     {
         _file?.Dispose();
-        budget.AddSpilled(-_stored);
+        budget.AddSpilled(account, -_stored);
         (_stored, Count) = (0, 0);
     }
 
@@ -73,7 +73,7 @@ internal sealed class SpilledBytes(CrawlBudget budget) : IDisposable
     {
         try
         {
-            if (budget.AddSpilled(ChunkBytes))
+            if (budget.AddSpilled(account, ChunkBytes))
             {
                 RandomAccess.Write(_file ??= Open(), _chunk, _stored);
                 _stored += ChunkBytes;
@@ -85,7 +85,7 @@ internal sealed class SpilledBytes(CrawlBudget budget) : IDisposable
             // Without a temporary folder that has room, the download waits for memory.
         }
 
-        budget.AddSpilled(-ChunkBytes);
+        budget.AddSpilled(account, -ChunkBytes);
         return false;
     }
 }

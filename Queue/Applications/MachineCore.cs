@@ -22,6 +22,9 @@ public sealed class MachineCore
     /// <summary>The first byte of a snapshot that also has the checksum, the digest and the idempotency keys.</summary>
     private const byte SecondFormat = 2;
 
+    /// <summary>From cluster level 5 on, this byte and the offset of the date precede one of those.</summary>
+    private const byte DatePrefix = 3;
+
     /// <summary>Bytes of results from which on a request applies no further command, so that a session can keep its reply.</summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
@@ -117,6 +120,14 @@ public sealed class MachineCore
     {
         Invariant.Check(index > Applied);
         _effects.Begin(index, time);
+        if (MachineRequest.IsIn(entry) && MachineRequest.Read(entry) is { Kind: MachineRequestKind.SetDate, Number: var date })
+        {
+            // It fires no timer, because each would be judged by the old date.
+            _effects.Offset = new ClockState(_effects.Offset ?? 0).OffsetFor(Clock, date);
+            Comparison?.Add(index, Checksum);
+            return Reply(MachineStatus.Ok);
+        }
+
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
         try
@@ -171,6 +182,12 @@ public sealed class MachineCore
         var digest = _machine.Digest();
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
+            if (_effects.Offset is { } offset)
+            {
+                output.Write(DatePrefix);
+                output.Write(offset);
+            }
+
             output.Write(Comparison is null ? FirstFormat : SecondFormat);
             output.Write(Commands);
             _effects.Save(output);
@@ -234,6 +251,12 @@ public sealed class MachineCore
     {
         using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
         var format = input.ReadByte();
+        if (format == DatePrefix)
+        {
+            _effects.Offset = input.ReadUInt64();
+            format = input.ReadByte();
+        }
+
         if (format is not (FirstFormat or SecondFormat))
         {
             throw new InvalidDataException("its format is unknown");

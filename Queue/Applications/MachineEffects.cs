@@ -15,14 +15,18 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Bytes that a timer costs besides the characters of its name.</summary>
     private const int TimerBytes = 128;
 
+    /// <summary>Marks the time of a timer as a date.</summary>
+    private const ulong DateFlag = 1UL << 63;
+
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
     private static readonly Comparer<(ulong Due, string Name)> s_order = Comparer<(ulong Due, string Name)>.Create(
         static (one, other) => one.Due != other.Due ? one.Due.CompareTo(other.Due) : string.CompareOrdinal(one.Name, other.Name)
     );
 
-    // Invariant: both have the same timers.
+    // Invariant: each timer is in one of the two schedules.
     private readonly Dictionary<string, ulong> _timers = new(StringComparer.Ordinal);
     private readonly SortedSet<(ulong Due, string Name)> _schedule = new(s_order);
+    private readonly SortedSet<(ulong Due, string Name)> _calendar = new(s_order);
     private readonly Queue<PublishedMessage> _messages = new();
     private LogIndex _index;
     private int _version;
@@ -39,6 +43,11 @@ internal sealed class MachineEffects : MachineContext
 
     public override DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
 
+    public override DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds((long)new ClockState(Offset ?? 0).DateOf(Clock));
+
+    /// <summary>How far the clock is ahead of the date; null until the first date, which only a cluster at level 5 sets.</summary>
+    public ulong? Offset { get; set; }
+
     public override int Version => _version;
 
     public override int CommandVersion => _commandVersion;
@@ -53,7 +62,7 @@ internal sealed class MachineEffects : MachineContext
     public ulong Clock { get; private set; }
 
     /// <summary>The time of the first timer; 0 if there is none.</summary>
-    public ulong NextDue => _schedule.Min.Due;
+    public ulong NextDue => First.Due;
 
     public int TimerCount => _timers.Count;
 
@@ -71,6 +80,14 @@ internal sealed class MachineEffects : MachineContext
     public string? Rejection { get; private set; }
 
     internal override bool IsValidated => _isValidated;
+
+    /// <summary>The next timer, with its time on the clock.</summary>
+    private (ulong Due, string? Name) First =>
+        _calendar.Min is (var date, { } name)
+        && date - DateFlag + (Offset ?? 0) is var due
+        && (_schedule.Count == 0 || due < _schedule.Min.Due)
+            ? (due, name)
+            : _schedule.Min;
 
     public void Begin(LogIndex index, ulong time) =>
         (_index, Clock) = (index, Math.Max(Clock, time <= QueueLimits.TimeMillisecondsMax ? time : 0));
@@ -91,24 +108,20 @@ internal sealed class MachineEffects : MachineContext
 
     public void Switch(int version) => _version = version;
 
-    public override void SetTimer(string name, DateTimeOffset time)
-    {
-        RequireName(name, MachineLimits.NameBytesMax);
-        // Rounded up, so that no timer fires early.
-        var ticks = Math.Max(1, (time - DateTimeOffset.UnixEpoch).Ticks);
-        Set(name, (ulong)(ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond);
-    }
+    public override void SetTimer(string name, DateTimeOffset time) => Set(name, time, flag: 0);
+
+    public override void SetDateTimer(string name, DateTimeOffset date) => Set(name, date, Offset is null ? 0 : DateFlag);
 
     public override bool CancelTimer(string name)
     {
-        var wasSet = _timers.Remove(name, out var due) && _schedule.Remove((due, name));
+        var wasSet = _timers.Remove(name, out var due) && ScheduleOf(due).Remove((due, name));
         _timerBytes -= wasSet ? Cost(name) : 0;
         Checksum += wasSet ? StateHash.Mix(HashOf(name), _index.Value) : 0;
         return wasSet;
     }
 
     /// <summary>Removes the first timer if its time has come, and returns its name; otherwise null.</summary>
-    public string? TakeDue() => _schedule.Min is (var due, { } name) && due <= Clock && CancelTimer(name) ? name : null;
+    public string? TakeDue() => First is (var due, { } name) && due <= Clock && CancelTimer(name) ? name : null;
 
     public override void Publish(string queue, ReadOnlySpan<byte> payload)
     {
@@ -139,8 +152,8 @@ internal sealed class MachineEffects : MachineContext
         output.Write(_index.Value);
         output.Write(Clock);
         output.Write(_version);
-        output.Write(_schedule.Count);
-        foreach (var (due, name) in _schedule)
+        output.Write(_timers.Count);
+        foreach (var (due, name) in _schedule.Concat(_calendar))
         {
             output.Write(name);
             output.Write(due);
@@ -190,11 +203,22 @@ internal sealed class MachineEffects : MachineContext
         ArgumentOutOfRangeException.ThrowIfGreaterThan(s_strict.GetByteCount(name), bytesMax, nameof(name));
     }
 
+    private SortedSet<(ulong Due, string Name)> ScheduleOf(ulong due) => due < DateFlag ? _schedule : _calendar;
+
+    private void Set(string name, DateTimeOffset time, ulong flag)
+    {
+        RequireName(name, MachineLimits.NameBytesMax);
+
+        // Rounded up, so that no timer fires early.
+        var ticks = Math.Max(1, (time - DateTimeOffset.UnixEpoch).Ticks);
+        Set(name, flag + ((ulong)(ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond));
+    }
+
     private void Set(string name, ulong due)
     {
         _ = CancelTimer(name);
         _timers.Add(name, due);
-        _schedule.Add((due, name));
+        ScheduleOf(due).Add((due, name));
         _timerBytes += Cost(name);
         Checksum += StateHash.Mix(HashOf(name), due);
     }

@@ -34,7 +34,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             return;
         }
 
-        if (query.Ahead > 0 && TryListTickets(query))
+        if (query.Ahead is > 0 and <= QueueLimits.TicketsAheadMax && TryListTickets(query))
         {
             return;
         }
@@ -69,7 +69,16 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     {
         var prefix = query.Prefix.Span;
         var (log, from) = (state.Keys.Changes, query.From);
-        if (from <= log.Forgotten)
+        var isQueued = state.IsQueued(prefix, query.Token, query.Ahead);
+        if (isQueued == true)
+        {
+            var none = answer.InitKeys();
+            none.Revision = Math.Max(from, state.Keys.Revision + 1);
+            return;
+        }
+
+        // A replica that is behind the list of a waiter may not have its predecessors yet.
+        if (from <= log.Forgotten || (isQueued == false && from <= state.Keys.Revision))
         {
             answer.Status = from == 0 ? Wire.Status.Malformed : Wire.Status.Compacted;
             return;

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Keys;
 
@@ -89,6 +90,19 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         var place = large.Add(record.Revision, value);
         large.Free(record);
         Invariant.Check(_tree.Put(key, record with { Large = place }, []));
+    }
+
+    /// <summary>Replaces a value by a large one that is marked as lost, so that reads fail. The key keeps its revision.</summary>
+    /// <returns>The place to mark.</returns>
+    public PayloadLocation Condemn(ReadOnlySpan<byte> key)
+    {
+        var entry = Find(key);
+        var record = entry.Record;
+        var zeros = new byte[QueueLimits.SmallValueBytesMax + 1];
+        Forget(entry);
+        record = record with { Large = large.Add(record.Revision, zeros), SmallLength = 0, ValueHash = ~StateHash.Of(zeros) };
+        Invariant.Check(Add(key, record, []));
+        return record.Large;
     }
 
     /// <summary>Sets the value of a key.</summary>

@@ -28,6 +28,24 @@ internal sealed class TicketIndex(KeyTable keys)
 
     private readonly LruCache<string, Order> _locks = new(TicketsMax);
 
+    // After a change, all waiters of a semaphore ask the same.
+    private (byte[]? Prefix, int Place, ulong Revision, ulong? Token) _asked;
+
+    /// <summary>The token at a place from 1 on, or the largest number if there are fewer tickets. Null as for <see cref="Find"/>.</summary>
+    public ulong? TokenAt(ReadOnlySpan<byte> prefix, int place)
+    {
+        if (_asked.Revision != keys.Revision || _asked.Place != place || !prefix.SequenceEqual(_asked.Prefix))
+        {
+            ulong? token =
+                OrderOf(prefix) is not { IsValid: true } order ? null
+                : order.Tickets.Count < place ? ulong.MaxValue
+                : order.Tickets.ElementAt(place - 1).Token;
+            _asked = (prefix.ToArray(), place, keys.Revision, token);
+        }
+
+        return _asked.Token;
+    }
+
     /// <summary>The keys of a ticket and its nearest predecessors. Null if a ticket is malformed, or there are too many.</summary>
     public List<byte[]>? Find(ReadOnlySpan<byte> prefix, ulong token, int ahead, ulong clock)
     {

@@ -110,6 +110,29 @@ internal sealed class QueryHandler : IDisposable
         wire.Waiting = stats.Waiting;
     }
 
+    /// <summary>Deleted queues can have left any number of names, so only the largest sums are listed.</summary>
+    private static void FillMoved(Wire.Answer.Builder answer, DeadLetterLedger letters)
+    {
+        if (letters.Moved.Count == 0)
+        {
+            return;
+        }
+
+        var largest = letters
+            .Moved.OrderByDescending(static one => one.Value)
+            .ThenBy(static one => one.Key.Source, StringComparer.Ordinal)
+            .Take(QueueLimits.QueuesMax)
+            .ToArray();
+        var list = answer.InitMovedLetters(largest.Length);
+        for (var i = 0; i < largest.Length; i++)
+        {
+            var wire = list[i];
+            wire.SetSource(largest[i].Key.Source);
+            wire.SetHolder(largest[i].Key.Holder.Name);
+            wire.Bytes = (ulong)largest[i].Value;
+        }
+    }
+
     private static (int Count, int Bytes) LimitsOf(Wire.Query.Scan.Reader scan) =>
         (
             (int)Math.Min(scan.Count, QueueLimits.ScanCountMax),
@@ -172,6 +195,7 @@ internal sealed class QueryHandler : IDisposable
             answer.KeyBytes += (ulong)state.Keys.CostOf(query.KeyPatterns[i].Utf8);
         }
 
+        FillMoved(answer, state.Letters);
         var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
@@ -191,7 +215,7 @@ internal sealed class QueryHandler : IDisposable
 
         if (queue is { Backlog: { } backlog, Lanes: null })
         {
-            ScanPacked(Begin(state), backlog, queue.NextOffset, scan);
+            ScanPacked(BeginScan(state, queue), backlog, queue.NextOffset, scan);
             return;
         }
 
@@ -208,9 +232,16 @@ internal sealed class QueryHandler : IDisposable
         }
     }
 
+    private Wire.Answer.Builder BeginScan(QueueState state, LiveQueue queue)
+    {
+        var answer = Begin(state);
+        (answer.Recoveries, answer.ReusedFrom) = queue.Recovery;
+        return answer;
+    }
+
     private void WriteFound(QueueState state, LiveQueue queue, int count, ulong next)
     {
-        var entries = Begin(state).InitEntries();
+        var entries = BeginScan(state, queue).InitEntries();
         entries.Next = next;
         var list = entries.InitList(count);
         for (var i = 0; i < count; i++)

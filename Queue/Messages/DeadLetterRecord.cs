@@ -14,6 +14,9 @@ internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attemp
     /// <summary>What it counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
     public int Bytes => Limits.DeadLetterBytes + Error.Length;
 
+    /// <summary>The length of its message. Not replicated.</summary>
+    public int PayloadBytes { get; init; }
+
     public ulong Hash => StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error));
 
     /// <summary>The start of an error that a record keeps: whole characters, up to the limit or the first invalid byte.</summary>

@@ -35,8 +35,13 @@ internal static class DeadLetterSnapshot
             source = name.SequenceEqual(source) ? source : name.ToArray();
             var (before, attempts) = (reader.UInt64(), reader.UInt32());
             var error = DeadLetterRecord.Shorten(reader.Bytes(QueueLimits.ErrorBytesMax));
-            SnapshotReader.Require(queue.Index.Find(offset) != 0, "the snapshot describes a dead letter that it lacks");
-            state.Letters.Set(queue, offset, new(source, before, attempts, error, reader.UInt64()));
+            var slot = queue.Index.Find(offset);
+            SnapshotReader.Require(slot != 0, "the snapshot describes a dead letter that it lacks");
+            state.Letters.Set(
+                queue,
+                offset,
+                new(source, before, attempts, error, reader.UInt64()) { PayloadBytes = state.Messages.Read(slot).Payload.Length }
+            );
         }
     }
 }

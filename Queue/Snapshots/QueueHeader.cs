@@ -10,15 +10,18 @@ internal sealed class QueueHeader(LiveQueue queue)
     private const int DropsOldest = 1;
     private const int IsUsedWithKeys = 2;
     private const int PhaseShift = 2;
+    private const int IsRecovered = 64;
     private const int IsPaused = 128;
 
     private readonly LiveQueue _queue = queue;
     private readonly QueueOptions _options = queue.Options;
     private readonly byte[] _deadLetters = queue.DeadLetters;
+    private readonly QueueRecovery _recovery = queue.Recovery;
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
         | ((int)queue.Phase << PhaseShift)
+        | (queue.Recovery.Count > 0 ? IsRecovered : 0)
         | (queue.Lanes is { IsPaused: true } ? IsPaused : 0);
     private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
     private readonly ulong _keysSince = queue.Keys?.Since ?? 0;
@@ -42,11 +45,12 @@ internal sealed class QueueHeader(LiveQueue queue)
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var phase = (QueuePhase)((flags & ~IsPaused) >> PhaseShift);
+        var phase = (QueuePhase)((flags & ~(IsPaused | IsRecovered)) >> PhaseShift);
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
         var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
+        added.Recovery = (flags & IsRecovered) == 0 ? default : new(reader.UInt32(), reader.UInt64());
         return added;
     }
 
@@ -95,6 +99,11 @@ internal sealed class QueueHeader(LiveQueue queue)
         writer.UInt64(_options.RetentionMilliseconds);
         writer.UInt64(_options.DedupeMilliseconds);
         writer.Bytes(_deadLetters);
+        if (_recovery.Count > 0)
+        {
+            writer.UInt32(_recovery.Count);
+            writer.UInt64(_recovery.ReusedFrom);
+        }
     }
 
     public void SaveCounters(ref SnapshotWriter writer)

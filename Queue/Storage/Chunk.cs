@@ -38,6 +38,9 @@ internal sealed class Chunk(int number)
     /// <summary>Whether the current one does.</summary>
     public bool IsSearched;
 
+    /// <summary>Whether it comes from a snapshot and was not verified since. Then it can have records that are marked as lost.</summary>
+    public volatile bool IsUnread;
+
     /// <summary>Bytes of all its records.</summary>
     public int Used;
 

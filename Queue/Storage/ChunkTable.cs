@@ -26,6 +26,7 @@ internal sealed class ChunkTable
         }
 
         chunk.UsedSince = _freezes;
+        chunk.IsUnread = false;
         return chunk;
     }
 

@@ -92,6 +92,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         Invariant.Check(bytes > 0 && _attached is null);
         var chunk = _chunks.Take();
         (chunk.File, chunk.Used) = (_cache.Snapshot!.OpenPart(position), bytes);
+        chunk.IsUnread = true;
         _recordBytes += bytes;
         if (chunk.File is null)
         {
@@ -127,6 +128,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             var before = _attached;
             _attached = _chunks.Take();
             _attached.SnapshotPlace = position;
+            _attached.IsUnread = true;
             _snapshotChunks++;
             before?.Next = _attached;
         }

@@ -35,4 +35,7 @@ public interface IFile : IDisposable
     /// Removes the bytes from <paramref name="length"/> on, which are unused. It need not be durable, and by default has no effect.
     /// </summary>
     void Shorten(long length) { }
+
+    /// <summary>Gives the room of the zeros from <paramref name="offset"/> on back to the disk, if it can. The content stays the same.</summary>
+    void Deallocate(long offset) { }
 }

@@ -21,6 +21,9 @@ public interface IFileSystem
     /// <summary>Reads a range of a file if that needs no disk. Returns whether it has filled the destination.</summary>
     bool TryReadCached(string name, long position, Span<byte> destination) => false;
 
+    /// <summary>Asks that the next read of a file uses the disk, and not a cache. By default it has no effect.</summary>
+    void Evict(string name) { }
+
     /// <summary>Whether a name still leads to a file. Called after each batch, so it must be cheap.</summary>
     /// <param name="name">The name.</param>
     /// <param name="file">The file, which was opened here; null for any file.</param>

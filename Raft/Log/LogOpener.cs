@@ -113,8 +113,29 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             files.Delete(name);
         }
 
+        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes < 2L * _sizes.Full)
+        {
+            // The log never writes to this segment again.
+            var written = _newest.AsSpan().LastIndexOfAnyExcept((byte)0) / _options.SectorBytes;
+            _chain[0].Segment.File.Deallocate((written + 1L) * _options.SectorBytes);
+            log.Snapshots.DeletePartial();
+
+            // Their room is needed now. A segment without a batch can always go.
+            foreach (var name in _spares.FindAll(name => IsLater(name) && LengthOf(name) < _sizes.Full))
+            {
+                _spares.Remove(name);
+                files.Delete(name);
+            }
+        }
+
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
+        var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
+        bytes = _sizes.Within(
+            bytes,
+            Math.Max(files.FreeBytes - _sizes.StartBallastBytes, spareBytes),
+            bytesMin: repeated + (4 * _options.SectorBytes)
+        );
         var skipped = TakeSkipped(bytes);
         _spares.ForEach(Free);
 
@@ -187,6 +208,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, bytes, records);
         }
     }
+
+    private bool IsLater(string name) => FileNames.TrySegment(name, out var number) && number > _chain[0].Segment.Number;
 
     private void Require(bool isThere, string what)
     {

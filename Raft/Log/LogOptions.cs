@@ -15,6 +15,12 @@ public sealed record LogOptions
     /// </summary>
     public bool StartsSmall { get; init; }
 
+    /// <summary>
+    /// Whether the log keeps about a quarter of <see cref="SegmentBytes"/> in reserve, and continues in small segments on a full disk. Then it can
+    /// be opened again while it lends or recycles its next segment. It needs format 4.
+    /// </summary>
+    public bool KeepsBallast { get; init; }
+
     /// <summary>The size in bytes of the unit that the disk may damage or lose; a power of two. Only used for a new folder.</summary>
     public int SectorBytes { get; init; } = LogLimits.SectorBytesDefault;
 

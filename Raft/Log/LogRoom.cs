@@ -17,7 +17,13 @@ public sealed class LogRoom
     private readonly int _segmentBytes;
     private readonly List<Segment> _leaving = [];
 
+    private readonly SegmentMaker _maker;
+    private readonly Recycling _recycling;
     private int _freed;
+    private bool _hasFailed;
+
+    // The leaving segment whose file becomes the next one, so that nothing else can take its room.
+    private Segment? _reused;
 
     // A segment whose remaining entries are damaged and cannot be moved.
     private Segment? _stuck;
@@ -29,11 +35,14 @@ public sealed class LogRoom
         DiskHealth health,
         Checkpoint checkpoint,
         IReadOnlyCollection<GroupLog> groups,
-        int segmentBytes
+        SegmentSizes sizes,
+        SegmentMaker maker
     )
     {
+        _maker = maker;
+        _recycling = new(segments, tail, sizes);
         (_files, _segments, _tail, _health) = (files, segments, tail, health);
-        (_checkpoint, _groups, _segmentBytes) = (checkpoint, groups, segmentBytes);
+        (_checkpoint, _groups, _segmentBytes) = (checkpoint, groups, sizes.Full);
     }
 
     /// <summary>Whether there is room for the next segment, as of the last <see cref="Look"/>.</summary>
@@ -45,25 +54,76 @@ public sealed class LogRoom
     /// <summary>The room on the disk at the last <see cref="Look"/>. Any thread can read it.</summary>
     public long FreeBytes => _tail.FreeBytes;
 
-    /// <summary>
-    /// Whether the log can go on in its next segment without more room: what is needed of the others fits in there, and then they are freed.
-    /// </summary>
-    public bool CanRecycle =>
-        _tail.HasNext && _tail.Active.Bytes == _segmentBytes && _segments.All.Sum(static segment => segment.LiveBytes) < _segmentBytes / 4;
+    /// <summary><see cref="ReserveBytes"/>, and a part of the next segment if <see cref="Recycle"/> can replace that.</summary>
+    public long UsableBytes => ReserveBytes + (CanRecycle ? Math.Min(_tail.NextBytes / 4 * 3, _segmentBytes / 8) : 0);
 
-    /// <summary>The room that a snapshot of a group frees in the log, if the entries of the other groups are few enough to move.</summary>
-    public long FreedBy(GroupLog group) =>
-        _groups.Where(other => other != group).Sum(static other => other.Bytes) < ReserveBytes / 4
-            ? _segments.All.Sum(static segment => (long)segment.Bytes) - _tail.Active.Bytes
-            : 0;
+    /// <summary>Whether the reserve of a full disk is about to end, unless a snapshot shortens the log.</summary>
+    public bool IsCramped => Space != LogSpace.Enough && ReserveBytes < _segmentBytes / 8 && !CanRecycle;
 
-    /// <summary>
-    /// Gives the room of the next segment to another file, until <see cref="EndLoan"/>. That file must free as much, because a start needs
-    /// this room.
-    /// </summary>
-    /// <returns>False if there is no such segment.</returns>
+    /// <summary>Whether a full disk has no next segment for the moment. Few and large batches then make the reserve last.</summary>
+    public bool AwaitsSegment =>
+        Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
+
+    private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
+
+    /// <summary>Whether the log gets its room back after a snapshot of a group that takes so much more than the last one.</summary>
+    public bool CanAfford(GroupLog group, long grownBytes)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        var kept = 1 - ((double)group.Bytes / Math.Max(1, _groups.Sum(static one => one.Bytes)));
+        return grownBytes <= _maker.ForLoan.Bytes / 2 || _recycling.CanFreeAll(grownBytes - _maker.ForLoan.Bytes, kept);
+    }
+
+    /// <summary>Gives ballast, and if necessary the room of the next segment, to another file until <see cref="EndLoan"/>.</summary>
+    /// <param name="bytes">About how large that file is.</param>
+    /// <returns>False if the room is too small, or in use.</returns>
     /// <exception cref="LogFailedException">The disk failed.</exception>
-    public bool TryLend() => _tail.TryLend();
+    public bool TryLend(long bytes) => !(_recycling.IsRunning && _tail.NextBytes > 0) && _tail.TryLend(bytes);
+
+    /// <summary>On a full disk, takes a step towards more room in the log. Call it between flushes, when nothing can be reclaimed.</summary>
+    /// <param name="bytesMax">The approximate limit on the copied bytes.</param>
+    /// <returns>Whether it has added to the open batch, which should then be flushed.</returns>
+    /// <exception cref="LogFailedException">The log has stopped.</exception>
+    public bool Recycle(long bytesMax)
+    {
+        var oldest = _segments.Oldest;
+        if (oldest == _stuck)
+        {
+            return false;
+        }
+
+        _recycling.Update();
+        if (!_recycling.IsRunning || CanReclaim)
+        {
+            return false;
+        }
+
+        if (oldest == _tail.Active && _tail.NextBytes > 0)
+        {
+            _tail.Leave();
+            return true;
+        }
+
+        try
+        {
+            // Without a next segment, commands need the rest of this one.
+            var fits = _tail.NextBytes > 0 || oldest.LiveBytes + (_segmentBytes / 32) < ReserveBytes;
+            return oldest.Live == 0 ? oldest != _tail.Active : fits && MoveOldest(bytesMax);
+        }
+        catch (DiskFullException)
+        {
+            // An entry is larger than the segments that the disk has room for.
+            _stuck = oldest;
+            return true;
+        }
+        finally
+        {
+            if (oldest == _stuck)
+            {
+                _recycling.End();
+            }
+        }
+    }
 
     /// <summary>Lets the next <see cref="Look"/> make the segment again.</summary>
     public void EndLoan() => _tail.EndLoan();
@@ -164,6 +224,16 @@ public sealed class LogRoom
             return false;
         }
 
+        if (Space != LogSpace.Enough && (_hasFailed || _groups.Any(static group => group.SlotPair < 0)))
+        {
+            // The state file grows for a group's first slots.
+            _tail.ReleaseBallast();
+        }
+
+        _reused =
+            _recycling.IsRunning && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
+                ? _leaving.Find(segment => segment.Bytes == _segmentBytes)
+                : null;
         _checkpoint.Prepare(_groups, _tail.Durable, _segments.Oldest.Number, kept.Number);
         return true;
     }
@@ -179,7 +249,7 @@ public sealed class LogRoom
         try
         {
             _checkpoint.Write();
-            foreach (var segment in _leaving)
+            foreach (var segment in _leaving.Where(segment => segment != _reused))
             {
                 _files.Delete(FileNames.Segment(segment.Number));
             }
@@ -194,11 +264,17 @@ public sealed class LogRoom
     /// <param name="isDone">Whether <see cref="RunReclaim"/> succeeded. If not, nothing changes.</param>
     public void EndReclaim(bool isDone)
     {
+        _hasFailed = !isDone;
         _freed = isDone ? _leaving.Count : 0;
         for (var i = 0; i < _freed; i++)
         {
             Invariant.Check(_segments.Oldest == _leaving[i]);
             _segments.RemoveOldest().Dispose();
+        }
+
+        if (isDone && _reused is not null)
+        {
+            _maker.Reuse(_reused.Name, isWanted: true);
         }
 
         _leaving.Clear();

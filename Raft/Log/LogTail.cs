@@ -27,6 +27,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     private bool _beganShort;
     private bool _isLending;
 
+    // Whether the next segment is smaller than usual, for lack of room.
+    private bool _isNextShrunk;
+
     private (ulong Segment, long Position) _lookedAt;
 
     /// <summary>The segment that receives the batches.</summary>
@@ -68,7 +71,14 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>As of the last look.</summary>
     public long FreeBytes { get; private set; } = long.MaxValue;
 
-    public bool HasNext => maker.IsReady;
+    /// <summary>The size of the next segment; 0 until it is ready.</summary>
+    public int NextBytes => maker.IsReady ? maker.Bytes : 0;
+
+    /// <summary>The room that further segments can have.</summary>
+    public long RoomBytes => (maker.IsWorking ? maker.Bytes : NextBytes + Math.Min(FreeBytes, int.MaxValue)) + maker.SpareBytes;
+
+    /// <summary>Whether it has lent the room of its next segment.</summary>
+    public bool IsLending => _isLending;
 
     private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
@@ -80,6 +90,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     {
         (_sequence, _nextSegment, Durable) = (sequence, number, sequence - 1);
         FreeBytes = maker.FreeBytes;
+        _beganShort = sizes.KeepsBallast && previous > 0 && FreeBytes + (double)maker.SpareBytes - bytes < options.SegmentBytes;
         Roll(bytes);
         _building.Open(_active!, _position, _sequence);
         AddLink(previous, end);
@@ -96,6 +107,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             OpenBatch(payload);
         }
     }
+
+    /// <summary>Continues in the next segment, so that the current one can be freed.</summary>
+    public void Leave() => OpenBatch(0, leaves: true);
 
     /// <summary>Whether the open batch has room for a record.</summary>
     public bool Fits(int payload) => _building.Fits(payload, Active.Bytes);
@@ -165,7 +179,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void OpenBatch(int payload)
+    private void OpenBatch(int payload, bool leaves = false)
     {
         health.ThrowIfFailed();
         if (payload > EntryBytesMax)
@@ -178,10 +192,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         SealOpenBatch();
         var (previous, end) = (_active!.Number, _position);
-        var isFresh = _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
+        var isFresh = leaves || _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
         if (isFresh)
         {
-            var bytes = sizes.After(Active.Bytes, FreeBytes);
+            var bytes = _isNextShrunk ? maker.Bytes : sizes.After(Active.Bytes, FreeBytes);
             _beganShort = FreeBytes < options.SegmentBytes;
             Roll(payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full);
         }
@@ -205,6 +219,15 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         {
             maker.Look();
             FreeBytes = maker.FreeBytes;
+            if (
+                _isNextShrunk
+                && maker.IsReady
+                && sizes.Within(sizes.Full, RoomBytes - (2 * sizes.Smallest) + maker.SpareBytes) > maker.Bytes
+            )
+            {
+                maker.Discard();
+                FreeBytes = maker.FreeBytes;
+            }
         }
         catch (IOException failure)
         {
@@ -216,16 +239,21 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     }
 
     /// <inheritdoc cref="LogRoom.TryLend"/>
-    public bool TryLend()
+    public bool TryLend(long bytes)
     {
-        if (!HasNext)
+        if (_isLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - NextBytes > FreeBytes)
         {
             return false;
         }
 
         try
         {
-            maker.Discard();
+            if (maker.IsReady && bytes > maker.ForLoan.Bytes / 2)
+            {
+                maker.Discard();
+            }
+
+            maker.ForLoan.Release();
         }
         catch (IOException failure)
         {
@@ -233,6 +261,19 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
 
         return _isLending = true;
+    }
+
+    /// <summary>Frees a little room, until the next segment is made.</summary>
+    public void ReleaseBallast()
+    {
+        try
+        {
+            maker.ForLoan.Release();
+        }
+        catch (IOException failure)
+        {
+            throw health.Fail(failure);
+        }
     }
 
     public void EndLoan() => _isLending = false;
@@ -272,10 +313,14 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
         if ((IsPastBeginning || isScarce) && !maker.IsBusy && !_isLending)
         {
+            var wanted = sizes.After(Active.Bytes, FreeBytes);
+            var bytes = sizes.Within(wanted, Math.Max(FreeBytes, maker.SpareBytes));
+            _isNextShrunk = bytes < wanted;
             maker.Start(
                 _nextSegment,
-                sizes.After(Active.Bytes, FreeBytes),
-                isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes
+                bytes,
+                isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes,
+                holdsBallast: sizes.KeepsBallast
             );
         }
     }
@@ -310,5 +355,6 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         _active = made;
         (_position, _batches) = (options.SectorBytes, 0);
         _nextSegment++;
+        _isNextShrunk = false;
     }
 }

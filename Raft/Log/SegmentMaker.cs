@@ -16,6 +16,8 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     // Names of unused segments whose blocks are reused.
     private readonly Queue<string> _spares = new();
+    private readonly Ballast _forStart = new(files, "start");
+    private readonly Ballast _forLoan = new(files, "snapshot");
     private IBackgroundWork? _work;
     private Segment? _made;
     private ulong _number;
@@ -32,6 +34,18 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     /// <summary>Whether a segment is ready.</summary>
     public bool IsReady => _work is { IsDone: true } && _made is not null;
+
+    /// <summary>Whether a segment is being written.</summary>
+    public bool IsWorking => _work is { IsDone: false };
+
+    /// <summary>The size of the last requested segment.</summary>
+    public int Bytes => _bytes;
+
+    /// <summary>The room of the file that the next full segment will reuse.</summary>
+    public int SpareBytes => _spares.Count > 0 ? sizes.Full : 0;
+
+    /// <summary>Room for a small snapshot.</summary>
+    public Ballast ForLoan => _forLoan;
 
     /// <summary>Deletes the segment that is ready.</summary>
     public void Discard()
@@ -80,12 +94,27 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <param name="number">Its number.</param>
     /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
-    public void Start(ulong number, int bytes, bool isForBulk = false)
+    /// <param name="holdsBallast">Whether the ballast is completed too. That for a start comes before the segment.</param>
+    public void Start(ulong number, int bytes, bool isForBulk = false, bool holdsBallast = false)
     {
         Invariant.Check(_work is null);
         var spare = bytes == sizes.Full && _spares.Count > 0 ? _spares.Dequeue() : null;
         (_number, _bytes) = (number, bytes);
-        _work = files.Start(() => _made = Make(number, bytes, spare, isForBulk));
+        _work = files.Start(() =>
+        {
+            // A young log on a large disk stays small.
+            if (holdsBallast && (bytes == sizes.Full || FreeBytes < sizes.Full))
+            {
+                var beside = FreeBytes - (spare is null ? bytes : 0);
+                _forStart.Hold(sizes.Smallest, (int)Math.Clamp(beside, sizes.Smallest, sizes.StartBallastBytes));
+            }
+
+            _made = Make(number, bytes, spare, isForBulk);
+            if (holdsBallast)
+            {
+                _forLoan.Hold(sizes.Smallest / 4, sizes.LoanBallastBytes);
+            }
+        });
     }
 
     /// <summary>Waits for the prepared segment and returns it. It is made anew if it has less than <paramref name="bytes"/>.</summary>

@@ -32,7 +32,16 @@ internal sealed class SegmentSizes(LogOptions options)
     /// <summary>Whether a small segment must have a file of the full length.</summary>
     public bool Pads => Format < FormatMin;
 
-    private int Smallest => Full / Growth / Growth;
+    /// <inheritdoc cref="LogOptions.KeepsBallast"/>
+    public bool KeepsBallast => options.KeepsBallast && CanVary && !Pads;
+
+    public int Smallest => Full / Growth / Growth;
+
+    /// <summary>With the other ballast, a segment of the middle size, in which a start can repeat a large batch.</summary>
+    public int StartBallastBytes => (Growth - 1) * Smallest;
+
+    /// <summary>The smallest segment, and some small files.</summary>
+    public int LoanBallastBytes => Smallest + (Smallest / 8);
 
     private bool CanVary => Smallest % options.SectorBytes == 0 && Smallest >= LogLimits.SegmentSectorsMin * options.SectorBytes;
 
@@ -49,6 +58,17 @@ internal sealed class SegmentSizes(LogOptions options)
 
     /// <summary>The size of the segment after one that fills up.</summary>
     public int After(int bytes, long freeBytes) => bytes < Full && !Pads && MayBeSmall(freeBytes) ? bytes * Growth : Full;
+
+    /// <summary>The largest size up to a wanted one for which a full disk has room, or else the smallest that is not below a minimum.</summary>
+    public int Within(int wanted, long freeBytes, int bytesMin = 0)
+    {
+        while (KeepsBallast && wanted > freeBytes && wanted / Growth >= Math.Max(Smallest, bytesMin))
+        {
+            wanted /= Growth;
+        }
+
+        return wanted;
+    }
 
     private bool MayBeSmall(long freeBytes) => options.StartsSmall && CanVary && freeBytes / AmpleSegments >= Full;
 }

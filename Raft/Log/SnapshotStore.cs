@@ -138,6 +138,19 @@ public sealed class SnapshotStore
         }
     }
 
+    /// <summary>Deletes the incomplete snapshots that nobody is writing, to free their room.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void DeletePartial()
+    {
+        foreach (
+            var stored in _stored.FindAll(static one => one is { IsPartial: true, Writer: null or { IsOpen: false, IsComplete: false } })
+        )
+        {
+            _stored.Remove(stored);
+            Delete(FileNames.PartialSnapshot(stored.Group, stored.Index, stored.Term));
+        }
+    }
+
     /// <summary>Called when a writer has completed the snapshot and it is in use.</summary>
     internal void Completed(GroupId group, Snapshot snapshot)
     {

@@ -40,7 +40,21 @@ public sealed class SnapshotWriter : IDisposable
         }
 
         _file = files.Create(name, 0);
-        new SnapshotHeader(group, metadata, 0, 0, IsComplete: false).WriteTo(_file);
+        try
+        {
+            new SnapshotHeader(group, metadata, 0, 0, IsComplete: false).WriteTo(_file);
+        }
+        catch (DiskFullException)
+        {
+            // Each attempt would leave an empty file.
+            _file.Dispose();
+            if (!isPartial)
+            {
+                files.Delete(name);
+            }
+
+            throw;
+        }
     }
 
     /// <summary>The number of stored bytes of data. A transfer continues from there.</summary>

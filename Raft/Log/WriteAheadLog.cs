@@ -44,7 +44,7 @@ public sealed class WriteAheadLog : IDisposable
         _maker = new(files, options.Identity, sizes, options.SectorBytes);
         _health = new(files);
         _tail = new(options, segments, sizes, _maker, _health);
-        Room = new(files, segments, _tail, _health, new(state), _groups.Values, options.SegmentBytes);
+        Room = new(files, segments, _tail, _health, new(state), _groups.Values, sizes, _maker);
         Snapshots = new(files);
         _metadata = new(files, options, sizes, state, Room, _health);
     }

@@ -164,9 +164,8 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
 
     private void Lend(WriteAheadLog log)
     {
-        var (room, live) = (log.Room, _entries.Sum(static entry => RecordHeader.Occupied(entry.Bytes)));
-        UnlessLive(room.CanRecycle == (_prepared > 0 && _segments[Active] == _full && live < _full / 4));
-        UnlessLive(room.TryLend() == (_prepared > 0));
+        var room = log.Room;
+        UnlessLive(room.TryLend(_free + 1) == (_prepared > 0));
         Look(log);
         UnlessLive(Logs.Segments(_disk).Length == _segments.Count);
         room.EndLoan();

@@ -34,4 +34,23 @@ public sealed class BodyPermitTests
         Assert.True(other.GrowAsync(Limits.DownloadBytesMax + 1, default).IsCompleted);
         Assert.True(other.TryHoldLarge());
     }
+
+    [Fact]
+    public async Task An_account_leaves_room_and_the_next_turn_to_another()
+    {
+        var budget = new CrawlBudget();
+        using BodyPermit first = new(budget, default) { Account = 1 },
+            second = new(budget, default) { Account = 1 },
+            other = new(budget, default) { Account = 2 };
+        const int Quarter = Limits.DownloadBytesMax / 2 / 4;
+        Assert.Equal((true, false, true), (first.TryGrow(3 * Quarter), second.TryGrow(Quarter), other.TryGrow(Quarter)));
+        Assert.True(first.TryHoldLarge());
+        var (later, next) = (second.HoldAsync(isLarge: true), other.HoldAsync(isLarge: true));
+
+        first.Dispose();
+
+        Assert.Same(next, await Task.WhenAny(later, next));
+        other.Dispose();
+        await later;
+    }
 }

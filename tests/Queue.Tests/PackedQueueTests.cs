@@ -36,6 +36,22 @@ public sealed class PackedQueueTests
     private Replica[] All => [_model, _packed, _restored];
 
     [Fact]
+    public void A_replica_sheds_its_frontier_for_a_snapshot_and_does_not_call_it_empty()
+    {
+        for (var step = 0; step < 20; step++)
+        {
+            Add(100);
+        }
+
+        var before = _packed.Machine.PackedBytes;
+
+        _packed.Machine.ShedPacked();
+
+        Assert.InRange(_packed.Machine.PackedBytes, 0, before / 2);
+        Assert.Equal(QueueStatus.QueueMoving, _packed.Ask(QueueQuery.Stats(s_urls)).Status);
+    }
+
+    [Fact]
     public void Outcomes_order_and_scans_are_the_same_on_a_replica_that_is_restored_at_any_time()
     {
         for (var step = 0; step < 60 || _model.Stats(s_urls).Open > 0; step++)

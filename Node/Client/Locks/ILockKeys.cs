@@ -26,5 +26,11 @@ internal interface ILockKeys
     Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken);
 
     /// <summary>The changes of a group's keys, as from <see cref="KeyClient"/>.</summary>
-    IAsyncEnumerable<KeyChange> WatchAsync(GroupId group, string prefix, ulong from, CancellationToken cancellationToken);
+    IAsyncEnumerable<KeyChange> WatchAsync(
+        GroupId group,
+        string prefix,
+        ulong from,
+        (ulong Token, ushort Ahead) window,
+        CancellationToken cancellationToken
+    );
 }

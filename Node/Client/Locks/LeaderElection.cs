@@ -58,7 +58,9 @@ public sealed class LeaderElection
             var (tickets, from) = await _store.ListAsync(cancellationToken).ConfigureAwait(false);
             var leader = tickets.Values.MinBy(static ticket => ticket.Token);
             yield return leader?.Lease;
-            await foreach (var (key, ticket) in _store.WatchAsync(_store.Prefix, from, cancellationToken).ConfigureAwait(false))
+            await foreach (
+                var (key, ticket) in _store.WatchAsync(_store.Prefix, from, window: default, cancellationToken).ConfigureAwait(false)
+            )
             {
                 if (ticket is null)
                 {

@@ -12,9 +12,6 @@ internal static class LockLimits
     /// <summary>How often a transaction is sent again because a renewal has overtaken it. Then it fails without effect.</summary>
     public const int ConditionRetriesMax = 32;
 
-    /// <summary>Predecessors that a waiter watches, one for each permit. With more permits, it watches all tickets.</summary>
-    public const int WatchedMax = 16;
-
     /// <summary>With less, a single slow commit would end the lock.</summary>
     public static TimeSpan TimeToLiveMin => TimeSpan.FromSeconds(1);
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -117,7 +118,9 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         using var alive = CancellationTokenSource.CreateLinkedTokenSource(keeper.Ended, cancellationToken);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(alive.Token, timeout);
         var (own, retry) = (keeper.Ticket, new Retry(LockLimits.RetryDelay, time));
-        var ahead = (byte)(own.Permits <= LockLimits.WatchedMax ? 2 * own.Permits : 0);
+
+        // A second predecessor tells whether the removal of the first one grants a lock with one permit.
+        var ahead = (ushort)(own.Permits <= QueueLimits.TicketsAheadMax ? Math.Max(2, own.Permits) : 0);
         for (var isListed = false; ; isListed = false)
         {
             try
@@ -132,9 +135,9 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
                 }
 
                 var before = tickets.Where(other => other.Value.Token < own.Token).ToDictionary(StringComparer.Ordinal);
-                if (ahead > 0 && before.Count >= ahead)
+                if (ahead == own.Permits && before.Count == ahead)
                 {
-                    await AwaitPredecessorAsync(own, before, from, waiting.Token).ConfigureAwait(false);
+                    await AwaitTurnAsync(own, before, from, waiting.Token).ConfigureAwait(false);
                 }
                 else if (IsGranted(own, before) || await AwaitRemovalsAsync(own, before, from, waiting.Token).ConfigureAwait(false))
                 {
@@ -153,19 +156,17 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Waits for a removal among as many nearest predecessors as there are permits. No grant is possible before that.</summary>
-    private async Task AwaitPredecessorAsync(Ticket own, Dictionary<string, Ticket> before, ulong from, CancellationToken stop)
+    /// <summary>
+    /// Waits until the node ends the watch, because a permit is free. One that cannot do that sends all changes, and no grant is possible before
+    /// a removal among as many nearest predecessors as there are permits.
+    /// </summary>
+    private async Task AwaitTurnAsync(Ticket own, Dictionary<string, Ticket> nearest, ulong from, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        using var others = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task[] watches = [.. before.Values.OrderByDescending(static one => one.Token).Take(own.Permits).Select(AwaitRemovalAsync)];
-        var first = await Task.WhenAny(watches).ConfigureAwait(false);
-        await others.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(watches).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first.ConfigureAwait(false);
-
-        Task<bool> AwaitRemovalAsync(Ticket ticket) =>
-            store.WatchAsync(ticket.Key, from, others.Token).AnyAsync(static change => change.Ticket is null, others.Token).AsTask();
+        await store
+            .WatchAsync(store.Prefix, from, (own.Token, (ushort)own.Permits), stop)
+            .AnyAsync(change => change.Ticket is null && nearest.ContainsKey(change.Key), stop)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Returns false if the tickets must be listed again.</summary>
@@ -174,7 +175,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         stop.ThrowIfCancellationRequested();
         // With one permit, only the removal of the predecessor can be the last one. So a release wakes one waiter, not all.
         var watched = own.Permits == 1 ? before.MaxBy(static other => other.Value.Token).Key : store.Prefix;
-        await foreach (var (key, ticket) in store.WatchAsync(watched, from, stop).ConfigureAwait(false))
+        await foreach (var (key, ticket) in store.WatchAsync(watched, from, window: default, stop).ConfigureAwait(false))
         {
             if (ticket is null && before.Remove(key) && (own.Permits == 1 || IsGranted(own, before)))
             {

@@ -27,6 +27,11 @@ internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
     public Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken) =>
         commands.QueryAsync(query, cancellationToken);
 
-    public IAsyncEnumerable<KeyChange> WatchAsync(GroupId group, string prefix, ulong from, CancellationToken cancellationToken) =>
-        new KeyClient(commands).In(group).WatchAsync(prefix, from, cancellationToken);
+    public IAsyncEnumerable<KeyChange> WatchAsync(
+        GroupId group,
+        string prefix,
+        ulong from,
+        (ulong Token, ushort Ahead) window,
+        CancellationToken cancellationToken
+    ) => new KeyClient(commands, group) { Window = window }.WatchAsync(prefix, from, cancellationToken);
 }

@@ -101,7 +101,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
     /// <summary>The same for at least the ticket with a token and so many before it; all for 0.</summary>
     public async Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(
         ulong token,
-        byte ahead,
+        ushort ahead,
         CancellationToken cancellationToken
     )
     {
@@ -129,10 +129,11 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
     public async IAsyncEnumerable<(string Key, Ticket? Ticket)> WatchAsync(
         string prefix,
         ulong from,
+        (ulong Token, ushort Ahead) window,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        await foreach (var change in keys.WatchAsync(group, prefix, from, cancellationToken).ConfigureAwait(false))
+        await foreach (var change in keys.WatchAsync(group, prefix, from, window, cancellationToken).ConfigureAwait(false))
         {
             if (change.Kind == KeyChangeKind.Reset)
             {

@@ -209,9 +209,11 @@ public sealed class MessageQueue : IMessageQueue
     )
     {
         var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        uint? recoveries = null;
         while (true)
         {
             var answer = await ScanPageAsync(binding, from, deadOnly, cancellationToken).ConfigureAwait(false);
+            recoveries = RequireResumable(answer.Recovery, from, recoveries);
             foreach (var message in answer.Entries)
             {
                 yield return message;
@@ -268,10 +270,24 @@ public sealed class MessageQueue : IMessageQueue
     {
         binding ??= await BindAsync(cancellationToken).ConfigureAwait(false);
         var from = await OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
+        uint? recoveries = null;
         while (true)
         {
             var answer = await ScanPageAsync(binding, from, deadOnly: false, cancellationToken).ConfigureAwait(false);
             var isAtEnd = answer.Next == from;
+            if (
+                answer.Recovery.Count != (start.Recoveries ?? answer.Recovery.Count)
+                || (
+                    recoveries is null
+                    && isAtEnd
+                    && await IsLostAsync(binding, answer.Recovery, from, cancellationToken).ConfigureAwait(false)
+                )
+            )
+            {
+                throw OffsetsReused(answer.Recovery);
+            }
+
+            recoveries = RequireResumable(answer.Recovery, from, recoveries);
             foreach (var message in answer.Entries)
             {
                 SkipTo(message.Offset);
@@ -314,6 +330,30 @@ public sealed class MessageQueue : IMessageQueue
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<ulong> OffsetOfAsync(QueuePosition start, CancellationToken cancellationToken = default) =>
         await OffsetInAsync(await BindAsync(cancellationToken).ConfigureAwait(false), start, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The restores and recoveries of the queue, which tell whether a stored offset still means the same message.</summary>
+    /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
+    public async Task<QueueRecovery> GetRecoveryAsync(CancellationToken cancellationToken = default)
+    {
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        var answer = await binding.Commands.QueryAsync(QueueQuery.Scan(binding.Id, 0, count: 0), cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Name);
+        return answer.Recovery;
+    }
+
+    /// <summary>Fails if a reader has passed messages that a recovery has lost since its last page. Returns the count for its next one.</summary>
+    internal uint RequireResumable(QueueRecovery recovery, ulong next, uint? count) =>
+        recovery.CanResume(next, count ?? recovery.Count) ? recovery.Count : throw OffsetsReused(recovery);
+
+    /// <summary>An offset beyond the end of a recovered queue is from before. To wait for it would skip the new messages.</summary>
+    private async Task<bool> IsLostAsync(QueueBinding binding, QueueRecovery recovery, ulong offset, CancellationToken cancellationToken) =>
+        recovery.Count > 0 && offset > (await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Accepted;
+
+    private WetwareException OffsetsReused(QueueRecovery recovery) =>
+        new(
+            FailureReason.Conflict,
+            $"queue '{Name}' was restored or recovered, and gives the offsets from {recovery.ReusedFrom} on to new messages"
+        );
 
     /// <summary>The offset of a position in one incarnation.</summary>
     private async Task<ulong> OffsetInAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)

@@ -197,17 +197,23 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>All queues, by their placement groups, the oldest of each first.</summary>
-    /// <exception cref="WetwareException">No quorum answered.</exception>
+    /// <remarks>The queues of a group that does not answer for ten seconds are not <see cref="QueueInfo.IsAvailable"/>.</remarks>
+    /// <exception cref="WetwareException">The first group has no quorum.</exception>
     public Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
-        Commands.RetryAsync(commands => ListInAsync(commands, cancellationToken));
+        Commands.RetryAsync(commands => QueueLister.ListAsync(commands, QueueLister.Patient, cancellationToken));
 
     /// <summary>Like <see cref="ListAsync"/>, but waits only two seconds for a placement group, and then names its queues as missing.</summary>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
-    public Task<QueueListing> ListAvailableAsync(CancellationToken cancellationToken = default) =>
-        Commands.RetryAsync(commands => QueueLister.ListAsync(commands, isPartial: true, cancellationToken));
-
-    private static async Task<IReadOnlyList<QueueInfo>> ListInAsync(PinnedCommands commands, CancellationToken cancellationToken) =>
-        (await QueueLister.ListAsync(commands, isPartial: false, cancellationToken).ConfigureAwait(false)).Queues;
+    public async Task<QueueListing> ListAvailableAsync(CancellationToken cancellationToken = default)
+    {
+        var all = await Commands
+            .RetryAsync(commands => QueueLister.ListAsync(commands, QueueLister.Brief, cancellationToken))
+            .ConfigureAwait(false);
+        return new(
+            [.. all.Where(static queue => queue.IsAvailable)],
+            [.. from queue in all where !queue.IsAvailable select (queue.Name, queue.Id.Group)]
+        );
+    }
 
     /// <summary>
     /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is another one.
@@ -308,7 +314,7 @@ public sealed class QueueClient : IQueueClient
         {
             var commands = Commands.Current;
             var left =
-                from queue in await ListInAsync(commands, cancellationToken).ConfigureAwait(false)
+                from queue in await QueueLister.ListAsync(commands, QueueLister.Patient, cancellationToken).ConfigureAwait(false)
                 where PartitionNames.QueueOf(queue.Name) == name
                 select new MessageQueue(Commands, commands, queue.Name, queue.Id, queue.Options);
             return left.Take(PartitionedQueue.PartitionsMax).ToArray() is [_, ..] some

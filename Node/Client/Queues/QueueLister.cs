@@ -6,29 +6,39 @@ namespace Wetware.Client;
 /// <summary>Asks all placement groups for their queues.</summary>
 internal static class QueueLister
 {
-    /// <summary>The time since the last answer after which the other groups count as missing. An election takes less.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+    /// <summary>A patience for people. An election takes less.</summary>
+    public static TimeSpan Brief => TimeSpan.FromSeconds(2);
 
-    public static async Task<QueueListing> ListAsync(PinnedCommands commands, bool isPartial, CancellationToken stop)
+    /// <summary>A patience that also outlasts the restart of a node.</summary>
+    public static TimeSpan Patient => TimeSpan.FromSeconds(10);
+
+    /// <summary>Lists all queues. The patience is the time since the last answer after which the other groups count as unavailable.</summary>
+    public static async Task<IReadOnlyList<QueueInfo>> ListAsync(PinnedCommands commands, TimeSpan patience, CancellationToken stop)
     {
-        var homes = (await commands.LocateAsync("", stop).ConfigureAwait(false)).ConvertAll(static home => (home.Name, home.Id.Group));
+        var located = await commands.LocateAsync("", stop).ConfigureAwait(false);
+        var homes = located.ConvertAll(static home => (home.Name, home.Id.Group));
         var groups = homes.Select(static home => home.Group).Distinct().Order().ToArray();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var first = await commands.QueryAsync(QueueQuery.Queues, stop).ConfigureAwait(false);
         Extend();
         var answers = await Task.WhenAll(groups.Select(AskAsync)).ConfigureAwait(false);
-        var silent = groups.Where((_, i) => answers[i] is null).ToHashSet();
+
         var names = homes.Select(static home => home.Name).ToHashSet(StringComparer.Ordinal);
         var placed = homes.ToHashSet();
-        return new(
-            [
-                .. first.Queues.Where(queue => !names.Contains(queue.Name)),
-                .. answers.SelectMany(static answer => answer?.Queues ?? []).Where(queue => placed.Contains((queue.Name, queue.Id.Group))),
-            ],
-            homes.FindAll(home => silent.Contains(home.Group))
-        );
+        return
+        [
+            .. first.Queues.Where(queue => !names.Contains(queue.Name)),
+            .. groups
+                .SelectMany((group, i) => answers[i]?.Queues ?? Unavailable(group))
+                .Where(queue => placed.Contains((queue.Name, queue.Id.Group))),
+        ];
 
-        void Extend() => limit.CancelAfter(isPartial ? s_patience : Timeout.InfiniteTimeSpan);
+        IEnumerable<QueueInfo> Unavailable(GroupId group) =>
+            located
+                .Where(home => home.Id.Group == group)
+                .Select(static home => new QueueInfo(home.Id, home.Name, default, default) { IsAvailable = false });
+
+        void Extend() => limit.CancelAfter(patience);
 
         async Task<QueueAnswer?> AskAsync(GroupId group)
         {
@@ -39,8 +49,7 @@ internal static class QueueLister
                 return answer;
             }
             catch (Exception failure)
-                when (isPartial
-                    && failure
+                when (failure
                         is OperationCanceledException
                             or (WetwareException { Reason: FailureReason.Unavailable } and not IncarnationException)
                 )

@@ -17,6 +17,9 @@ public readonly record struct QueuePosition
 
     internal bool IsEnd { get; private init; }
 
+    /// <summary>The count of recoveries at whose change the reader must fail; null if only a lost message makes it fail.</summary>
+    internal uint? Recoveries { get; init; }
+
     /// <summary>At an offset, or at the next message if this one was removed.</summary>
     public static QueuePosition At(ulong offset) => new() { Offset = offset };
 

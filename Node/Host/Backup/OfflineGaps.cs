@@ -20,6 +20,7 @@ internal static class OfflineGaps
         var skip = new Transfer(TransferStep.Discard, NumberGaps.AfterQueue(machine.LastQueue.Value));
         QueueFailures.ThrowUnlessOk(QueueCodec.DecodeReply(group.Apply(skip.Encode(RequestKind.Command))).Status, "the numbers of queues");
         machine.SkipRevisions(NumberGaps.AfterRevision(machine.Revision, now));
+        machine.MarkRecovery();
     }
 
     /// <summary>Skips numbers of crawls, and marks the cluster.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
+using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
@@ -24,6 +25,8 @@ public sealed class Verifier
     private readonly Action<string, long, long>? _progress;
     private readonly List<string> _found = [];
     private readonly List<string> _problems = [];
+    private int _format;
+    private bool _hasRevocations;
 
     private Verifier(Action<string, long, long>? progress) => _progress = progress;
 
@@ -93,6 +96,7 @@ public sealed class Verifier
         {
             files.VerifyBlobs(Path.Combine(path, Client.ServiceNames.Blobs));
             files.VerifySmall(path, ns);
+            files.VerifyPresence(path, identityFile ?? Path.Combine(path, FolderFiles.KeyName), _format, _hasRevocations);
         }
     }
 
@@ -116,6 +120,7 @@ public sealed class Verifier
         };
         using var log = WriteAheadLog.Open(files, options);
         var recovery = log.Recovery;
+        _format = log.Format;
         Say($"log       {recovery.Bytes} bytes in {recovery.Segments} files, {recovery.TornBytes} bytes never acknowledged");
         VerifyIdentity(files);
         if (recovery.DamagedSlots > 0)
@@ -241,6 +246,7 @@ public sealed class Verifier
         {
             using var machine = new QueueStateMachine(scratch.Payloads);
             machine.Load(state)();
+            _hasRevocations |= machine.Current.Stats(machine.Current.Find(RevocationBook.Queue))?.Accepted > 0;
             var repair = machine.Current.Repair;
             repair.SearchAll();
             _problems.AddRange(

@@ -153,6 +153,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
             )
             {
                 Budget = book.Budget,
+                Account = plan.Request.Account,
             }
             select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition, Running = () => _running.Task };
         await Task.WhenAll(workers.Select(worker => WatchAsync(worker.RunAsync(drain, _abort.Token)))).ConfigureAwait(false);

@@ -25,7 +25,7 @@ internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher,
         requests.Take(rights.Account, 1);
         try
         {
-            using var memory = new BodyPermit(book.Budget, call.Cancellation);
+            using var memory = new BodyPermit(book.Budget, call.Cancellation) { Account = rights.Number };
             var visit = await fetcher.Value.FetchAsync(url, memory, call.Cancellation).ConfigureAwait(false);
             if (visit.Problem == FetchProblem.AddressForbidden)
             {

@@ -18,6 +18,12 @@ public abstract class MachineContext
     /// <summary>When the leader took the entry, to the millisecond. It never goes back.</summary>
     public abstract DateTimeOffset Time { get; }
 
+    /// <summary>
+    /// The same moment in the calendar. It is <see cref="Time"/>, unless the system clocks were ahead and have been set back; then it goes back
+    /// with them. Use it with the dates of clients, and <see cref="Time"/> for durations.
+    /// </summary>
+    public virtual DateTimeOffset Date => Time;
+
     /// <summary>The version of the group. A newer build must behave like this version until the group switches.</summary>
     public abstract int Version { get; }
 
@@ -30,6 +36,10 @@ public abstract class MachineContext
     /// <summary>Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.</summary>
     /// <exception cref="ArgumentException">The name is empty, not valid text, or over <see cref="MachineLimits.NameBytesMax"/>.</exception>
     public abstract void SetTimer(string name, DateTimeOffset time);
+
+    /// <summary>Like <see cref="SetTimer"/>, for a <see cref="Date"/>. The timer keeps its date when the system clocks are set back.</summary>
+    /// <inheritdoc cref="SetTimer" path="/exception"/>
+    public virtual void SetDateTimer(string name, DateTimeOffset date) => SetTimer(name, date);
 
     /// <summary>Removes a timer, and returns whether it was set.</summary>
     public abstract bool CancelTimer(string name);

@@ -50,4 +50,7 @@ public enum MachineRequestKind
 
     /// <summary>Asks a replica which commands of the request in the body it can read. It is no log entry.</summary>
     Validate = 15,
+
+    /// <summary>Says that the system clocks show the number, in Unix milliseconds. Replicas derive it from a command of the queue machine.</summary>
+    SetDate = 16,
 }

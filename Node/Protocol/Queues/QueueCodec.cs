@@ -152,6 +152,7 @@ public static class QueueCodec
                 var changes = wire.InitChanges();
                 changes.SetPrefix(query.Key.Span);
                 changes.From = query.From;
+                (changes.Token, changes.Ahead) = query.Window;
                 changes.Bytes = (uint)query.BytesMax;
                 break;
             default:
@@ -205,8 +206,18 @@ public static class QueueCodec
         {
             Generated.Answer.Which.Queue => answer with { Queue = Decode(wire.Queue) },
             Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats) },
-            Generated.Answer.Which.Entries => answer with { Entries = Decode(wire.Entries.List), Next = wire.Entries.Next },
-            Generated.Answer.Which.Queues => answer with { Queues = Decode(wire.Queues), KeyBytes = wire.KeyBytes },
+            Generated.Answer.Which.Entries => answer with
+            {
+                Entries = Decode(wire.Entries.List),
+                Next = wire.Entries.Next,
+                Recovery = new(wire.Recoveries, wire.ReusedFrom),
+            },
+            Generated.Answer.Which.Queues => answer with
+            {
+                Queues = Decode(wire.Queues),
+                KeyBytes = wire.KeyBytes,
+                MovedLetters = Decode(wire.MovedLetters),
+            },
             Generated.Answer.Which.Lanes => answer with { Stats = Decode(wire.Lanes.Stats), Lanes = LaneCodec.Read(wire.Lanes) },
             Generated.Answer.Which.Keys => answer with
             {
@@ -475,4 +486,15 @@ public static class QueueCodec
     // A list of empty structs takes no memory in a message, so a small message can claim any length.
     private static int Bounded(int count, int most) =>
         count <= most ? count : throw new DecodeException("a list exceeds the limits of the machine");
+
+    private static (string, string, ulong)[] Decode(StructListReader<Generated.Answer.MovedLetters.Reader> wire)
+    {
+        var all = wire.Count == 0 ? [] : new (string, string, ulong)[wire.Count];
+        for (var i = 0; i < all.Length; i++)
+        {
+            all[i] = (wire[i].Source.ToString(), wire[i].Holder.ToString(), wire[i].Bytes);
+        }
+
+        return all;
+    }
 }

@@ -1,3 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A queue in the answer to a query.</summary>
@@ -7,9 +12,44 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Stats">The counts.</param>
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {
+    /// <summary>False in a list, if its placement group has not answered. Then only its number and its name are known.</summary>
+    public bool IsAvailable { get; internal init; } = true;
+
+    /// <summary>The options.</summary>
+    /// <exception cref="WetwareException">It is not <see cref="IsAvailable"/>.</exception>
+    public QueueOptions Options
+    {
+        get => Known(field);
+        init;
+    } = Options;
+
+    /// <summary>The counts.</summary>
+    /// <exception cref="WetwareException">It is not <see cref="IsAvailable"/>. Zeros would look like an empty queue.</exception>
+    public QueueStats Stats
+    {
+        get => Known(field);
+        init;
+    } = Stats;
+
     /// <summary>The number of dedupe keys that it remembers.</summary>
     internal uint DedupeKeys { get; init; }
 
     /// <summary>Whether a transaction has used it together with keys of clients, which a split leaves behind.</summary>
     internal bool IsUsedWithKeys { get; init; }
+
+    private T Known<T>(T value) =>
+        IsAvailable
+            ? value
+            : throw new WetwareException(
+                FailureReason.Unavailable,
+                $"no answer from group {Id.Group}, which has queue '{Name}'; see 'ww group ls'"
+            );
+
+    [SuppressMessage("CodeQuality", "IDE0051", Justification = "The generated ToString calls it.")]
+    private bool PrintMembers(StringBuilder builder)
+    {
+        var details = IsAvailable ? $"Options = {Options}, Stats = {Stats}" : "IsAvailable = False";
+        builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Name = {Name}, {details}");
+        return true;
+    }
 }

@@ -182,6 +182,9 @@ public static class QueueLimits
     /// </summary>
     public const ulong OffsetSpanMax = 1UL << 32;
 
+    /// <summary>Predecessors of a lock's ticket that fit into one answer. A waiter of a semaphore with more permits lists all tickets.</summary>
+    internal const int TicketsAheadMax = 1024;
+
     /// <summary>
     /// Lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not accepted.
     /// </summary>

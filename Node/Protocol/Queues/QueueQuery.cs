@@ -49,8 +49,11 @@ public sealed record QueueQuery
     /// <summary>The keys whose bytes Queues counts. Each is a whole key, or the start of keys and a star.</summary>
     internal IReadOnlyList<string> KeyPatterns { get; init; } = [];
 
-    /// <summary>For the List of a lock: the fencing token of the ticket that is needed, and how many before it. Others can be left out.</summary>
-    internal (ulong Token, byte Ahead) Window { get; init; }
+    /// <summary>
+    /// For a lock: the fencing token of a ticket, and a number of predecessors. List can leave out all other tickets, and Changes all changes
+    /// while it has so many.
+    /// </summary>
+    internal (ulong Token, ushort Ahead) Window { get; init; }
 
     /// <summary>Returns all queues with their counts.</summary>
     public static QueueQuery Queues { get; } = new(QueryKind.Queues);

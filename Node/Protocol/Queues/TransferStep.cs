@@ -36,6 +36,6 @@ internal enum TransferStep : byte
     /// </summary>
     Discard,
 
-    /// <summary>Opens all closed queues again, and deletes all copies that were not opened. Only for a cluster that does not run.</summary>
+    /// <summary>Opens all closed queues again, and deletes all copies that were not opened. Only while no split reaches the group.</summary>
     Revert,
 }

@@ -529,7 +529,7 @@ struct Query {
       # Whether to return the keys that only nodes use, or the others.
 
       token @23 :UInt64;
-      ahead @24 :UInt8;
+      ahead @24 :UInt16;
       # A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
       # have only those, in any order.
     }
@@ -540,6 +540,11 @@ struct Query {
       prefix @12 :Data;
       from @13 :UInt64;
       bytes @14 :UInt32;
+
+      token @25 :UInt64;
+      ahead @26 :UInt16;
+      # A hint for the prefix of a lock, from cluster level 5 on: no change matters while so many tickets precede this fencing token.
+      # After that, the status can be `compacted`.
     }
 
     lanes :group {
@@ -600,6 +605,19 @@ struct Answer {
 
   keyBytes @12 :UInt64;
   # For `queues`: the bytes of the keys that match, with their values and records. A key counts for each pattern that it matches.
+
+  movedLetters @13 :List(MovedLetters);
+  # For `queues`: the dead letters that have left their queues. Only nodes get them.
+
+  recoveries @14 :UInt32;
+  reusedFrom @15 :UInt64;
+  # For `entries`: how often the queue was restored or recovered, and the first offset that it has given out after the last time.
+
+  struct MovedLetters {
+    source @0 :Text;
+    holder @1 :Text;
+    bytes @2 :UInt64;
+  }
 
   struct Entry {
     offset @0 :UInt64;

@@ -84,6 +84,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             {
                 HttpGate.Begin(context, HttpLimits.RequestBytesMax);
                 RequestHeaders.RefuseUnsupported(context.Request, hasEntityTags: false);
+                RequestHeaders.RefuseIdempotencyKey(context.Request);
                 await serve(call, stop.Token);
             }
             finally

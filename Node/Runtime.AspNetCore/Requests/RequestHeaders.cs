@@ -9,6 +9,7 @@ namespace Wetware.AspNetCore.Requests;
 internal static class RequestHeaders
 {
     private static readonly string[] s_methods = ["X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"];
+    private static readonly string[] s_keys = ["Idempotency-Key", "X-Idempotency-Key"];
     private static readonly string[] s_parts = [HeaderNames.ContentRange, HeaderNames.Range, HeaderNames.IfRange];
     private static readonly string[] s_digests = ["Content-Digest", "Repr-Digest", "Digest", HeaderNames.ContentMD5];
 
@@ -55,6 +56,16 @@ internal static class RequestHeaders
         if (!IsAbsentOr(headers.ContentEncoding, "identity"))
         {
             throw new BadHttpRequestException("the body must have no Content-Encoding", StatusCodes.Status415UnsupportedMediaType);
+        }
+    }
+
+    /// <summary>For a route that records no request. Its client would take a repeat for safe.</summary>
+    /// <exception cref="BadHttpRequestException">A write has an idempotency key.</exception>
+    public static void RefuseIdempotencyKey(HttpRequest request)
+    {
+        if (!HttpMethods.IsGet(request.Method) && Array.Find(s_keys, request.Headers.ContainsKey) is { } key)
+        {
+            throw new BadHttpRequestException($"only the routes under /v1 take an {key}; here, a repeated request runs again");
         }
     }
 

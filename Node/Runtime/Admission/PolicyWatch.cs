@@ -49,6 +49,10 @@ internal sealed class PolicyWatch
             // If it is damaged, clients wait for that of the cluster.
             Adopt(() => Read(saved));
         }
+        else if (folder.HasPolicy)
+        {
+            Log.PolicyInvalid(logger, "its copy in the data folder is damaged, so clients wait for that of the cluster");
+        }
         else if (folder.WasUsed && options.Authority is null)
         {
             // Without certificates, nodes cannot be told from clients, and must not wait for each other.

@@ -9,6 +9,7 @@ using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Services.Blobs;
+using Wetware.Host.Storage;
 using Wetware.Membership.Gossip;
 using Wetware.Protocol.Blobs;
 using Wetware.Raft.Log;
@@ -48,18 +49,7 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     /// <summary>The name for which the statements in a folder are signed; null if it is not known. The log has only its hash.</summary>
     public static string? FindNamespace(string folder, ulong cluster)
     {
-        string? recorded;
-        try
-        {
-            recorded = SecurityFile.Parse(File.ReadAllBytes(Path.Combine(folder, SecurityGuard.FileName)))?.Namespace;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // Release 0.1.0 has no such file. One that cannot be read is reported with the other small files.
-            recorded = null;
-        }
-
-        var ns = recorded ?? RuntimeOptions.Default.Namespace;
+        var ns = ReadSecurity(folder)?.Namespace ?? RuntimeOptions.Default.Namespace;
         return ConsensusStore.ClusterOf(ns) == cluster ? ns : null;
     }
 
@@ -86,6 +76,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
 
     private const string Held = ".held";
     private const string Revocations = "revocations";
+
+    /// <summary>The first format of a log that only releases with the file <c>security</c> write.</summary>
+    private const int SecurityFormatMin = 4;
 
     /// <summary>Files of one kind whose damage gets a line each.</summary>
     private const int NamedMax = 100;
@@ -138,10 +131,18 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
                 continue;
             }
 
-            names.Add(name == SecurityGuard.FileName || (name == Revocations && ns is not null) ? name : $"{name} (form only)");
             try
             {
-                if (!form.IsValid(File.ReadAllBytes(path)))
+                var bytes = File.ReadAllBytes(path);
+                var isProven = name switch
+                {
+                    SecurityGuard.FileName => true,
+                    Revocations => ns is not null,
+                    PolicyCopy.FileName => PolicyCopy.IsSealed(Encoding.UTF8.GetString(bytes)),
+                    _ => false,
+                };
+                names.Add(isProven ? name : $"{name} (form only)");
+                if (!form.IsValid(bytes))
                 {
                     problems.Add($"{path} is damaged; {form.Advice}");
                 }
@@ -155,13 +156,54 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         found.Add($"files     {(names.Count == 0 ? "none" : string.Join(", ", names))}");
     }
 
+    /// <summary>Names the files that protect a node, and that the rest of its folder proves to be missing.</summary>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="key">The file of the node's key.</param>
+    /// <param name="format">The format of its log.</param>
+    /// <param name="hasRevocations">Whether its snapshot has some.</param>
+    public void VerifyPresence(string folder, string key, int format, bool hasRevocations)
+    {
+        var security = Path.Combine(folder, SecurityGuard.FileName);
+        Require(format >= SecurityFormatMin, security, "start the node with all its security options to record them again");
+        if (ReadSecurity(folder)?.Record is { IsClosed: true, IsRestored: false } record)
+        {
+            Require(!record.Authority.IsNone, IdentityFile.CertificateOf(key), "issue it again with 'ww auth issue'");
+            Require(!record.HasPolicy, Path.Combine(folder, PolicyCopy.FileName), "the node learns it from the cluster");
+            Require(hasRevocations && !record.Authority.IsNone, Path.Combine(folder, Revocations), "the node learns them from the cluster");
+        }
+
+        void Require(bool isExpected, string path, string advice)
+        {
+            if (isExpected && !File.Exists(path))
+            {
+                problems.Add($"{path} is missing; {advice}");
+            }
+        }
+    }
+
+    /// <summary>Null if the file is damaged, cannot be read, or is missing, as in a folder of release 0.1.0.</summary>
+    public static SecurityFile? ReadSecurity(string folder)
+    {
+        try
+        {
+            return SecurityFile.Parse(File.ReadAllBytes(Path.Combine(folder, SecurityGuard.FileName)));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     private static (Func<byte[], bool> IsValid, string Advice)? FormOf(string name, string? ns) =>
         name switch
         {
             "peers" => (static bytes => GossipEndpoint.IsPeersFile(bytes), "the node starts without these peers, so give it --join"),
             "sequence" or "alone" => (IsNumber, "the node writes it again"),
             Revocations => (bytes => AreStatements(bytes, ns), "restore or remove it; the node then learns them from the cluster"),
-            "policy" => (IsText, "remove it; the node then learns the policy from the cluster"),
+            PolicyCopy.FileName => (
+                static bytes => IsText(bytes) && PolicyCopy.Open(Encoding.UTF8.GetString(bytes)) is not null,
+                "remove it; the node then learns the policy from the cluster"
+            ),
             SecurityGuard.FileName => (static bytes => SecurityFile.Parse(bytes) is not null, SecurityFile.Advice),
             "superseded" => (IsText, "it says which cluster continues this one"),
             _ => null,

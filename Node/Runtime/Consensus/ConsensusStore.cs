@@ -59,6 +59,7 @@ internal static class ConsensusStore
                 {
                     Identity = new LogIdentity(ClusterOf(ns), MemberInfo.NodeOf(peer, 0), incarnation),
                     StartsSmall = true,
+                    KeepsBallast = true,
                     AllowsMissingTail = allowsMissingTail,
                     Progress = (done, total) =>
                     {

@@ -71,7 +71,9 @@ internal sealed class Heartbeats(
             {
                 Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms),
                 Time = dates?.SystemTime(now) ?? 0,
-                Hints = (byte)(machine.MemoryRefusal is null ? 0 : MemberHints.MemoryFull),
+                Hints = (byte)(
+                    (machine.MemoryRefusal is null ? 0 : MemberHints.MemoryFull) | (reserve.IsSpent ? MemberHints.ReserveSpent : 0)
+                ),
             },
             _ => FillVote(message),
         };
@@ -108,6 +110,7 @@ internal sealed class Heartbeats(
         else if (message.Type == MessageType.MsgHeartbeatResp)
         {
             members.Hear(message.From, trouble);
+            members.Quorum.HearSpent(message.From, ((MemberHints)message.Hints & MemberHints.ReserveSpent) != 0);
             dates?.Hear(message.From, message.Time, now);
             _fullUntil = ((MemberHints)message.Hints & MemberHints.MemoryFull) != 0 ? now + AlarmMilliseconds : _fullUntil;
         }

@@ -205,4 +205,7 @@ internal static partial class Log
 
     [LoggerMessage(245, LogLevel.Information, "group {Group}: {Comes} votes instead of {Leaves}, because its zone has fewer voters")]
     public static partial void VoteMoves(ILogger logger, ulong group, string comes, string leaves);
+
+    [LoggerMessage(1950, LogLevel.Warning, "group {Group}: {Comes} votes instead of {Leaves}, whose disk is full")]
+    public static partial void VoteLeavesDisk(ILogger logger, ulong group, string comes, string leaves);
 }

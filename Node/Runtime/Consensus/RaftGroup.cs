@@ -514,6 +514,7 @@ internal sealed class RaftGroup
     private void Install(AppendJob job, Snapshot snapshot)
     {
         _isInstalling = true;
+        _machine.MakeRoom();
         _snapshots.Install(snapshot, () => Installed(job, snapshot));
     }
 

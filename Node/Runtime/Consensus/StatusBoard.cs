@@ -90,7 +90,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
 
         isSame &= before.Level == machine.Level && before.Voters == node.ConfState.Voters && before.Learners == node.ConfState.Learners;
         var now = isSame ? before : Make(id, node, machine, applied, isReady, digests) with { AwaitsVote = awaitsVote };
-        Set(now, (node.HardState.Commit, applied, machine.Digest));
+        Set(now, (node.HardState.Commit, applied, applied == _progress.Applied ? _progress.Digest : machine.Digest));
         if (now.IsReady && !before.IsReady)
         {
             Log.Ready(logger, id.Value, soft.Leader.ToString(), applied.Value);

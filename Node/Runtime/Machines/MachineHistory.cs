@@ -8,6 +8,7 @@ using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Members;
+using Wetware.Queue.Applications;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -82,9 +83,15 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
         foreach (ref readonly var entry in read.Span)
         {
             var data = entry.Data.Span;
-            if (entry.Type == EntryType.Normal && data.Length >= EntryHeader.Bytes && MachineRequest.IsIn(data[EntryHeader.Bytes..]))
+            if (entry.Type != EntryType.Normal || data.Length < EntryHeader.Bytes)
             {
-                own.Add((entry.Index, EntryHeader.TimeOf(data), data[EntryHeader.Bytes..].ToArray()));
+                continue;
+            }
+
+            var command = data[EntryHeader.Bytes..];
+            if ((MachineRequest.IsIn(command) ? command.ToArray() : DateEntry.From(command)) is { } request)
+            {
+                own.Add((entry.Index, EntryHeader.TimeOf(data), request));
             }
         }
 

@@ -15,6 +15,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     private volatile IMachineState? _state;
     private volatile Action<IMachineState>? _observed;
     private MachineNames? _names;
+    private bool _hasDate;
 
     // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded.
     private LogIndex _first;
@@ -25,6 +26,9 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 
     /// <summary>Null if the group has no machine.</summary>
     public IMachineState? State => _state;
+
+    /// <summary>Whether the machine has had no date since it was started or loaded.</summary>
+    public bool LacksDate => _state is not null && !_hasDate;
 
     /// <summary>The latest time of the machine's entries.</summary>
     public ulong Clock { get; private set; }
@@ -51,6 +55,9 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
                 break;
             case MachineRequestKind.Rename when _state is not null && MachineNames.Decode(entry[MachineRequest.Bytes..]) is { } names:
                 Rename(names);
+                break;
+            case MachineRequestKind.SetDate:
+                _hasDate = true;
                 break;
             case MachineRequestKind.Remove:
                 Load(null);
@@ -85,6 +92,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     {
         _state?.Dispose();
         Clock = stored?.Clock ?? 0;
+        _hasDate = false;
         _first = _last = LogIndex.Zero;
         if (stored is not null)
         {

@@ -16,6 +16,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     // The word of flags has the number of replicas in its first byte, the number of spares in its third, and the epoch in its fourth.
     private const ulong PinnedFlag = 1 << 8;
     private const ulong EmptiedFlag = 1 << 9;
+    private const ulong SplitFlag = 1 << 10;
     private const int SparesShift = 16;
     private const int EpochShift = 24;
 
@@ -42,6 +43,9 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     /// <summary>Whether its epoch begins with an empty state, and not with the replica of its founder.</summary>
     public bool IsEmptied { get; init; }
+
+    /// <summary>Whether its epoch has begun in the pause of a split, whose queues need their numbers here.</summary>
+    public bool AwaitsSplit { get; init; }
 
     /// <summary>Whether an operator has chosen the members.</summary>
     public bool IsPinned { get; init; }
@@ -101,6 +105,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
             Settled = new LogIndex(settled),
             IsPinned = (flags & PinnedFlag) != 0,
             IsEmptied = (flags & EmptiedFlag) != 0,
+            AwaitsSplit = (flags & SplitFlag) != 0,
             Epoch = (byte)(flags >> EpochShift),
             Coming = nodes.Slice((int)wanted, (int)coming),
             Leaving = nodes[(int)(wanted + coming)..^spares],
@@ -111,7 +116,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public byte[] Encode()
     {
         var flags = (ulong)Replicas + (IsPinned ? PinnedFlag : 0) + ((ulong)Spares.Length << SparesShift);
-        flags += (IsEmptied ? EmptiedFlag : 0) + ((ulong)Epoch << EpochShift);
+        flags += (IsEmptied ? EmptiedFlag : 0) + (AwaitsSplit ? SplitFlag : 0) + ((ulong)Epoch << EpochShift);
         ulong[] head = [Id.Value, Settled.Value, flags, (ulong)Wanted.Length, (ulong)Coming.Length];
         ulong[] words = [.. head, .. Wanted.Concat(Coming).Concat(Leaving).Concat(Spares).Select(static node => node.Value)];
         var bytes = new byte[words.Length * sizeof(ulong)];

@@ -18,5 +18,8 @@ internal interface IReplicaHost
     void Close(RaftGroup group);
 
     /// <summary>Prepares the state of a stopped replica, which may lack acknowledged commands, to be the first of a new epoch.</summary>
-    IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied);
+    /// <param name="group">The replica.</param>
+    /// <param name="unapplied">The rest of its log.</param>
+    /// <param name="awaitsSplit">See <see cref="GroupPlace.AwaitsSplit"/>.</param>
+    IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit);
 }

@@ -241,7 +241,7 @@ internal sealed class Planner
     /// <summary>Takes a replica off a disk that fills, if another node has ample room.</summary>
     private ImmutableArray<NodeId>? Evacuate(GroupPlace place)
     {
-        foreach (var member in place is { IsMoving: false, IsPinned: false, IsStuck: false } ? place.Wanted : [])
+        foreach (var member in place is { IsMoving: false, IsStuck: false } ? place.Wanted : [])
         {
             if (
                 _nodes.GetValueOrDefault(member) is { IsFilling: true }

@@ -232,7 +232,7 @@ internal sealed class Replicas(
             Invariant.Check(_cores.Remove(group.Id, out var core));
             groups.Remove(group);
             var isEmpty = place.IsEmptied || VacantStorage.IsVacant(stored);
-            capture = isEmpty ? null : host.Continue(group, EntriesAfter(core.Applied, stored)).CaptureEarly();
+            capture = isEmpty ? null : host.Continue(group, EntriesAfter(core.Applied, stored), place.AwaitsSplit).CaptureEarly();
         }
 
         _halted.Add(place.Id);

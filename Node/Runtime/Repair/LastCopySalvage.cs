@@ -10,7 +10,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Gives up what is damaged in the only copy of a group, so that the rest goes on: messages and large values, which then fail one by one,
+/// Gives up what is damaged in the only copy of a group, so that the rest goes on: messages and values, which then fail one by one,
 /// and the frontier of a crawl. Only for the sole member of a group that does not run: another replica may have the data.
 /// </summary>
 internal static class LastCopySalvage
@@ -24,7 +24,7 @@ internal static class LastCopySalvage
             using var group = OfflineGroup.Replay(log, stored, payloads, DamageTolerance.Payloads);
             if (
                 !IsAlone(group.Configuration)
-                || group.DoubtedKeys.Any()
+                || !group.DoubtedKeys.All(group.Machine.Current.Repair.TryCondemn)
                 || !group.Lost.Keys.All(IsOfCrawl)
                 || group.Last != stored.StoredLast
                 || !TryLeaveDamagedFiles(group)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Storage;
@@ -90,6 +91,7 @@ internal sealed class Scrubber(
 
     private async Task PassAsync(CancellationToken stop)
     {
+        await Task.Run(EvictFiles, stop).WaitAsync(stop).ConfigureAwait(false);
         log.Snapshots.Parts.BeginScrub();
         foreach (var replica in router.Replicas)
         {
@@ -122,6 +124,18 @@ internal sealed class Scrubber(
         }
 
         await ScrubMetadataAsync(stop).ConfigureAwait(false);
+    }
+
+    /// <summary>A cached page would hide damage. Parts and blobs can be many, so each leaves the cache only just before it is read.</summary>
+    private void EvictFiles()
+    {
+        foreach (var path in Directory.EnumerateFiles(Folder).Concat(Directory.EnumerateFiles(Path.Combine(Folder, "log"))))
+        {
+            if (Path.GetExtension(path) != ".part" && Path.GetFileName(path) != "lock")
+            {
+                FileCache.Evict(path);
+            }
+        }
     }
 
     private async Task ScrubMetadataAsync(CancellationToken stop)

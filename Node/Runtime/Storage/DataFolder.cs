@@ -66,7 +66,7 @@ internal sealed class DataFolder : IDisposable
 
     private string AloneFile => Path.Combine(FullPath, "alone");
 
-    private string PolicyFile => Path.Combine(FullPath, "policy");
+    private string PolicyFile => Path.Combine(FullPath, PolicyCopy.FileName);
 
     private string ProbeFile => Path.Combine(LogFolder, "probe");
 
@@ -288,11 +288,12 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Loads the cluster's policy as this node last knew it; null if it knew none.</summary>
-    public string? LoadPolicy() => File.Exists(PolicyFile) ? File.ReadAllText(PolicyFile) : null;
+    /// <summary>Loads the cluster's policy as this node last knew it; null if it knew none, or the file is damaged.</summary>
+    public string? LoadPolicy() =>
+        File.Exists(PolicyFile) ? PolicyCopy.Open(System.Text.Encoding.UTF8.GetString(File.ReadAllBytes(PolicyFile))) : null;
 
     /// <summary>Saves the cluster's policy for the next start.</summary>
-    public void SavePolicy(string text) => Change(() => PrivateFile.Write(PolicyFile, text));
+    public void SavePolicy(string text) => Change(() => PrivateFile.Write(PolicyFile, PolicyCopy.Seal(text)));
 
     /// <summary>Saves all known revocations for the next start, durably.</summary>
     public void SaveRevocations(IEnumerable<ReadOnlyMemory<byte>> revocations) =>

@@ -67,6 +67,8 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
         }
     }
 
+    public void Deallocate(long offset) => NativeDisk.PunchHole(handle, offset, Length - offset);
+
     /// <summary>Whether a name leads to this file. It may have had another one when it was opened.</summary>
     public bool IsLinked(string folder, string name) => (_link?.Name == name ? _link : _link = new FileLink(handle, folder, name)).IsIntact;
 

@@ -58,6 +58,9 @@ public sealed class DiskFileSystem : IFileSystem
         CachedReads.TryRead(PathOf(name), position, destination);
 
     /// <inheritdoc/>
+    public void Evict(string name) => FileCache.Evict(PathOf(name));
+
+    /// <inheritdoc/>
     public bool IsLinked(string name, IFile? file) => file is DiskFile own ? own.IsLinked(_folder, name) : File.Exists(PathOf(name));
 
     /// <inheritdoc/>

@@ -46,6 +46,20 @@ internal static partial class NativeDisk
     /// <summary>Whether a write that bypasses the cache failed because of its alignment.</summary>
     public static bool IsRefused(IOException failure) => failure.HResult == Invalid;
 
+    /// <summary>Frees the blocks of a range, where the system and the file system support it.</summary>
+    public static void PunchHole(SafeFileHandle file, long offset, long length)
+    {
+        // FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE
+        const int Mode = 3;
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess && length > 0)
+        {
+            _ = Allocate((int)file.DangerousGetHandle(), Mode, offset, length);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "fallocate")]
+    private static partial int Allocate(int descriptor, int mode, long offset, long length);
+
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
 }

@@ -103,7 +103,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Begins a pass over all parts. A part counts as verified once anyone has read it as a whole.</summary>
+    /// <summary>Begins a pass over all parts. A part counts as verified once anyone has read it as a whole, from the disk.</summary>
     public void BeginScrub()
     {
         lock (_gate)
@@ -284,6 +284,11 @@ public sealed class PartStore
     {
         Invariant.Check(position >= 0 && position + destination.Length <= part.Bytes);
         var (name, trouble) = (FileNames.Part(part.Number), "is damaged");
+        if (destination.Length == part.Bytes && IsUnverified(part))
+        {
+            _files.Evict(name);
+        }
+
         try
         {
             using var file = _files.Open(name);
@@ -390,6 +395,14 @@ public sealed class PartStore
         }
 
         return groups;
+    }
+
+    private bool IsUnverified(PartReference part)
+    {
+        lock (_gate)
+        {
+            return _unverified.Contains(part.Number);
+        }
     }
 
     private bool IsDamaged(PartReference part)

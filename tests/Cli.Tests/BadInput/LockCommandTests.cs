@@ -7,7 +7,7 @@ namespace Wetware.Cli.Tests.BadInput;
 public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
 {
     /// <summary>Prints its token, and runs until it is asked to end.</summary>
-    private const string Script = "trap 'kill $!; exit 9' TERM; sleep 600 & echo token $WETWARE_FENCING_TOKEN; wait";
+    private const string Script = "trap 'kill $!; exit 9' INT TERM; sleep 600 & echo token $WETWARE_FENCING_TOKEN; wait";
 
     private string[] Join => ["--join", live.Nodes[0].Address];
 
@@ -21,6 +21,21 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
 
         Assert.Equal(9, await holder.InterruptAsync());
         (await Ww.RunAsync(["lock", "job", .. Join, "--", "no-such-program", "--help"])).Refused(127, "cannot run 'no-such-program'");
+    }
+
+    [Theory]
+    [InlineData("INT")]
+    [InlineData("TERM")]
+    [InlineData("HUP")]
+    public async Task A_command_gets_the_signal_that_ww_gets(string signal)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");
+        var script = $"trap 'exit 9' {signal}; sleep 600 & echo ww $PPID; wait";
+        using var holder = new WwWatch(["lock", signal, .. Join, "--", "sh", "-c", script]);
+
+        Signals.Send(signal, int.Parse((await holder.SaysAsync("ww", ""))[3..], System.Globalization.CultureInfo.InvariantCulture));
+
+        Assert.Equal(9, await holder.EndAsync());
     }
 
     [Fact]

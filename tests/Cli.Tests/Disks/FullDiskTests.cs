@@ -119,6 +119,79 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal(count, (await queue.StatsAsync(Limit)).Ready);
     }
 
+    [Theory]
+    [InlineData(30, 1)]
+    [InlineData(56, 1)]
+    [InlineData(150, 1)]
+    [InlineData(150, 5)]
+    public async Task Acks_and_restarts_go_on_with_a_long_log_on_a_disk_without_a_free_byte(int megabytes, int groups)
+    {
+        const int Jobs = 6_000;
+        using var disk = new SmallDisk(_folder.File("disk"), megabytes: 700);
+        using var node = new WwNode("node", disk.Path);
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        await client.Session.Groups.GrowAsync(groups, 3, Patience.Limit, Limit);
+        var kept = await client.Session.Queues.Placed(QueuePlacement.Spread).OpenPartitionedAsync("kept", groups, default, Limit);
+        var jobs = await client.Session.Queues.OpenAsync("jobs", default, Limit);
+        await jobs.PublishBatchAsync(new ReadOnlyMemory<byte>[Jobs], cancellationToken: Limit);
+        for (var i = 0; i < 4 * megabytes; i++)
+        {
+            await kept.Partitions[i % groups].PublishAsync(new byte[256 << 10], default, Limit);
+        }
+
+        await disk.FillAsync(Limit, freeBytes: 0);
+
+        // Each lease and each ack takes two sectors of the log.
+        await AckAsync(Jobs - 1_500);
+        for (var restart = 0; restart < 3; restart++)
+        {
+            node.Kill();
+            await node.StartAsync();
+            await AckAsync(500);
+        }
+
+        Assert.Equal(4 * megabytes, (await client.Session.Queues.ListAsync(Limit)).Sum(static queue => (int)queue.Stats.Ready));
+        await Task.WhenAll(kept.Partitions.Select(part => part.PurgeAsync(Limit)));
+        if (megabytes > 128)
+        {
+            await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room for new messages");
+        }
+
+        async Task AckAsync(int count)
+        {
+            await foreach (var lease in jobs.ConsumeAsync(new() { Prefetch = 1 }, Limit).Take(count))
+            {
+                await lease.AckAsync(Limit);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task The_vote_in_the_first_group_leaves_a_full_disk()
+    {
+        using var disk = new SmallDisk(_folder.File("disk"));
+        using var full = new WwNode("node", disk.Path);
+        await full.StartAsync();
+        using WwNode second = new("b", _folder.FullPath, full.Address),
+            third = new("c", _folder.FullPath, full.Address),
+            spare = new("d", _folder.FullPath, full.Address);
+        await Task.WhenAll(second.StartAsync(), third.StartAsync(), spare.StartAsync());
+        await Patience.Until(full.StatusAsync, static status => status is { Voters.Length: 3, Learners.Length: 1 }, "a spare");
+        await using var client = await WetwareClient.ConnectAsync([second.Address], WetwareClientOptions.Default, Limit);
+        var queue = await client.Session.Queues.OpenAsync("t", default, Limit);
+        await queue.PublishAsync(new byte[8 << 20], default, Limit);
+
+        await disk.FillAsync(Limit);
+
+        await Patience.Until(
+            full.StatusAsync,
+            static status => status is { Voters.Length: 3 } && status.Learners.Contains(status.Node),
+            "the move of the vote"
+        );
+        await queue.PublishAsync(default, default, Limit);
+    }
+
     [Fact]
     public async Task A_leader_refuses_commands_in_time_if_the_disks_of_most_members_are_full()
     {

@@ -28,6 +28,15 @@ internal sealed class LoopDisk : IDisposable
 
     public string Path { get; }
 
+    /// <summary>Overwrites some bytes on the disk, and not in the cache of its files. Returns whether it has them.</summary>
+    public bool Damage(ReadOnlySpan<byte> bytes)
+    {
+        var at = File.ReadAllBytes(_image).AsSpan().IndexOf(bytes);
+        using var image = File.OpenHandle(_image, access: FileAccess.Write);
+        RandomAccess.Write(image, new byte[at < 0 ? 0 : bytes.Length], Math.Max(0, at));
+        return at >= 0;
+    }
+
     public void Freeze() => _isFrozen = Run("fsfreeze", "-f", Path) ? true : throw new InvalidOperationException("the disk was not frozen");
 
     public void Thaw() => _isFrozen = _isFrozen && !Run("fsfreeze", "-u", Path);

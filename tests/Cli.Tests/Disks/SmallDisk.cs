@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -24,11 +25,19 @@ internal sealed class SmallDisk : IDisposable
     /// <summary>Fills it, except for some bytes.</summary>
     public async Task FillAsync(CancellationToken cancellationToken, int freeBytes = 4 << 20)
     {
-        await using var file = File.Create(Ballast);
+        await using var file = File.Create(Ballast, bufferSize: 0);
         var zeros = new byte[1 << 20];
-        for (var left = new DriveInfo(Path).AvailableFreeSpace - freeBytes; left > 0; left -= zeros.Length)
+        while (new DriveInfo(Path).AvailableFreeSpace - freeBytes is > 0 and var left)
         {
-            await file.WriteAsync(zeros.AsMemory(0, (int)Math.Min(left, zeros.Length)), cancellationToken);
+            try
+            {
+                await file.WriteAsync(zeros.AsMemory(0, (int)Math.Min(left, zeros.Length)), cancellationToken);
+            }
+            catch (IOException failure) when (DiskSync.IsFull(failure))
+            {
+                // The node has taken the rest.
+                return;
+            }
         }
     }
 

@@ -16,11 +16,22 @@ public sealed class NoQuorumTests
         await survivor.StartAsync(null, "--http", "http://127.0.0.1:0", "--proposal-timeout", "1h");
         await other.StartAsync(survivor.Address);
         await Patience.Until(other.StatusAsync, static status => status?.Voters.Length == 2, "two voters");
+        using var events = await ServedNode.SendAsync(survivor, "GET /v1/watch/keys");
+        Assert.Contains(
+            "/v1",
+            await ServedNode.ExpectAsync(400, survivor, "POST /api/queue/retry?name=q", "Idempotency-Key: k"),
+            StringComparison.Ordinal
+        );
         other.Kill();
         await Patience.Until(survivor.StatusAsync, static status => status?.Leader == NodeId.None, "the loss of the leader");
 
         using var watch = new WwWatch("member", "ls", "--watch", "--join", survivor.Address);
         Assert.Contains("majority", await ServedNode.ExpectAsync(503, survivor, "GET /api/keys"), StringComparison.Ordinal);
+        Assert.Contains(
+            "no majority of group 1",
+            await events.Content.ReadAsStringAsync(TestContext.Current.CancellationToken),
+            StringComparison.Ordinal
+        );
         await watch.SaysAsync("", "voter");
         Assert.Equal(0, await watch.InterruptAsync());
     }

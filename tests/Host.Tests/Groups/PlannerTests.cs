@@ -17,7 +17,7 @@ public sealed class PlannerTests
         var place = new GroupPlace(new(2), 3, [new(1), new(2), new(3)]) { Bytes = 50 << 20 }.SettleAt(new(1));
         Assert.Equal([new(1), new(4), new(3)], Assert.Single(Plan(place, 1 << 30)).Wanted.AsEnumerable());
         Assert.Empty(Plan(place, 200 << 20));
-        Assert.Empty(Plan(place with { IsPinned = true }, 1 << 30));
+        Assert.True(Assert.Single(Plan(place with { IsPinned = true }, 1 << 30)).IsPinned);
 
         static List<GroupPlace> Plan(GroupPlace place, long room) =>
             new Planner(

@@ -156,6 +156,7 @@ internal sealed class LockLab : IDisposable
             GroupId group,
             string prefix,
             ulong from,
+            (ulong Token, ushort Ahead) window,
             [EnumeratorCancellation] CancellationToken cancellationToken
         )
         {
@@ -163,9 +164,14 @@ internal sealed class LockLab : IDisposable
             lab.Signal();
             while (true)
             {
-                var query = QueueQuery.Changes(Encoding.UTF8.GetBytes(prefix), from);
-                await lab.UntilAsync(() => lab.Ask(query).Keys.Count > 0, cancellationToken);
+                var query = QueueQuery.Changes(Encoding.UTF8.GetBytes(prefix), from) with { Window = window };
+                await lab.UntilAsync(() => lab.Ask(query) is not { Status: QueueStatus.Ok, Keys.Count: 0 }, cancellationToken);
                 var answer = lab.Ask(query);
+                if (answer.Status == QueueStatus.Compacted)
+                {
+                    yield return new KeyChange(KeyChangeKind.Reset, "", default, 0);
+                }
+
                 from = answer.Revision;
                 foreach (var key in answer.Keys)
                 {

@@ -34,6 +34,7 @@ public class LockPropertyTests
     private static async Task RunAsync((Verb Verb, int Client)[] program, int permits)
     {
         using var lab = new LockLab();
+        lab.Apply(Protocol.Queues.QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max));
         using var stop = new CancellationTokenSource();
         var (options, judge) = (new LockOptions { Permits = permits, TimeToLive = TimeSpan.FromSeconds(1) }, lab.Connect().Locks);
         var clients = Enumerable.Range(0, Clients).Select(_ => lab.Connect()).ToArray();

@@ -21,12 +21,14 @@ public class LockQueueTests
         );
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    [InlineData(LockLimits.WatchedMax + 1)]
-    public async Task Each_release_admits_the_next_waiter_while_older_holders_stay(int permits)
+    [InlineData(1, 5)]
+    [InlineData(3, 5)]
+    [InlineData(17, 4)]
+    [InlineData(17, 5)]
+    public async Task Each_release_admits_the_next_waiter_while_older_holders_stay(int permits, int level)
     {
         using var lab = new LockLab();
+        lab.Apply(QueueCommand.RaiseLevel(level));
         var locks = lab.Connect().Locks;
         var requests = Enumerable
             .Range(0, permits + 12)
@@ -37,6 +39,29 @@ public class LockQueueTests
             await using var held = await requests[newest].WaitAsync(TimeSpan.FromMinutes(1), Limit);
             Assert.DoesNotContain(requests[(newest + 1)..], static later => later.IsCompleted);
         }
+    }
+
+    [Fact]
+    public async Task A_waiter_of_a_large_semaphore_hears_nothing_before_its_turn()
+    {
+        const int Permits = 20;
+        using var lab = new LockLab();
+        lab.Apply(QueueCommand.RaiseLevel(5));
+        var store = lab.Connect().Locks.StoreOf("job");
+        var tickets = new List<Ticket>();
+        for (var i = 0; i < 3 * Permits; i++)
+        {
+            tickets.Add(await store.AddAsync($"{i:x32}", new() { Permits = Permits }));
+        }
+
+        var watch = QueueQuery.Changes(KeyNames.Encode(store.Prefix), tickets[^1].Token + 1) with { Window = (tickets[^1].Token, Permits) };
+        foreach (var ticket in tickets[..^Permits])
+        {
+            Assert.True(lab.Ask(watch) is { Status: QueueStatus.Ok, Keys.Count: 0 });
+            await store.RemoveAsync(ticket.Lease.Id, Limit);
+        }
+
+        Assert.Equal(QueueStatus.Compacted, lab.Ask(watch).Status);
     }
 
     private static async Task RunAsync(int[] program)

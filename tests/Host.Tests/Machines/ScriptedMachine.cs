@@ -46,6 +46,10 @@ internal sealed class ScriptedMachine : IReplicatedMachine
             case ["later"]:
                 context.SetTimer($"+{context.CommandNumber}", context.Time.AddMinutes(30));
                 break;
+            case ["on", var date]:
+                context.SetDateTimer($"+{context.CommandNumber}", DateTimeOffset.Parse(date, CultureInfo.InvariantCulture));
+                Encoding.UTF8.GetBytes($"{context.Date:O}", reply);
+                return;
             case ["poison"]:
                 _sum += Throws ? throw new InvalidOperationException("poisoned") : 1_000;
                 break;

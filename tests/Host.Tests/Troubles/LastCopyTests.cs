@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Core;
 using Wetware.Protocol.Health;
 using Wetware.Testing;
 
@@ -47,6 +48,36 @@ public sealed class LastCopyTests
         await queue.RemoveAsync((ulong)victim, Limit);
         var left = await queue.ScanAsync(0, deadOnly: false, Limit).Select(static one => one.Payload.ToArray()).ToListAsync(Limit);
         Assert.Equal(Enumerable.Range(0, 100).Except([victim]).Select(Text), left);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2_000)]
+    public async Task A_damaged_value_costs_only_its_key_and_a_backup_names_it(int padding)
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        await cluster
+            .Session.Queues.Transaction()
+            .Put("bad", (byte[])[.. Text(1), .. new byte[padding]])
+            .Put("good", Text(2))
+            .CommitAsync(Limit);
+        await cluster.Session.Keys.PutAsync("later", Text(3), default, Limit);
+        await DamageAsync(cluster, "*.log", Text(1));
+
+        await cluster.RestartAsync(cluster.Nodes[0], Limit);
+        var session = (await cluster.RestartAsync(cluster.Nodes[0], Limit)).Session;
+
+        using var backup = await session.OpenBackupAsync(0, Limit);
+        Assert.Contains("key 'bad'", Assert.Single(backup.Warnings), StringComparison.Ordinal);
+        Assert.Equal(
+            FailureReason.Storage,
+            (await Assert.ThrowsAnyAsync<WetwareException>(() => session.Keys.GetAsync("bad", Limit))).Reason
+        );
+        await session.Keys.PutAsync("bad", Text(1), default, Limit);
+        Assert.Equal(
+            [Text(1), Text(2), Text(3)],
+            await session.Keys.ListAsync("", Limit).Select(static key => key.Value.ToArray()).ToListAsync(Limit)
+        );
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Tests.Machines;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Health;
+using Wetware.Protocol.Queues;
 using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Troubles;
@@ -33,6 +34,9 @@ public sealed class LostGroupTests
         await Eventually.TrueAsync(() =>
             cluster.Nodes.Take(3).All(static node => node.Conditions.Any(static one => one.Kind == ConditionKind.GroupUnavailable))
         );
+        var all = await session.Queues.ListAsync(Limit);
+        Assert.Equal([("near", true), ("far", false)], all.Select(static queue => (queue.Name, queue.IsAvailable)));
+        Assert.Contains("group 2", Assert.Throws<WetwareException>(() => all[1].Stats).Message, StringComparison.Ordinal);
         var listing = await session.Queues.ListAvailableAsync(Limit);
         Assert.Equal(("near", ("far", far.Group)), (Assert.Single(listing.Queues).Name, Assert.Single(listing.Missing)));
         await (
@@ -76,6 +80,41 @@ public sealed class LostGroupTests
         await MoveAsync(cluster);
         Assert.Equal(drops ? 1 : 2, await new Shop().At(cluster.Nodes[4].Session).QueryAsync(0, Limit));
         await Eventually.TrueAsync(() => cluster.Nodes.All(static node => !node.CheckHealth().Faults.Any()));
+    }
+
+    [Fact]
+    public async Task Clients_notice_the_offsets_that_a_recovery_gives_out_again()
+    {
+        await using var cluster = await StartAsync();
+        var session = cluster.Nodes[0].Session;
+        var far = await session.Queues.FindAsync("far", Limit);
+        var reader = await session.Queues.OpenReaderAsync(far, "audit", default, Limit);
+        await cluster.Nodes[2].Session.Queues.DescribeAsync("far", Limit);
+        await cluster.KillAsync(cluster.Nodes[2]);
+        await far.PublishBatchAsync(new ReadOnlyMemory<byte>[2], cancellationToken: Limit);
+        var lost = await LeaseAsync();
+        await using var following = reader.ReadAsync(Limit).GetAsyncEnumerator(Limit);
+        Assert.True(await following.MoveNextAsync() && await following.MoveNextAsync());
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
+        await cluster.RestartAsync(cluster.Nodes[2], Limit);
+
+        await session.Groups.RecoverAsync(far.Group, Patience, Limit);
+
+        await far.PublishAsync(default, default, Limit);
+        Assert.Equal(new(1, 0), await far.GetRecoveryAsync(Limit));
+        Assert.Equal(lost.Offset, (await LeaseAsync()).Offset);
+        Assert.NotEqual(
+            QueueStatus.Ok,
+            (await session.Queues.Commands.ExecuteAsync(QueueCommand.Transact(QueueOperation.Ack(far.Id, lost)), Limit)).Status
+        );
+        await FailsAsync(FailureReason.Conflict, following.MoveNextAsync().AsTask());
+        await FailsAsync(FailureReason.Conflict, reader.CommitAsync(1, null, Limit).AsTask());
+        await FailsAsync(FailureReason.Conflict, far.FollowAsync(QueuePosition.At(2), Limit).FirstAsync(Limit).AsTask());
+        reader = await session.Queues.OpenReaderAsync(far, "audit", default, Limit);
+        Assert.Equal(0UL, (await reader.ReadAsync(Limit).FirstAsync(Limit)).Offset);
+
+        async Task<LeaseToken> LeaseAsync() =>
+            (await session.Queues.Commands.ExecuteAsync(QueueCommand.Lease(far.Id, 1, 600_000), Limit)).Messages[0].Token;
     }
 
     [Fact]

@@ -1,4 +1,7 @@
+using System.Globalization;
+using System.Text;
 using Wetware.Client;
+using Wetware.Host.Tests.Machines;
 using Wetware.Protocol.Health;
 using Wetware.Testing;
 
@@ -54,6 +57,35 @@ public sealed class WrongClockTests
             clock.Shift = shift;
             await Task.WhenAll(cluster.Nodes.ToArray().Select(node => cluster.RestartAsync(node, Limit)));
         }
+    }
+
+    [Fact]
+    public async Task The_date_of_a_machine_means_that_date()
+    {
+        var clock = new ShiftedClock { Shift = TimeSpan.FromDays(30) };
+        await using var cluster = await TestCluster.StartAsync(
+            1,
+            (options, _) => options with { Clock = clock, KeepsDates = true, Machines = [new("m", static () => new ScriptedMachine())] },
+            null,
+            Limit
+        );
+        await SetAsync(TimeSpan.FromDays(31));
+        await cluster.KillAsync(cluster.Nodes[0]);
+        clock.Shift = TimeSpan.Zero;
+        await cluster.RestartAsync(cluster.Nodes[0], Limit);
+
+        Assert.InRange(await SetAsync(TimeSpan.FromDays(7)), DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1));
+        (await cluster.Nodes[0].Session.OpenBackupAsync(0, Limit)).Dispose();
+        await cluster.RestartAsync(cluster.Nodes[0], Limit);
+        await SetAsync(TimeSpan.FromDays(-1));
+
+        Assert.Equal("1", await ExecuteAsync("add 0"));
+
+        async Task<DateTimeOffset> SetAsync(TimeSpan ahead) =>
+            DateTimeOffset.Parse(await ExecuteAsync($"on {DateTimeOffset.UtcNow + ahead:O}"), CultureInfo.InvariantCulture);
+
+        async Task<string> ExecuteAsync(string command) =>
+            Encoding.UTF8.GetString(await cluster.Nodes[0].Session.Machines.Get("m").ExecuteAsync(Encoding.UTF8.GetBytes(command), Limit));
     }
 
     private sealed class ShiftedClock : TimeProvider

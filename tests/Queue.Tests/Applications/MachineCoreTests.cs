@@ -36,6 +36,27 @@ public sealed class MachineCoreTests
     }
 
     [Fact]
+    public void A_timer_keeps_its_date_or_its_duration_when_the_clocks_go_back()
+    {
+        var registration = new MachineRegistration("alarms", static () => new Alarms());
+        var core = new MachineCore(registration);
+        Apply(100_000, MachineRequestKind.SetDate, 100_000);
+        Apply(100_000, MachineRequestKind.Switch, 1);
+        Apply(100_000, MachineRequestKind.SetDate, 40_000);
+        using var snapshot = new MemoryStream();
+        core.Capture(out _)(snapshot);
+        snapshot.Position = 0;
+        core = MachineCore.Load(registration, snapshot);
+
+        Assert.Equal(101_000UL, core.NextDue);
+        Apply(101_000, MachineRequestKind.Tick, 0);
+        Assert.Equal(161_000UL, core.NextDue);
+
+        void Apply(ulong time, MachineRequestKind kind, ulong number) =>
+            core.Apply(core.Applied.Next, time, new MachineRequest(kind, Number: number).Encode());
+    }
+
+    [Fact]
     public void The_property_finds_a_snapshot_that_lacks_state() =>
         Assert.ThrowsAny<Xunit.Sdk.XunitException>(() => Run([(Kind.Transfer, 100 << 4), (Kind.Snapshot, 0)], forgetsHeld: true));
 
@@ -257,5 +278,23 @@ public sealed class MachineCoreTests
         public void Save(Stream output, int version) => throw new NotSupportedException();
 
         public void Load(Stream input, int version) => throw new NotSupportedException();
+    }
+
+    private sealed class Alarms : IReplicatedMachine
+    {
+        public void OnVersion(MachineContext context, int former)
+        {
+            context.SetTimer("duration", context.Time.AddSeconds(1));
+            context.SetDateTimer("date", context.Date.AddSeconds(1));
+        }
+
+        public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+            throw new NotSupportedException();
+
+        public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => throw new NotSupportedException();
+
+        public void Save(Stream output, int version) { }
+
+        public void Load(Stream input, int version) { }
     }
 }

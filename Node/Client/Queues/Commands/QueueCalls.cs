@@ -96,6 +96,11 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
             {
                 throw new OperationCanceledException(last.Message, last, cancellationToken);
             }
+            catch (OperationCanceledException) when (group.Value > 1)
+            {
+                var silence = new WetwareException(FailureReason.Unavailable, $"no answer from group {group}; see 'ww group ls'");
+                throw new OperationCanceledException(silence.Message, silence, cancellationToken);
+            }
             catch (WetwareException failure)
             {
                 last = failure;

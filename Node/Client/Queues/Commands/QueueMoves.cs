@@ -12,6 +12,9 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class QueueMoves(ISessionSource source)
 {
+    /// <summary>Pauses after which the former group is asked again, because a recovery can cancel a split.</summary>
+    private const int PausesMax = 20;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
@@ -52,7 +55,7 @@ internal sealed class QueueMoves(ISessionSource source)
             }
 
             await Task.WhenAll(groups.Select(Share)).WaitAsync(cancellationToken).ConfigureAwait(false);
-            isLast = status == QueueStatus.QueueMoving ? groups.Length == 0 : round > 0;
+            isLast = status == QueueStatus.QueueMoving ? groups.Length == 0 || round == PausesMax : round > 0;
         }
 
         return status == QueueStatus.QueueMoving || queues.Any(_next.ContainsKey);

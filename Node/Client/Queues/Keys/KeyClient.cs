@@ -32,6 +32,9 @@ public sealed class KeyClient : IKeyClient
 
     internal SessionOwner? Owner => _commands.Current.Session.Owner;
 
+    /// <summary>The <see cref="QueueQuery.Window"/> of its watches.</summary>
+    internal (ulong Token, ushort Ahead) Window { get; init; }
+
     private KeyCalls Calls => new(_commands, _group, _isStale);
 
     /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
@@ -220,7 +223,9 @@ public sealed class KeyClient : IKeyClient
     /// <summary>A replica that no leader reaches looks like one without changes. So a quorum must confirm each silence.</summary>
     private async Task<QueueAnswer> NextChangesAsync(PinnedCommands commands, byte[] prefix, ulong from, CancellationToken stop)
     {
-        var local = await commands.AwaitChangesAsync(QueueQuery.Changes(prefix, from).In(_group), s_wait, stop).ConfigureAwait(false);
+        var local = await commands
+            .AwaitChangesAsync(QueueQuery.Changes(prefix, from).In(_group) with { Window = Window }, s_wait, stop)
+            .ConfigureAwait(false);
         if (_isStale || local is not { Status: QueueStatus.Ok, Keys.Count: 0 })
         {
             return local;
@@ -230,7 +235,9 @@ public sealed class KeyClient : IKeyClient
         {
             try
             {
-                return await commands.QueryAsync(QueueQuery.Changes(prefix, local.Revision).In(_group), stop).ConfigureAwait(false);
+                return await commands
+                    .QueryAsync(QueueQuery.Changes(prefix, local.Revision).In(_group) with { Window = Window }, stop)
+                    .ConfigureAwait(false);
             }
             catch (WetwareException failure) when (failure is { IsTransient: true, NeedsOperator: false })
             {

@@ -4392,9 +4392,9 @@ internal static class Query
             _raw.ClearPointer(0);
             _raw.ClearPointer(1);
             _raw.SetBool(16, false);
+            _raw.SetUInt16(8, 0);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt64(1, 0);
-            _raw.SetUInt8(16, 0);
             return new(_raw);
         }
 
@@ -4406,8 +4406,10 @@ internal static class Query
         {
             _raw.SetUInt16(0, 6);
             _raw.ClearPointer(0);
+            _raw.SetUInt16(12, 0);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt64(1, 0);
+            _raw.SetUInt64(2, 0);
             return new(_raw);
         }
 
@@ -4644,7 +4646,7 @@ internal static class Query
             /// A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
             /// have only those, in any order.
             /// </summary>
-            public byte Ahead => _raw.GetUInt8(16);
+            public ushort Ahead => _raw.GetUInt16(8);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4723,10 +4725,10 @@ internal static class Query
             /// A hint for the prefix of a lock: only the ticket with this fencing token is needed, and so many before it. The answer can then
             /// have only those, in any order.
             /// </summary>
-            public byte Ahead
+            public ushort Ahead
             {
-                get => _raw.GetUInt8(16);
-                set => _raw.SetUInt8(16, value);
+                get => _raw.GetUInt16(8);
+                set => _raw.SetUInt16(8, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -4768,6 +4770,15 @@ internal static class Query
 
             /// <summary>The field bytes.</summary>
             public uint Bytes => _raw.GetUInt32(1);
+
+            /// <summary>The field token.</summary>
+            public ulong Token => _raw.GetUInt64(2);
+
+            /// <summary>
+            /// A hint for the prefix of a lock, from cluster level 5 on: no change matters while so many tickets precede this fencing token.
+            /// After that, the status can be `compacted`.
+            /// </summary>
+            public ushort Ahead => _raw.GetUInt16(12);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4815,6 +4826,23 @@ internal static class Query
             {
                 get => _raw.GetUInt32(1);
                 set => _raw.SetUInt32(1, value);
+            }
+
+            /// <summary>The field token.</summary>
+            public ulong Token
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
+            /// <summary>
+            /// A hint for the prefix of a lock, from cluster level 5 on: no change matters while so many tickets precede this fencing token.
+            /// After that, the status can be `compacted`.
+            /// </summary>
+            public ushort Ahead
+            {
+                get => _raw.GetUInt16(12);
+                set => _raw.SetUInt16(12, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -5123,6 +5151,18 @@ internal static class Answer
         /// <summary>For `queues`: the bytes of the keys that match, with their values and records. A key counts for each pattern that it matches.</summary>
         public ulong KeyBytes => _raw.GetUInt64(3);
 
+        /// <summary>Whether movedLetters is set.</summary>
+        public bool HasMovedLetters => _raw.HasPointer(1);
+
+        /// <summary>For `queues`: the dead letters that have left their queues. Only nodes get them.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Reader> MovedLetters => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Reader>>();
+
+        /// <summary>The field recoveries.</summary>
+        public uint Recoveries => _raw.GetUInt32(8);
+
+        /// <summary>For `entries`: how often the queue was restored or recovered, and the first offset that it has given out after the last time.</summary>
+        public ulong ReusedFrom => _raw.GetUInt64(5);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -5311,14 +5351,148 @@ internal static class Answer
             set => _raw.SetUInt64(3, value);
         }
 
+        /// <summary>Whether movedLetters is set.</summary>
+        public bool HasMovedLetters => _raw.HasPointer(1);
+
+        /// <summary>For `queues`: the dead letters that have left their queues. Only nodes get them.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Builder> MovedLetters => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetMovedLetters(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Reader> value) => _raw.GetPointer(1).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Builder> InitMovedLetters(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptMovedLetters(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownMovedLetters() => _raw.GetPointer(1).Disown();
+
+        /// <summary>The field recoveries.</summary>
+        public uint Recoveries
+        {
+            get => _raw.GetUInt32(8);
+            set => _raw.SetUInt32(8, value);
+        }
+
+        /// <summary>For `entries`: how often the queue was restored or recovered, and the first offset that it has given out after the last time.</summary>
+        public ulong ReusedFrom
+        {
+            get => _raw.GetUInt64(5);
+            set => _raw.SetUInt64(5, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 1);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 1)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+    }
+
+    /// <summary>The struct MovedLetters.</summary>
+    public static class MovedLetters
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xa7ba90dcda74ea79UL;
+
+        /// <summary>Reads MovedLetters. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether source is set.</summary>
+            public bool HasSource => _raw.HasPointer(0);
+
+            /// <summary>The field source.</summary>
+            public global::Wetware.Capnp.TextReader Source => _raw.GetPointer(0).GetText();
+
+            /// <summary>Whether holder is set.</summary>
+            public bool HasHolder => _raw.HasPointer(1);
+
+            /// <summary>The field holder.</summary>
+            public global::Wetware.Capnp.TextReader Holder => _raw.GetPointer(1).GetText();
+
+            /// <summary>The field bytes.</summary>
+            public ulong Bytes => _raw.GetUInt64(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes MovedLetters. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether source is set.</summary>
+            public bool HasSource => _raw.HasPointer(0);
+
+            /// <summary>The field source.</summary>
+            public global::Wetware.Capnp.TextBuilder Source => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetSource(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetSource(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSource(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSource() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether holder is set.</summary>
+            public bool HasHolder => _raw.HasPointer(1);
+
+            /// <summary>The field holder.</summary>
+            public global::Wetware.Capnp.TextBuilder Holder => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetHolder(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetHolder(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptHolder(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownHolder() => _raw.GetPointer(1).Disown();
+
+            /// <summary>The field bytes.</summary>
+            public ulong Bytes
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        }
     }
 
     /// <summary>The struct Entry.</summary>
@@ -5733,11 +5907,11 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entries.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
         }
     }
 
@@ -5821,11 +5995,11 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Keys.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
         }
     }
 }

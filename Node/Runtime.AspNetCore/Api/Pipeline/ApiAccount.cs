@@ -86,6 +86,21 @@ internal sealed class ApiAccount
     public async ValueTask<bool> HasFifthLevelAsync() =>
         _hasFifthLevel = _hasFifthLevel || await _run.Services.Router.First.LevelAsync() >= Protocol.ClusterLevel.Fifth;
 
+    /// <summary>Asks a group, if this node has a reason to doubt that it reaches a quorum.</summary>
+    /// <exception cref="WetwareException">It does not.</exception>
+    public async Task RequireQuorumAsync(GroupId group, CancellationToken stop)
+    {
+        if (_run.Consensus.Group is { Alert.IsRaised: false } first && first.Topology.Leader != NodeId.None)
+        {
+            return;
+        }
+
+        if (!await _run.Services.Router.AnswersAsync(group, HttpLimits.ReadTimeout, stop))
+        {
+            throw new WetwareException(FailureReason.Unavailable, $"this node reaches no majority of group {group}; see 'ww health'");
+        }
+    }
+
     /// <summary>The free command places for the queues of a placement group.</summary>
     public CommandPlaces PlacesIn(GroupId group)
     {

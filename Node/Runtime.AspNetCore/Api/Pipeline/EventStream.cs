@@ -14,11 +14,15 @@ internal static class EventStream
 {
     public const string MediaType = Requests.EventSourceRetry.MediaType;
 
+    /// <summary>The pauses between two comments.</summary>
+    private const int QuietPauses = 15;
+
     /// <summary>How long the response is held back for a first event, so that an early failure still has a status.</summary>
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    public static async Task<Reply> SendAsync(ApiCall call, IAsyncEnumerable<ServerEvent> events)
+    /// <summary>Sends events until they end, or the group from which they come, if any, has no quorum.</summary>
+    public static async Task<Reply> SendAsync(ApiCall call, Func<GroupId>? group, IAsyncEnumerable<ServerEvent> events)
     {
         var response = call.Context.Response;
         response.ContentType = MediaType;
@@ -30,7 +34,7 @@ internal static class EventStream
         var next = items.MoveNextAsync().AsTask();
         try
         {
-            for (; await KeepOpenAsync(next, response, life.Token); next = items.MoveNextAsync().AsTask())
+            for (; await KeepOpenAsync(next, call, group, life.Token); next = items.MoveNextAsync().AsTask())
             {
                 await WriteAsync(response, items.Current, life.Token);
             }
@@ -54,9 +58,10 @@ internal static class EventStream
         return Reply.None;
     }
 
-    private static async Task<bool> KeepOpenAsync(Task<bool> next, HttpResponse response, CancellationToken stop)
+    private static async Task<bool> KeepOpenAsync(Task<bool> next, ApiCall call, Func<GroupId>? group, CancellationToken stop)
     {
-        while (true)
+        var response = call.Context.Response;
+        for (var pauses = 1; ; pauses++)
         {
             await ((Task)next.WaitAsync(response.HasStarted ? s_pause : s_firstPause, stop)).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing
@@ -67,7 +72,15 @@ internal static class EventStream
                 return await next;
             }
 
-            await response.WriteAsync(":\n\n", stop);
+            if (response.HasStarted && group is not null)
+            {
+                await call.Account.RequireQuorumAsync(group(), stop);
+            }
+
+            if (!response.HasStarted || pauses % QuietPauses == 0)
+            {
+                await response.WriteAsync(":\n\n", stop);
+            }
         }
     }
 

@@ -29,7 +29,7 @@ internal static class PeerApi
                 HttpMethods.Get,
                 "/v1/watch/peers",
                 "Watch a query. The events are reset, joined, updated, left and listed.",
-                static call => EventStream.SendAsync(call, WatchAsync(call, CancellationToken.None))
+                static call => EventStream.SendAsync(call, group: null, WatchAsync(call, CancellationToken.None))
             )
             {
                 Parameters = [s_query],

@@ -52,8 +52,7 @@ internal static class ReadApi
                 HttpMethods.Get,
                 "/v1/watch/queues/{name}",
                 "Read messages, and wait for new ones. The events are start, message and skipped.",
-                static async call =>
-                    await EventStream.SendAsync(call, FollowAsync(call, await PartitionChoice.OneAsync(call), CancellationToken.None))
+                WatchAsync
             )
             {
                 Parameters = [s_from, s_since, s_last, PartitionChoice.Parameter],
@@ -87,6 +86,12 @@ internal static class ReadApi
         return Reply.Json(new MessagePage(page, page is [.., var last] ? last.Offset + 1 : from));
     }
 
+    private static async Task<Reply> WatchAsync(ApiCall call)
+    {
+        var queue = await PartitionChoice.OneAsync(call);
+        return await EventStream.SendAsync(call, () => queue.Group, FollowAsync(call, queue, CancellationToken.None));
+    }
+
     private static async IAsyncEnumerable<ServerEvent> FollowAsync(
         ApiCall call,
         MessageQueue queue,
@@ -96,18 +101,20 @@ internal static class ReadApi
         call.Account.Rights.Require(ServiceNames.Queues, GrantText.Consume, queue.Name);
 
         // An offset means another message after a restore, and in a later queue with this name.
-        var source = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
+        var origin = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
+        var recovery = await queue.GetRecoveryAsync(stop);
+        var source = $"{origin}{recovery.Count}-";
 
         // For the client, offset 0 is the same as the start. Here, it asks to be told what is missing.
         var isOffset = call.Context.Request.Query[s_from.Name].ToString() is [>= '0' and <= '9', ..];
         var next =
-            call.Get(s_last) is { Length: > 0 } id ? Resume(id, source)
+            call.Get(s_last) is { Length: > 0 } id ? Resume(id, origin, queue, recovery)
             : isOffset ? await queue.OffsetOfAsync(StartOf(call), stop)
             : await queue.FirstOffsetAsync(queue.Binding, StartOf(call), stop);
 
         // Its id keeps a reader from the end from missing what arrives while it reconnects.
         yield return new("start", new { offset = next }, $"{source}{next}");
-        await foreach (var message in queue.FollowAsync(QueuePosition.At(next), stop))
+        await foreach (var message in queue.FollowAsync(QueuePosition.At(next) with { Recoveries = recovery.Count }, stop))
         {
             if (message.Offset > next)
             {
@@ -119,16 +126,24 @@ internal static class ReadApi
         }
     }
 
-    private static ulong Resume(string id, string source)
+    private static ulong Resume(string id, string origin, MessageQueue queue, QueueRecovery recovery)
     {
-        if (id.Split('-') is not [_, _, var last] || !ulong.TryParse(last, CultureInfo.InvariantCulture, out var offset))
+        if (
+            id.Split('-') is not [_, _, var third, var last]
+            || !uint.TryParse(third, CultureInfo.InvariantCulture, out var count)
+            || !ulong.TryParse(last, CultureInfo.InvariantCulture, out var offset)
+        )
         {
             throw Values.Invalid($"'{s_last.Name}' must be the id of an event");
         }
 
-        return id.StartsWith(source, StringComparison.Ordinal)
-            ? offset
-            : throw new WetwareException(FailureReason.Conflict, "the event is from another queue, or from before a restore");
+        if (!id.StartsWith(origin, StringComparison.Ordinal))
+        {
+            throw new WetwareException(FailureReason.Conflict, "the event is from another queue, or from before a restore");
+        }
+
+        queue.RequireResumable(recovery, offset, count);
+        return offset;
     }
 
     private static QueuePosition StartOf(ApiCall call) =>

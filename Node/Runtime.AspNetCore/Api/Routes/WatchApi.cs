@@ -33,7 +33,7 @@ internal static class WatchApi
                 HttpMethods.Get,
                 "/v1/watch/keys",
                 "List and watch keys. The events are reset, put, delete and listed.",
-                static call => EventStream.SendAsync(call, WatchAsync(call, CancellationToken.None))
+                static call => EventStream.SendAsync(call, () => call.Group, WatchAsync(call, CancellationToken.None))
             )
             {
                 Parameters = [KeyApi.Prefix, s_from, s_last, Parameter.PlacementGroup],

@@ -14,6 +14,9 @@ internal interface IDiskState
     /// <summary>Bytes that can still be written if the disk is full.</summary>
     long ReserveBytes => 0;
 
+    /// <inheritdoc cref="LogRoom.IsCramped"/>
+    bool IsCramped => false;
+
     /// <summary>The room on the disk. Safe for concurrent use.</summary>
     long FreeBytes => long.MaxValue;
 }

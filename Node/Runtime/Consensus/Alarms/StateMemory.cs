@@ -69,6 +69,9 @@ internal sealed class StateMemory(MemoryBudget budget)
         Volatile.Read(ref _heldBytes) > _heldBytesMax
         || (Volatile.Read(ref _packedBytes) > 0 && BytesWithCrawls > _crawlBytesMax / 8 * ClientsEighthsMax);
 
+    /// <summary>Whether the frontiers of a machine are too large to be in memory beside those of a snapshot.</summary>
+    public bool LacksRoomBeside(MemoryUse use) => use.Packed > _crawlBytesMax / 4;
+
     /// <summary>Refuses a client's command.</summary>
     /// <param name="alarms">The alarms of all members that concern it.</param>
     /// <exception cref="WetwareException">There is one.</exception>

@@ -20,4 +20,7 @@ internal enum MemberChangeReason
 
     /// <summary>A member has left for good.</summary>
     Left,
+
+    /// <summary>The disk of a voter is full.</summary>
+    DiskFull,
 }

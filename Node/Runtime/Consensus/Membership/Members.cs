@@ -27,8 +27,8 @@ internal sealed class Members
     {
         (_group, _node, _directory, _logger) = (group, node, directory, logger);
         _watch = new MemberLiveness(group, node, logger);
-        _plan = new MembershipPlanner(node, directory, _watch, policy);
         Quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
+        _plan = new MembershipPlanner(node, directory, _watch, Quorum, policy);
         _orders = new OperatorChanges(node, directory, _plan, Quorum);
         Steering = new VoterReconciler(node, _plan, Quorum);
     }
@@ -179,6 +179,9 @@ internal sealed class Members
                 break;
             case MemberChangeReason.Handover:
                 Log.VoteHandedOver(_logger, _group.Value, planned.Leaves.ToString(), planned.Comes.ToString());
+                break;
+            case MemberChangeReason.DiskFull:
+                Log.VoteLeavesDisk(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());
                 break;
             case MemberChangeReason.Left:
                 Log.MemberLeft(_logger, _group.Value, planned.Leaves.ToString());

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Protocol;
 using Wetware.Raft;
 
@@ -10,13 +11,19 @@ namespace Wetware.Host.Consensus.Membership;
 /// Determines the next change of the members, on the leader. Changes are made one at a time. They use a joint configuration if a voter
 /// leaves, and never leave fewer running voters than a majority. Owned by the loop.
 /// </summary>
-internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory, MemberLiveness watch, MemberPolicy policy)
+internal sealed class MembershipPlanner(
+    RawNode node,
+    MemberDirectory directory,
+    MemberLiveness watch,
+    QuorumMonitor quorum,
+    MemberPolicy policy
+)
 {
     /// <summary>The next change and its reason; null if there is nothing to change.</summary>
     public PlannedChange? Next() =>
         node.ConfState.Learners.IsEmpty && !watch.HasDepartures
             ? null
-            : TakePlaces() ?? ReplaceDead() ?? HandOver() ?? Grow() ?? Spread() ?? ForgetDead();
+            : TakePlaces() ?? ReplaceDead() ?? HandOver() ?? Evacuate() ?? Grow() ?? Spread() ?? ForgetDead();
 
     /// <summary>Whether a running member is stopping.</summary>
     public bool HasStoppingMember => watch.HasDepartures && node.ConfState.Voters.Concat(node.ConfState.Learners).Any(IsStopping);
@@ -225,6 +232,24 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
         return null;
     }
 
+    /// <summary>Moves a vote off a full disk. The former voter stays as a learner, and catches up when it has room.</summary>
+    private PlannedChange? Evacuate()
+    {
+        foreach (var voter in node.ConfState.Voters)
+        {
+            if (
+                quorum.FaultOf(voter) == DiskFault.Full
+                && FindSubstitute(voter) is { } spare
+                && quorum.HealthOf(spare.Node) == VoterHealth.Healthy
+            )
+            {
+                return new(MemberChangeReason.DiskFull, Exchange(voter, spare.Node), voter, spare.Node);
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Moves a vote to a zone with at least two voters less. The former voter stays as a learner.</summary>
     private PlannedChange? Spread()
     {
@@ -274,7 +299,12 @@ internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory,
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            if (directory.Find(learner) is { Votes: true } member && IsCaughtUp(learner) && watch.DepartureOf(learner) == Departure.None)
+            if (
+                directory.Find(learner) is { Votes: true } member
+                && IsCaughtUp(learner)
+                && watch.DepartureOf(learner) == Departure.None
+                && quorum.FaultOf(learner) != DiskFault.Full
+            )
             {
                 yield return member;
             }

@@ -21,6 +21,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
 {
     private readonly Dictionary<NodeId, DiskFault> _troubles = [];
     private readonly HashSet<NodeId> _starved = [];
+    private readonly HashSet<NodeId> _spent = [];
     private readonly HashSet<NodeId> _reported = [];
     private ConfState? _config;
     private volatile HealthCondition? _hindrance;
@@ -30,6 +31,14 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
 
     /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
     public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
+
+    /// <summary>Whether no majority has a reserve for acks any more.</summary>
+    public bool IsSpent =>
+        node.ConfState.Voters.Count(voter => HasReserve(voter) && !_spent.Contains(voter)) <= node.ConfState.Voters.Length / 2;
+
+    /// <summary>Handles what a member says about its reserve.</summary>
+    public void HearSpent(NodeId member, bool isSpent) =>
+        _ = isSpent && node.ConfState.Contains(member) ? _spent.Add(member) : _spent.Remove(member);
 
     /// <summary>Handles what a member says about its disk.</summary>
     public void Hear(NodeId member, DiskFault trouble)
@@ -66,6 +75,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         {
             _troubles.Clear();
             _starved.Clear();
+            _spent.Clear();
             _reported.Clear();
         }
 
@@ -103,6 +113,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     {
         _reported.RemoveWhere(IsRemoved);
         _starved.RemoveWhere(IsRemoved);
+        _spent.RemoveWhere(IsRemoved);
         foreach (var (member, _) in _troubles)
         {
             if (IsRemoved(member))

@@ -74,7 +74,7 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
         var zero = Agreed(expected) ?? (isUrgent ? Math.Min(expected, _ownZero) : expected);
         var date = (ulong)Math.Max(1, (isReplaying ? _ownZero : zero) + now);
         return _pending =
-            isReplaying || state.OffsetFor(time, date) != state.Offset || time - machine.Clock > QuietMillisecondsMax
+            isReplaying || machine.LacksDate || state.OffsetFor(time, date) != state.Offset || time - machine.Clock > QuietMillisecondsMax
                 ? Create(date, now)
                 : null;
     }

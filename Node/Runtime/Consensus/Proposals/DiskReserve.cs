@@ -25,6 +25,9 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <summary>Whether another member has no memory for more data.</summary>
     public bool IsFollowerFull { get; set; }
 
+    /// <inheritdoc cref="Transport.MemberHints.ReserveSpent"/>
+    public bool IsSpent => log.Trouble == DiskFault.Full && log.ReserveBytes <= ClearBytes;
+
     /// <summary>Whether any command may be refused.</summary>
     public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || MemoryRefusal is not null;
 
@@ -43,7 +46,8 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
         var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
         return log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits)
                 ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
-            : members.Hindrance is { } hindrance && (effect == SpaceEffect.Fills || !members.CanDrain)
+            : members.Hindrance is { } hindrance
+            && (effect == SpaceEffect.Fills || !members.CanDrain || (effect == SpaceEffect.Drains && members.Quorum.IsSpent))
                 ? $"no majority can store commands: {hindrance.Message}"
             : effect == SpaceEffect.Fills ? MemoryRefusal
             : null;
@@ -52,7 +56,7 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <summary>Whether a follower has room for the entries of a message.</summary>
     public bool HasRoomFor(in Message message)
     {
-        if (log.Space != LogSpace.Full || message is not { Type: MessageType.MsgApp, Entries.IsEmpty: false })
+        if (log.Space == LogSpace.Enough || message is not { Type: MessageType.MsgApp, Entries.IsEmpty: false })
         {
             return true;
         }
@@ -63,6 +67,6 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
             left -= entry.Data.Length;
         }
 
-        return IsNeeded && left > VoteBytes;
+        return (IsNeeded || log.Space == LogSpace.Short) && left > VoteBytes;
     }
 }

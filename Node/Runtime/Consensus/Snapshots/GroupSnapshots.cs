@@ -71,7 +71,7 @@ internal sealed class GroupSnapshots(
         && _stateBytes <= Limits.TrimStateBytesMax
         && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
 
-    // The disk is full, and much of what it holds was removed from the state.
+    // The disk is full, and much of what it holds was removed from the state, or is in its files too. Or the log has no other way to go on.
     private bool FreesRoom =>
         log.Trouble == DiskFault.Full
         && !_isCompacting
@@ -79,6 +79,7 @@ internal sealed class GroupSnapshots(
             Garbage(_latestBytes) > machine.Bytes / 4
             // A large state shares its payloads with its snapshots, so one costs little.
             || Garbage(_policy.StoredStateBytes) > ((machine.Bytes - machine.SharedBytes) / 4) + (machine.SharedBytes / 32)
+            || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (machine.Bytes - machine.SharedBytes))
         );
 
     private bool IsWitness => node.ConfState.Witnesses.Contains(node.Id);
@@ -244,7 +245,13 @@ internal sealed class GroupSnapshots(
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var (before, captured) = (_latest, machine.Bytes);
         var hasBorrowed =
-            HasFailed && FreesRoom && log.TryBorrowRoom(id, captured - machine.SharedBytes, captured + FreedBytesMin - _latestBytes);
+            HasFailed
+            && FreesRoom
+            && log.TryBorrowRoom(
+                id,
+                captured - machine.SharedBytes,
+                FreedBytesMin + Math.Min(captured - _latestBytes, captured - machine.SharedBytes)
+            );
         (_latest, _isStoring, _members) = (applied, true, node.ConfState);
         void Write(IBufferWriter<byte> output)
         {

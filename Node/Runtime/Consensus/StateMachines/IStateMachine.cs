@@ -34,6 +34,9 @@ internal interface IStateMachine
     /// <summary>What clients cannot add for lack of memory on this node. Safe for concurrent use.</summary>
     MemoryAlarms Alarms => MemoryAlarms.None;
 
+    /// <summary>Whether a part of it is younger than the last command that has set the date.</summary>
+    bool LacksDate => false;
+
     /// <summary>Why the cluster itself can add no data either; null if it can.</summary>
     string? MemoryRefusal => null;
 
@@ -81,4 +84,7 @@ internal interface IStateMachine
     /// <summary>Reads a stored state on any thread, and forgets it.</summary>
     /// <exception cref="InvalidDataException">The bytes are not an intact snapshot.</exception>
     void Check(IStoredBytes snapshot) => _ = Load(snapshot);
+
+    /// <summary>Frees memory for a snapshot that is certain to replace the state. No command follows.</summary>
+    void MakeRoom() { }
 }

@@ -43,6 +43,7 @@ internal sealed class LogWriter : ILogWriter
     // Ticks until the last large batch is a second old.
     private int _bulkTicks;
     private uint _ticks;
+    private uint _flushedAt;
     private uint? _toldAt;
 
     // The open batch must be written, although no job waits for it. A removal frees disk space only after it is on disk.
@@ -64,13 +65,12 @@ internal sealed class LogWriter : ILogWriter
 
     public long FreeBytes => _log.Room.FreeBytes;
 
-    public long ReserveBytes => _log.Room.ReserveBytes + (Space != LogSpace.Enough && _log.Room.CanRecycle ? _log.EntryBytesMax / 8 : 0);
+    public long ReserveBytes => _log.Room.UsableBytes;
+
+    public bool IsCramped => _log.Room.IsCramped;
 
     public bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) =>
-        _loanPause == 0
-        && writtenBytes < FreeBytes + _log.EntryBytesMax
-        && grownBytes < _log.Room.FreedBy(_log.Group(group))
-        && _log.Room.TryLend();
+        _loanPause == 0 && _log.Room.CanAfford(_log.Group(group), grownBytes) && _log.Room.TryLend(writtenBytes);
 
     public void ReturnRoom(bool hasHelped)
     {
@@ -199,6 +199,11 @@ internal sealed class LogWriter : ILogWriter
         _bulkTicks = Math.Max(0, _bulkTicks - 1);
         _loanPause = Math.Max(0, _loanPause - 1);
         _disk.Tick(_isBusy);
+        if (_log.Room.AwaitsSegment)
+        {
+            Look();
+        }
+
         if (++_ticks % LookTicks != 0)
         {
             return;
@@ -242,7 +247,13 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
-        var isAnyUrgent = _isFlushDue || TryMoveOldest();
+        // Each batch takes two sectors, however small it is. With one for each tick, the reserve lasts until there is room.
+        if (_flushedAt == _ticks && (IsCramped || _log.Room.AwaitsSegment))
+        {
+            return false;
+        }
+
+        var isAnyUrgent = _log.Room.Recycle(Limits.LogMoveBytesMax) || _isFlushDue || TryMoveOldest();
         foreach (var job in _waiting)
         {
             isAnyUrgent |= job.Ready.MustSync || job.Ready.Snapshot is not null;
@@ -255,6 +266,7 @@ internal sealed class LogWriter : ILogWriter
             (_waiting, _flushing) = (_flushing, _waiting);
             (_flushingBytes, _replacedFlushing) = (bytes, _replaced.Count);
             _isFlushDue = false;
+            _flushedAt = _ticks;
             Start(_flush);
             return false;
         }
@@ -270,13 +282,9 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
-        // A move that frees a segment can use a part of the reserve. Otherwise, the disk could stay full because of that segment.
         return Space == LogSpace.Enough
-            ? (_bulkTicks == 0 || _log.Room.IsOversized)
-                && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax))
-            : (Space == LogSpace.Short || _log.Groups.Sum(static group => group.Bytes) < ReserveBytes / 2)
-                && ReserveBytes > 2L * Limits.LogMoveBytesMax
-                && _log.Room.MoveOldest(Limits.LogMoveBytesMax);
+            && (_bulkTicks == 0 || _log.Room.IsOversized)
+            && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax));
     }
 
     private void Look()
@@ -299,6 +307,11 @@ internal sealed class LogWriter : ILogWriter
             _isReclaiming = false;
             _reclaimPause = _isReclaimed ? 0 : PauseTicks;
             _log.Room.EndReclaim(_isReclaimed);
+            if (Space != LogSpace.Enough)
+            {
+                Look();
+            }
+
             return;
         }
 
@@ -365,7 +378,25 @@ internal sealed class LogWriter : ILogWriter
             Log.SnapshotFailed(_logger, failure.Message);
         }
 
+        if (failure is DiskFullException)
+        {
+            DeletePartial();
+        }
+
         then(null);
+    }
+
+    /// <summary>A failed snapshot has taken the last free bytes.</summary>
+    private void DeletePartial()
+    {
+        try
+        {
+            _log.Snapshots.DeletePartial();
+        }
+        catch (IOException failure)
+        {
+            Log.NotReclaimed(_logger, failure.Message);
+        }
     }
 
     private void RunReclaim()

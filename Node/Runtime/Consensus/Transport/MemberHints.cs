@@ -25,4 +25,7 @@ internal enum MemberHints : byte
 
     /// <summary>It has no memory for the data of the cluster itself either.</summary>
     MemoryFull = 64,
+
+    /// <summary>Its disk is full, and the rest of its reserve is for commands that remove much data.</summary>
+    ReserveSpent = 128,
 }

@@ -1,3 +1,4 @@
+using Wetware.Core.Files;
 using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Services.Blobs;
@@ -24,6 +25,7 @@ internal sealed record BlockFile(string Path, Cid Cid, long Bytes)
     /// <exception cref="IOException">It cannot be read.</exception>
     public bool IsDamaged()
     {
+        FileCache.Evict(Path);
         try
         {
             using var file = new FileStream(Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);

@@ -23,8 +23,10 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
             await this.ExecuteAsync(place.Id, command, stop).ConfigureAwait(false);
         }
 
-        if (place.Epoch > 0)
+        if (place is { Epoch: > 0, AwaitsSplit: false })
         {
+            await CommitAsync([], stop).ConfigureAwait(false);
+            await SplitRecovery.ReopenAsync(place.Id, this, stop).ConfigureAwait(false);
             await MatchDirectoryAsync(stop).ConfigureAwait(false);
         }
     }
@@ -51,17 +53,12 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
             .ToList();
         var queues = (await this.AskAsync(QueueQuery.Queues.In(place.Id), stop).ConfigureAwait(false)).Queues;
 
-        // A deposed controller must not judge the queues that clients have created since.
-        var isCurrent = QueueOperation.Expect(GroupDirectory.KeyOf(place.Id), place.Revision);
         var lost = homes
             .Where(home => !queues.Any(queue => queue.Id.Value == home.Id.Value))
             .SelectMany(static home =>
                 new[] { QueueOperation.Expect(home.Key.Key, home.Key.Revision), QueueOperation.Delete(home.Key.Key) }
             );
-        if ((await groups.ExecuteAsync(QueueCommand.Transact([isCurrent, .. lost]), stop).ConfigureAwait(false)).Status != QueueStatus.Ok)
-        {
-            throw new WetwareException(FailureReason.Unavailable, "the directory has changed");
-        }
+        await CommitAsync(lost, stop).ConfigureAwait(false);
 
         foreach (var queue in queues.Where(static queue => !queue.Name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)))
         {
@@ -73,6 +70,18 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
             {
                 await this.ExecuteAsync(QueueCommand.Purge(id, ulong.MaxValue), stop).ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Changes the directory. It fails for a deposed controller, which must not judge the queues that clients have used since.</summary>
+    private async Task CommitAsync(IEnumerable<QueueOperation> changes, CancellationToken stop)
+    {
+        var isCurrent = QueueOperation.Expect(GroupDirectory.KeyOf(place.Id), place.Revision);
+        if (
+            (await groups.ExecuteAsync(QueueCommand.Transact([isCurrent, .. changes]), stop).ConfigureAwait(false)).Status != QueueStatus.Ok
+        )
+        {
+            throw new WetwareException(FailureReason.Unavailable, "the directory has changed");
         }
     }
 }

@@ -1,7 +1,7 @@
 using Wetware.Core;
-using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -45,7 +45,7 @@ internal sealed class GroupRecovery(
 
         // A replica that never elects a leader, as in the middle of a change of its voters, needs a way out too.
         Require(
-            survey.FindLost(place) is not null || !await AnswersAsync(id, stop).ConfigureAwait(false),
+            survey.FindLost(place) is not null || !await groups.AnswersAsync(id, 2 * GroupPeers.Patience, stop).ConfigureAwait(false),
             FailureReason.Conflict,
             $"group {id} has a majority, and needs no recovery; see 'ww group ls'"
         );
@@ -56,13 +56,15 @@ internal sealed class GroupRecovery(
         );
         var isEmptied = drops || place is { IsFounded: false, Epoch: 0 };
         var founder = isEmptied ? ChooseSite(survey, place) : ChooseSurvivor(survey, place);
+        var split = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);
+        var next = place.RecoverAt(founder, isEmptied) with { AwaitsSplit = split?.Target == id && split.IsAt(SplitPlan.Closed) };
         QueueOperation[] more =
         [
-            .. await CancelSplitAsync(id, stop).ConfigureAwait(false),
+            .. split is null ? [] : await SplitRecovery.DecideAsync(split, id, groups, 2 * GroupPeers.Patience, stop).ConfigureAwait(false),
             .. isEmptied ? await restartMachine(id).ConfigureAwait(false) : [],
         ];
         Require(
-            isDry || await directory.WriteAsync([place.RecoverAt(founder, isEmptied)], more, stop).ConfigureAwait(false),
+            isDry || await directory.WriteAsync([next], more, stop).ConfigureAwait(false),
             FailureReason.Unavailable,
             "the groups have changed meanwhile; try again"
         );
@@ -92,33 +94,4 @@ internal sealed class GroupRecovery(
             FailureReason.NotFound,
             $"no running member has a replica of group {place.Id}; start one, or give its data up with 'ww group drop {place.Id}'"
         );
-
-    private async Task<bool> AnswersAsync(GroupId id, CancellationToken stop)
-    {
-        using var limit = stop.WithTimeout(2 * GroupPeers.Patience);
-        Task asking = Queues.GroupCalls.AskAsync(groups, QueueQuery.Get(SplitPlan.Key).In(id), limit.Token);
-        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.ThrowIfCancellationRequested();
-        return asking.IsCompletedSuccessfully;
-    }
-
-    private async Task<QueueOperation[]> CancelSplitAsync(GroupId id, CancellationToken stop)
-    {
-        if (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false) is not { } split || (split.Source != id && split.Target != id))
-        {
-            return [];
-        }
-
-        Require(
-            !split.IsAt(SplitPlan.Closed) && !split.IsAt(SplitPlan.Moved),
-            FailureReason.Conflict,
-            $"a split has closed queues of group {split.Source}; only 'ww recover' can complete or undo it"
-        );
-        return
-        [
-            QueueOperation.Expect(SplitPlan.Closed, 0),
-            QueueOperation.Expect(SplitPlan.Moved, 0),
-            QueueOperation.Delete(SplitPlan.Copying),
-        ];
-    }
 }

@@ -1,3 +1,4 @@
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Members;
@@ -7,6 +8,46 @@ internal static class BackupDamage
 {
     /// <summary>Those of a group that get a line each.</summary>
     private const int NamedMax = 16;
+
+    /// <summary>How long the search of a group can delay a backup.</summary>
+    private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// Reads the payloads that this run has neither written nor scrubbed. New damage fails the checksums of the copy, but a payload that an
+    /// earlier run has given up passes them.
+    /// </summary>
+    public static async Task<List<string>> FindAsync(ReplicaQueues replica)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        var buffer = Array.Empty<byte>();
+        var next = 0;
+        while (
+            IsInTime()
+            && await replica.CallAsync(machine => machine.Repair.FindStored(next, isUnread: true)).ConfigureAwait(false) is { } chunk
+        )
+        {
+            buffer = buffer.Length < chunk.Bytes ? new byte[chunk.Bytes] : buffer;
+            if (!await Task.Run(() => chunk.Verify(buffer)).ConfigureAwait(false))
+            {
+                await replica.CallAsync(machine => machine.Repair.Report(chunk)).ConfigureAwait(false);
+            }
+
+            next = chunk.Number + 1;
+        }
+
+        var hasMore = true;
+        while (hasMore && IsInTime())
+        {
+            hasMore = await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false);
+        }
+
+        var lines = await replica.CallAsync(WarningsOf).ConfigureAwait(false);
+        return hasMore
+            ? [.. lines, $"a part of group {replica.Group.Id} was not searched for damaged messages; 'ww verify' reads all"]
+            : lines;
+
+        bool IsInTime() => TimeProvider.System.GetElapsedTime(started) < s_searchMax;
+    }
 
     /// <summary>One line for each that the machine knows, and one for the number of the rest.</summary>
     public static List<string> WarningsOf(QueueMachine machine)

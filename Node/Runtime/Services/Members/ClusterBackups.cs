@@ -6,9 +6,7 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Wire;
 
@@ -87,7 +85,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     {
         await queues.Machines.Value.CheckpointAsync(group, CancellationToken.None).ConfigureAwait(false);
         using var copy = Serve(await backups.OpenAsync(group).ConfigureAwait(false));
-        var warnings = queues.FindLocal(group) is { } replica ? await replica.CallAsync(BackupDamage.WarningsOf).ConfigureAwait(false) : [];
+        var warnings = queues.FindLocal(group) is { } replica ? await BackupDamage.FindAsync(replica).ConfigureAwait(false) : [];
         return copy.AddRef() with { Warnings = warnings };
     }
 
@@ -107,14 +105,6 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
     private BackupCopy Serve(SnapshotReader reader) =>
         new(Wire.Backup.Client.Serve(new BackupServer(backups, reader.Group, reader)), (ulong)reader.FileBytes, reader.Metadata.Index);
-
-    private async Task<bool> AnswersAsync(Placement.GroupPlace place, CancellationToken stop)
-    {
-        Task asking = queues.AskAsync(QueueQuery.Get(Outbox.Hold).In(place.Id), stop);
-        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.ThrowIfCancellationRequested();
-        return asking.IsCompletedSuccessfully;
-    }
 
     /// <summary>A group that was never founded has no data.</summary>
     private async Task<List<Placement.GroupPlace>> ListFilledAsync() =>
@@ -137,7 +127,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
         // Asked before the hold, so that a lost group does not stop the deliveries between the others.
         var places = await ListFilledAsync().ConfigureAwait(false);
-        var answers = await Task.WhenAll(places.Select(place => AnswersAsync(place, stop))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(places.Select(place => queues.AnswersAsync(place.Id, Timeout.InfiniteTimeSpan, stop)))
+            .ConfigureAwait(false);
         List<GroupId> lacking = [.. places.Where((_, i) => !answers[i]).Select(static place => place.Id)];
         if (lacking.Count > 0 && !isPartial)
         {

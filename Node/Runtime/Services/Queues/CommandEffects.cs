@@ -24,7 +24,8 @@ internal static class CommandEffects
                 // A consumer opens its queue with the command that would create it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact => OfTransaction(wire),
-                Wire.Command.Which.Transfer when (TransferStep)wire.Transfer.Step is TransferStep.Release or TransferStep.Discard =>
+                Wire.Command.Which.Transfer
+                    when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
                     SpaceEffect.Clears,
                 _ => SpaceEffect.Fills,
             };

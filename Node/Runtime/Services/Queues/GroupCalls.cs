@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -70,4 +71,14 @@ internal static class GroupCalls
             OutcomeKind.Refused => throw (outcome with { Reason = $"group {group}: {outcome.Reason}" }).ToRefusal(),
             _ => throw new WetwareException(FailureReason.Unavailable, $"group {group}: {outcome.Reason}"),
         };
+
+    /// <summary>Whether a quorum of a group answers in time.</summary>
+    public static async Task<bool> AnswersAsync(this IGroupQueues queues, GroupId group, TimeSpan timeout, CancellationToken stop)
+    {
+        using var limit = stop.WithTimeout(timeout);
+        Task asking = queues.AskAsync(QueueQuery.Get(QueueMove.Prefix).In(group), limit.Token);
+        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return asking.IsCompletedSuccessfully;
+    }
 }

@@ -29,7 +29,7 @@ internal static unsafe class FileHooks
     public static long SetTimes(int descriptor, long* times) =>
         With(descriptor, file => file.Node.Modified = TimeSpan.FromSeconds(times[2]));
 
-    [Hook("PosixFAdvise", "LockFileRegion")]
+    [Hook("PosixFAdvise", "LockFileRegion", "libc.posix_fadvise", "libc.fallocate")]
     public static long Ignore(int descriptor) => With(descriptor, static _ => { });
 
     [Hook("GetFileSystemType")]

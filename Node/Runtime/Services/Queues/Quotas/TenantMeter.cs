@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
-/// Measures what a tenant stores: its queues, the outboxes for them, and its keys. The last two can be in any group.
+/// Measures what a tenant stores: its queues, their dead letters and outboxes, and its keys. These can be in any group.
 /// Groups in which nothing is expected are asked rarely, and need no quorum for it. One measurement at a time.
 /// </summary>
 /// <param name="queues">The groups.</param>
@@ -48,7 +48,13 @@ internal sealed class TenantMeter(
         {
             _placed = [.. from queue in await homes.ListAsync().ConfigureAwait(false) where counts(queue.Name) select queue.Id];
             var moves = await QueueMove.ListAsync(queues, CancellationToken.None).ConfigureAwait(false);
-            _targets = [.. _placed, .. from move in moves where counts(move.Name) select move.From];
+
+            // The outbox of a deleted queue counts until it is gone too.
+            var awaited = _shares
+                .Values.SelectMany(static share => share.Outboxes)
+                .Select(static outbox => outbox.Target)
+                .Where(_targets.Contains);
+            _targets = [.. awaited, .. _placed, .. from move in moves where counts(move.Name) select move.From];
             if (_searchedAt is not { } last || TimeProvider.System.GetElapsedTime(last) > s_searchAfter)
             {
                 (others, _searchedAt) = (await groups().ConfigureAwait(false), TimeProvider.System.GetTimestamp());
@@ -77,7 +83,9 @@ internal sealed class TenantMeter(
 
     /// <summary>The bytes beside the queues.</summary>
     private long BytesBeside(Share share) =>
-        share.KeyBytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
+        share.KeyBytes
+        + share.LetterBytes
+        + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
 
     private async Task<Share> ReadAsync(GroupId group, bool isStale)
     {
@@ -90,6 +98,7 @@ internal sealed class TenantMeter(
             return new(
                 group,
                 (long)answer.KeyBytes,
+                answer.MovedLetters.Where(moved => counts(moved.Source) && !counts(moved.Holder)).Sum(static moved => (long)moved.Bytes),
                 [
                     .. own.Select(queue =>
                         (
@@ -107,7 +116,7 @@ internal sealed class TenantMeter(
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            return _shares.GetValueOrDefault(group) ?? new(group, 0, [], []);
+            return _shares.GetValueOrDefault(group) ?? new(group, 0, 0, [], []);
         }
     }
 
@@ -115,6 +124,7 @@ internal sealed class TenantMeter(
     private sealed record Share(
         GroupId Group,
         long KeyBytes,
+        long LetterBytes,
         (QueueId Id, string Name, long Bytes)[] Queues,
         (QueueId Target, long Bytes)[] Outboxes
     );

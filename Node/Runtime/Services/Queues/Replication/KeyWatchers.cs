@@ -24,8 +24,9 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
 
     /// <summary>Waits until a key with a prefix has changed at a revision or later, or the time is over.</summary>
     /// <returns>The revision from which on there can be such changes.</returns>
-    public async Task<ulong> WaitAsync(ReadOnlyMemory<byte> prefix, ulong from, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ulong> WaitAsync(QueueQuery changes, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        var (prefix, from) = (changes.Key, changes.From);
         var isNew = true;
         await _waiters
             .WaitAsync(loop.CallAsync(group, () => _waiters.Add(Register(prefix.Span), HasChanged)), timeout, cancellationToken)
@@ -36,7 +37,8 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
         {
             Volatile.Write(ref from, isNew ? from : Math.Max(from, _observed + 1));
             isNew = false;
-            return state.Current.HasChanges(prefix.Span, from);
+            return state.Current.IsQueued(prefix.Span, changes.Window.Token, changes.Window.Ahead) != true
+                && state.Current.HasChanges(prefix.Span, from);
         }
     }
 

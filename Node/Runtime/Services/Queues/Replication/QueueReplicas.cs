@@ -27,6 +27,9 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
     private const ulong LostMessagesMax = 1 << 28;
     private const int LostQueuesMax = 1 << 20;
 
+    /// <summary>More changes of keys than a replica can lack.</summary>
+    private const ulong LostRevisionsMax = 1 << 28;
+
     private readonly ConcurrentDictionary<GroupId, Replica> _placed = new();
     private readonly PayloadOptions _payloads;
     private readonly Heap? _heap;
@@ -102,7 +105,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         return group;
     }
 
-    public IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied)
+    public IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit)
     {
         var machine = _placed[group.Id].Machine;
         var reply = new ArrayBufferWriter<byte>();
@@ -118,7 +121,10 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
             machine.Current.SkipOffsets(outbox.Id, LostMessagesMax);
         }
 
-        machine.Current.SkipQueueNumbers(LostQueuesMax);
+        machine.Current.SkipQueueNumbers(awaitsSplit ? 0 : LostQueuesMax);
+        machine.Current.SkipRevisions(machine.Current.Revision + LostRevisionsMax);
+        machine.Current.MarkRecovery();
+        machine.Current.FenceReaders();
         return machine;
     }
 

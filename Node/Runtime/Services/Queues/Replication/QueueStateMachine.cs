@@ -8,6 +8,7 @@ using Wetware.Host.Machines;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
+using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Queues.Replication;
 
@@ -30,6 +31,7 @@ internal sealed class QueueStateMachine(
     private MemoryUse _charged;
     private int _idleCalls;
     private long _held;
+    private bool _isShed;
 
     /// <summary>Called on the machine's thread after each command and each replacement of the state. Set on that thread.</summary>
     public Action<QueueMachine>? Observed { get; set; }
@@ -57,6 +59,8 @@ internal sealed class QueueStateMachine(
     public ulong Clock => Math.Max(_machine.Clock, Hosted.Clock);
 
     public ClockState Dates => _machine.Dates;
+
+    public bool LacksDate => Hosted.LacksDate;
 
     public long Bytes => _machine.SnapshotBytes + (Hosted.State?.Bytes ?? 0);
 
@@ -96,6 +100,11 @@ internal sealed class QueueStateMachine(
             throw new UnsupportedLevelException(_machine.UnsupportedLevel, Protocol.Release.Current);
         }
 
+        if (Hosted.State is not null && DateEntry.From(command) is { } date)
+        {
+            Hosted.Append(index, time, date);
+        }
+
         _idleCalls = 0;
         Charge(Use);
         Observed?.Invoke(_machine);
@@ -116,6 +125,11 @@ internal sealed class QueueStateMachine(
 
     public bool Compact()
     {
+        if (_isShed)
+        {
+            return false;
+        }
+
         var hasMore = _machine.Compact();
         if (++_idleCalls % IdleCallsMax == 0)
         {
@@ -148,9 +162,26 @@ internal sealed class QueueStateMachine(
         ReportGarbage();
     }
 
+    public void MakeRoom()
+    {
+        if (memory?.LacksRoomBeside(_charged) == true)
+        {
+            _machine.ShedPacked();
+            _isShed = true;
+            ReportGarbage();
+        }
+    }
+
     public void Check(IStoredBytes snapshot)
     {
         StoredMachine.Cut(snapshot, out var queues)?.Bytes.Dispose();
+        if (memory?.LacksRoomBeside(_charged) == true)
+        {
+            // Its checksums must do. The load still compares its digest.
+            queues.Dispose();
+            return;
+        }
+
         var loaded = Read(queues);
         try
         {
@@ -178,6 +209,7 @@ internal sealed class QueueStateMachine(
             Hosted.Load(hosted);
             _machine.Dispose();
             _machine = loaded;
+            _isShed = false;
             Charge(Use);
             Observed?.Invoke(loaded);
         };

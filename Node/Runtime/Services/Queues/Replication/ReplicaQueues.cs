@@ -187,26 +187,33 @@ internal sealed class ReplicaQueues : IDisposable
 
     private async Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
     {
-        var (prefix, from, bytesMax) = ReadChanges(request.Bytes);
+        var changes = ReadChanges(request.Bytes);
         if (request.WaitMilliseconds == 0)
         {
             return await Proposer.QueryLocalAsync(request.Bytes, _machine).ConfigureAwait(false);
         }
 
         // The reply is the query without the revisions that cannot match.
-        var first = await _polls.Keys.WaitAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
+        var first = await _polls.Keys.WaitAsync(changes, request.Wait, stop).ConfigureAwait(false);
         var narrowed = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(QueueQuery.Changes(prefix, first, (int)bytesMax), narrowed);
+        QueueCodec.Encode(QueueQuery.Changes(changes.Key, first, changes.BytesMax) with { Window = changes.Window }, narrowed);
         return narrowed.WrittenSpan.ToArray();
     }
 
-    private static (byte[] Prefix, ulong From, uint BytesMax) ReadChanges(ReadOnlyMemory<byte> query)
+    private static QueueQuery ReadChanges(ReadOnlyMemory<byte> query)
     {
         using var message = new MessageReader();
         message.Open(query);
         var wire = message.GetRoot<Wire.Query.Reader>();
         return wire.Which == Wire.Query.Which.Changes
-            ? (wire.Changes.Prefix.ToArray(), wire.Changes.From, Math.Min(wire.Changes.Bytes, QueueLimits.ScanBytesMax))
+            ? QueueQuery.Changes(
+                wire.Changes.Prefix.ToArray(),
+                wire.Changes.From,
+                (int)Math.Min(wire.Changes.Bytes, QueueLimits.ScanBytesMax)
+            ) with
+            {
+                Window = (wire.Changes.Token, wire.Changes.Ahead),
+            }
             : throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
     }
 }

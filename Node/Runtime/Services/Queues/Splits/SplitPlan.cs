@@ -94,6 +94,22 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
 
     public QueueId After(uint queue) => new(queue) { Group = Target };
 
+    /// <summary>Its queues that a group has, in service or not.</summary>
+    public async Task<List<QueueInfo>> ListInAsync(GroupId group, IGroupQueues queues, CancellationToken stop) =>
+        [
+            .. (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues.IntersectBy(Queues, static queue =>
+                queue.Id.Value
+            ),
+        ];
+
+    /// <summary>The changes of the directory that send the clients of some queues to the new group.</summary>
+    public QueueOperation[] Redirect(List<QueueInfo> moving)
+    {
+        var moves = moving.ConvertAll(queue => new QueueMove(Before(queue.Id.Value), After(queue.Id.Value), queue.Name));
+        var homes = moves.Select(static move => QueueOperation.Put(QueueDirectory.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
+        return [.. homes, .. moves.Select(static move => move.Put())];
+    }
+
     /// <summary>The operations that start it, unless another one is in progress.</summary>
     public QueueOperation[] Start()
     {

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Splits;
@@ -26,6 +27,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
     /// <summary>Queues or keys that are copied at the same time, so that many small ones are closed only briefly.</summary>
     private const int CopiesMax = 16;
 
+    private readonly (int Source, int Target) _epochs = (queues.EpochOf(plan.Source), queues.EpochOf(plan.Target));
     private int _percent = plan.Percent;
     private ulong _stage = plan.Stage.Revision;
 
@@ -113,6 +115,16 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
     {
         await TakeAsync(plan.Source, Transfer.Close(plan.Queues)).ConfigureAwait(false);
         var moving = await ListAsync().ConfigureAwait(false);
+
+        // A recovered group can lack some copies, and takes them only in the order of their numbers.
+        foreach (var queue in _epochs.Target > 0 ? moving : [])
+        {
+            if (await StatusAfterAsync(queue).ConfigureAwait(false) == QueueStatus.QueueUnknown)
+            {
+                await CopyAsync(new(TransferStep.Head, queue.Id.Value)).ConfigureAwait(false);
+            }
+        }
+
         foreach (var deleted in plan.Queues.Except(moving.Select(static queue => queue.Id.Value)))
         {
             await TakeAsync(plan.Target, new(TransferStep.Discard, deleted)).ConfigureAwait(false);
@@ -134,11 +146,9 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
         Array.ForEach(await Task.WhenAll(moving.Select(StatusAfterAsync)).ConfigureAwait(false), static status =>
             Require(status, TransferStep.Open)
         );
-        var moves = moving.ConvertAll(queue => new QueueMove(plan.Before(queue.Id.Value), plan.After(queue.Id.Value), queue.Name));
-        var homes = moves.Select(static move => QueueOperation.Put(QueueDirectory.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
-        if (await EnterAsync(SplitPlan.Moved, default, [.. homes, .. moves.Select(static move => move.Put())]).ConfigureAwait(false))
+        if (await EnterAsync(SplitPlan.Moved, default, plan.Redirect(moving)).ConfigureAwait(false))
         {
-            Log.GroupSplit(logger, plan.Source.Value, moves.Count, plan.Target.Value);
+            Log.GroupSplit(logger, plan.Source.Value, moving.Count, plan.Target.Value);
         }
     }
 
@@ -194,10 +204,24 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
             }
         }
 
+        if (!isMoved && _epochs.Source > 0)
+        {
+            // The copies may have opened just as a recovery of the source cancelled the split.
+            var copies = await plan.ListInAsync(plan.Target, queues, stop).ConfigureAwait(false);
+            var homes = await queues.ListAsync(GroupInfo.First, QueueLimits.HomeKeys.ToArray(), stop).ConfigureAwait(false);
+            var strays = copies
+                .Select(copy => plan.After(copy.Id.Value))
+                .Except(homes.Select(static home => QueueIdCodec.Decode(home.Value.Span)));
+            await TakeAsync(plan.Target, Transfer.Close([.. strays.Select(static stray => stray.Value)])).ConfigureAwait(false);
+        }
+
         foreach (var queue in plan.Queues)
         {
-            await TakeAsync(isMoved ? plan.Source : plan.Target, new(isMoved ? TransferStep.Release : TransferStep.Discard, queue))
-                .ConfigureAwait(false);
+            await TakeAsync(isMoved ? plan.Source : plan.Target, new(TransferStep.Release, queue)).ConfigureAwait(false);
+            if (!isMoved)
+            {
+                await TakeAsync(plan.Target, new(TransferStep.Discard, queue)).ConfigureAwait(false);
+            }
         }
 
         var end = QueueCommand.Transact(
@@ -209,13 +233,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
     }
 
     /// <summary>The queues of the plan that the source still has.</summary>
-    private async Task<List<QueueInfo>> ListAsync() =>
-        [
-            .. (await queues.AskAsync(QueueQuery.Queues.In(plan.Source), stop).ConfigureAwait(false)).Queues.IntersectBy(
-                plan.Queues,
-                static queue => queue.Id.Value
-            ),
-        ];
+    private Task<List<QueueInfo>> ListAsync() => plan.ListInAsync(plan.Source, queues, stop);
 
     private async Task<List<KeyValue>> ReadersAsync(QueueInfo queue) =>
         (await queues.ListAsync(plan.Source, Encoding.UTF8.GetBytes(ReaderKeys.Prefix(queue.Name)), stop).ConfigureAwait(false)).FindAll(
@@ -257,6 +275,12 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
         do
         {
             stop.ThrowIfCancellationRequested();
+            if (_epochs != (queues.EpochOf(plan.Source), queues.EpochOf(plan.Target)))
+            {
+                // The earlier steps may be lost, or the split may be cancelled.
+                throw new WetwareException(FailureReason.Unavailable, "a group of the split was recovered");
+            }
+
             reply = await queues.ExecuteAsync(group, step.Encode(RequestKind.Command), stop).ConfigureAwait(false);
         } while (reply.Status == QueueStatus.QueueNotEmpty);
 

@@ -1,0 +1,32 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Core.Files;
+
+/// <summary>The system's cache of files, which can hide damage on the disk.</summary>
+internal static partial class FileCache
+{
+    // POSIX_FADV_DONTNEED
+    private const int DontNeed = 4;
+
+    /// <summary>Makes the next read of a file's synced bytes use the disk. It has an effect only on 64-bit Linux, and never fails.</summary>
+    public static void Evict(string path)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        {
+            return;
+        }
+
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            _ = Advise((int)file.DangerousGetHandle(), 0, 0, DontNeed);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The read that follows says why.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int Advise(int descriptor, long offset, long length, int advice);
+}

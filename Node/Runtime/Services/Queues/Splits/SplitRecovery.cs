@@ -1,0 +1,76 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Splits;
+
+/// <summary>
+/// What becomes of a split when one of its groups is recovered or dropped. In the pause, the group that has survived has the truth: a source
+/// fills the new group again, and a new group keeps the queues if it has all of them. Otherwise, they stay in the source.
+/// </summary>
+internal static class SplitRecovery
+{
+    /// <summary>The changes of the directory that must be in the transaction which orders the recovery.</summary>
+    /// <exception cref="WetwareException">The decision needs the new group, which does not answer.</exception>
+    public static async Task<QueueOperation[]> DecideAsync(
+        SplitPlan plan,
+        GroupId lost,
+        IGroupQueues groups,
+        TimeSpan patience,
+        CancellationToken stop
+    )
+    {
+        if ((plan.Source != lost && plan.Target != lost) || plan.IsAt(SplitPlan.Moved))
+        {
+            return [];
+        }
+
+        if (!plan.IsAt(SplitPlan.Closed))
+        {
+            return
+            [
+                QueueOperation.Expect(SplitPlan.Closed, 0),
+                QueueOperation.Expect(SplitPlan.Moved, 0),
+                QueueOperation.Delete(SplitPlan.Copying),
+            ];
+        }
+
+        var isPaused = QueueOperation.Expect(SplitPlan.Closed, plan.Stage.Revision);
+        if (plan.Target == lost)
+        {
+            // With a new revision, a node that has seen the lost copy open cannot end the pause.
+            return [isPaused, QueueOperation.Put(SplitPlan.Closed, default)];
+        }
+
+        if (!await groups.AnswersAsync(plan.Target, patience, stop).ConfigureAwait(false))
+        {
+            throw new WetwareException(
+                FailureReason.Conflict,
+                $"a split may have moved queues of group {lost} to group {plan.Target}, which does not answer either; recover that one first"
+            );
+        }
+
+        var copies = await plan.ListInAsync(plan.Target, groups, stop).ConfigureAwait(false);
+        var isOpen =
+            copies is [var first, ..]
+            && (await groups.AskAsync(QueueQuery.Stats(plan.After(first.Id.Value)), stop).ConfigureAwait(false)).Status == QueueStatus.Ok;
+        QueueOperation[] end = [isPaused, QueueOperation.Delete(SplitPlan.Closed)];
+        return isOpen ? [.. end, .. plan.Redirect(copies), QueueOperation.Put(SplitPlan.Moved, default)] : end;
+    }
+
+    /// <summary>
+    /// Leaves no queue of a recovered group out of service: its replica may have missed the end of a split. The caller then deletes those
+    /// that the directory has elsewhere.
+    /// </summary>
+    public static async Task ReopenAsync(GroupId group, IGroupQueues groups, CancellationToken stop)
+    {
+        // An incomplete copy does not open, and the second step deletes it.
+        foreach (var step in new[] { TransferStep.Open, TransferStep.Revert })
+        {
+            var command = new Transfer(step).Encode(RequestKind.Command);
+            while ((await groups.ExecuteAsync(group, command, stop).ConfigureAwait(false)).Status == QueueStatus.QueueNotEmpty)
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Wetware.Capnp;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>The command that sets the date of a group is an entry of the application's machine too.</summary>
+internal static class DateEntry
+{
+    /// <summary>A longer command is another one, and is not copied.</summary>
+    private const int CommandBytesMax = 256;
+
+    /// <summary>The entry for a command of the queue machine; null if that sets no date.</summary>
+    public static byte[]? From(ReadOnlySpan<byte> command)
+    {
+        if (command.Length > CommandBytesMax)
+        {
+            return null;
+        }
+
+        var copy = PooledBuffer.Rent();
+        try
+        {
+            using var message = new ScratchReader(copy.Set(command));
+            return
+                message.GetRoot<Wire.Command.Reader>() is { Which: Wire.Command.Which.SetDate, Account: 0, SetDate.Date: > 0 and var date }
+                ? new MachineRequest(MachineRequestKind.SetDate, Number: date).Encode()
+                : null;
+        }
+        catch (DecodeException)
+        {
+            return null;
+        }
+        finally
+        {
+            copy.Return();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Repair;
+
+/// <summary>Lets clients notice that a state may lack acknowledged commands. Only for the first replica after a restore or a recovery.</summary>
+internal static class RecoveryMarks
+{
+    /// <summary>Counts the recovery in each queue.</summary>
+    public static void MarkQueues(QueueState state)
+    {
+        foreach (var queue in state.Queues.All)
+        {
+            // A copy that a split is still filling has had no client.
+            if (state.Level >= Protocol.ClusterLevel.Fifth && queue.Phase != QueuePhase.Arriving)
+            {
+                queue.Recovery = new(queue.Recovery.Count + 1, queue.Accepted);
+                state.Dirty.Add(queue);
+            }
+        }
+
+        state.Seal();
+    }
+
+    /// <summary>Gives the positions of readers a new revision, so that none that has read a lost message can commit its offset.</summary>
+    public static void FenceReaders(QueueState state)
+    {
+        var positions = new List<(byte[] Key, byte[] Value)>();
+        foreach (var queue in state.Queues.All)
+        {
+            var prefix = Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name)));
+            for (var entry = state.Keys.From(prefix); entry.Exists && entry.Key.StartsWith(prefix); entry = state.Keys.Next())
+            {
+                if (ReaderKeys.Decode(new((uint)queue.Number), entry.Small) is not null)
+                {
+                    positions.Add((entry.Key.ToArray(), entry.Small.ToArray()));
+                }
+            }
+        }
+
+        positions.ForEach(position => state.Keys.Put(position.Key, position.Value, expires: 0, account: 0));
+        state.Keys.EndChange();
+    }
+}

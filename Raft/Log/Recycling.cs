@@ -1,0 +1,80 @@
+namespace Wetware.Raft.Log;
+
+/// <summary>
+/// Plans how a log goes on without more disk space. Small batches are mostly padding, but only the oldest segment can be freed. So a pass
+/// copies the needed entries of one segment after another to the end of the log, and each freed segment takes those of the next.
+/// </summary>
+internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSizes sizes)
+{
+    // The last segment that the pass frees, and the first one that it has begun.
+    private ulong _through;
+    private ulong _firstWritten;
+
+    public bool IsRunning => _through > 0;
+
+    /// <summary>What a pass leaves free for the commands that continue meanwhile.</summary>
+    private int MarginBytes => sizes.Smallest / 4 * 3;
+
+    /// <summary>Begins a pass if it at least doubles the rest of the current segment, or would soon lack room. Ends one that is complete.</summary>
+    public void Update()
+    {
+        if (IsRunning && (segments.Oldest.Number > _through || tail.Space == LogSpace.Enough))
+        {
+            End();
+        }
+
+        if (IsRunning || tail.Space == LogSpace.Enough || tail.IsLending)
+        {
+            return;
+        }
+
+        var (through, gain) = Plan(tail.RoomBytes, keptShare: 1, MarginBytes);
+        var isLastChance = Plan(tail.RoomBytes, keptShare: 1, MarginBytes + (sizes.Smallest / 4)).Through < through;
+        if (gain >= sizes.Smallest / 4 && (gain >= tail.ReserveBytes || isLastChance))
+        {
+            (_through, _firstWritten) = (through, tail.Active.Number + 1);
+        }
+    }
+
+    public void End()
+    {
+        foreach (var segment in segments.All)
+        {
+            segment.SlackBytes =
+                segment.Number >= _firstWritten && segment != tail.Active
+                    ? Math.Min(GarbageOf(segment), segment.Bytes / 4)
+                    : segment.SlackBytes;
+        }
+
+        _through = 0;
+    }
+
+    /// <summary>Whether a pass could free all segments.</summary>
+    /// <param name="takenBytes">Room that another file takes first.</param>
+    /// <param name="keptShare">The share of the entries that is still needed then.</param>
+    public bool CanFreeAll(long takenBytes = 0, double keptShare = 1) =>
+        Plan(tail.RoomBytes - takenBytes, keptShare, MarginBytes).Through == tail.Active.Number;
+
+    /// <summary>The last segment that a pass can free, and the room that it gains.</summary>
+    private (ulong Through, long Gain) Plan(long room, double keptShare, int margin)
+    {
+        var (through, gain) = (0UL, 0L);
+        foreach (var segment in segments.All)
+        {
+            var live = (long)(segment.LiveBytes * keptShare);
+            var usable = room / sizes.Smallest * sizes.Smallest;
+            if (segment == tail.Active ? live + margin > usable : live > 0 && live + margin > usable + tail.ReserveBytes)
+            {
+                break;
+            }
+
+            room += segment.Bytes - live;
+            gain += GarbageOf(segment) - segment.SlackBytes;
+            through = segment.Number;
+        }
+
+        return (through, gain);
+    }
+
+    private long GarbageOf(Segment segment) => segment.Bytes - segment.LiveBytes - (segment == tail.Active ? tail.ReserveBytes : 0);
+}

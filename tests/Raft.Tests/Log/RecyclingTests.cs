@@ -1,0 +1,149 @@
+using Wetware.Core;
+using Wetware.Fuzz.Log;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Raft.Tests.Log;
+
+/// <summary>A log of several full segments on a disk without a free byte.</summary>
+public sealed class RecyclingTests
+{
+    private const int Segment = 1024 * 512;
+
+    private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = Segment, KeepsBallast = true };
+
+    [Theory]
+    [InlineData(30)]
+    [InlineData(140)]
+    [InlineData(350)]
+    public void Small_batches_outlast_the_segment(int percent)
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        using var log = Fill(disk, percent);
+        var kept = Logs.Dump(log.Group(new(1)));
+        for (var batch = 0; batch < 1_000; batch++)
+        {
+            Commit(log);
+            Assert.True(log.Room.UsableBytes > Segment / 32, $"batch {batch}");
+        }
+
+        Assert.Equal(kept, Logs.Dump(log.Group(new(1))));
+    }
+
+    [Fact]
+    public void A_start_that_has_taken_the_spare_segment_gets_it_back()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        Fill(disk, 70).Dispose();
+        using var log = WriteAheadLog.Open(new BoundedDisk(disk), s_options);
+        for (var batch = 0; batch < 600; batch++)
+        {
+            Commit(log);
+            Assert.True(log.Room.UsableBytes > Segment / 32, $"batch {batch}");
+        }
+    }
+
+    [Fact]
+    public void It_opens_after_a_crash_at_any_time_of_a_pass()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        using var log = Fill(disk, 160);
+        var kept = Logs.Dump(log.Group(new(1)));
+        var copies = new List<(SimulatedDisk Disk, LogIndex Last)>();
+        while (copies.Count == 0)
+        {
+            Commit(log, () => disk.Stepping = _ => copies.Add((disk.Copy((ulong)copies.Count), log.Group(new(2)).LastIndex)));
+            disk.Stepping = null;
+        }
+
+        foreach (var (copy, last) in copies)
+        {
+            copy.Crash();
+            copy.Capacity = disk.Capacity;
+            using var again = WriteAheadLog.Open(new BoundedDisk(copy), s_options);
+            Assert.Equal(kept, Logs.Dump(again.Group(new(1))));
+            Assert.Equal(last, again.Group(new(2)).LastIndex);
+        }
+    }
+
+    [Fact]
+    public void It_opens_after_another_file_has_taken_the_room_of_a_loan()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        LogIndex last;
+        using (var log = Fill(disk, 140))
+        {
+            Assert.True(log.Room.TryLend(Segment));
+            disk.Capacity -= new BoundedDisk(disk).FreeBytes;
+            last = log.Group(new(1)).LastIndex;
+        }
+
+        using var again = WriteAheadLog.Open(new BoundedDisk(disk), s_options);
+        Assert.Equal((last, LogSpace.Short), (again.Group(new(1)).LastIndex, again.Room.Space));
+    }
+
+    private static WriteAheadLog Fill(SimulatedDisk disk, int percent)
+    {
+        var files = new BoundedDisk(disk);
+        var log = WriteAheadLog.Open(files, s_options);
+        log.RaiseFormat(SegmentSizes.FormatMin + 1);
+        for (var index = 1UL; index <= (ulong)percent; index++)
+        {
+            log.Group(new(1)).Append(1, index, index, (Segment / 100) - 100);
+            if (index % 10 == 0)
+            {
+                log.Commit();
+            }
+        }
+
+        Commit(log);
+        disk.Capacity -= files.FreeBytes;
+        log.Room.Look();
+        return log;
+    }
+
+    /// <summary>Writes a small batch, and then all that the log does for its room.</summary>
+    private static void Commit(WriteAheadLog log, Action? committed = null)
+    {
+        var acks = log.Group(new(2));
+        acks.Append([Logs.Entry(1, acks.LastIndex.Value + 1, bytes: 8)]);
+        log.Commit();
+        log.Room.Look();
+        committed?.Invoke();
+        while (log.Room.Reclaim() > 0 || log.Room.Recycle(Segment / 8))
+        {
+            log.Commit();
+            log.Room.Look();
+        }
+    }
+
+    /// <summary>Reports the rest of the capacity.</summary>
+    private sealed class BoundedDisk(SimulatedDisk disk) : IFileSystem
+    {
+        public string Name => disk.Name;
+
+        public long FreeBytes => disk.Capacity - disk.List().Sum(LengthOf);
+
+        public IReadOnlyList<string> List() => disk.List();
+
+        public IFile Open(string name) => disk.Open(name);
+
+        public IFile Create(string name, long bytes) => disk.Create(name, bytes);
+
+        public void Rename(string from, string to) => disk.Rename(from, to);
+
+        public void Delete(string name) => disk.Delete(name);
+
+        public void SyncFolder() => disk.SyncFolder();
+
+        public IDisposable Lock(string name) => disk.Lock(name);
+
+        public IBackgroundWork Start(Action work) => disk.Start(work);
+
+        private long LengthOf(string name)
+        {
+            using var file = disk.Open(name);
+            return file.Length;
+        }
+    }
+}
