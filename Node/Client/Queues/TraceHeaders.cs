@@ -18,9 +18,8 @@ internal static class TraceHeaders
     /// <summary>More than an operation takes in a command besides its payload, key and headers.</summary>
     private const int OperationBytes = 256;
 
-    /// <summary>The span to pass on. ASP.NET Core also starts spans only for its log, which should not make each message larger.</summary>
-    public static Activity? Current =>
-        Activity.Current is { } span && (span.Recorded || WetwareTelemetry.Activities.HasListeners()) ? span : null;
+    /// <summary>The span to pass on. The messages of an application that traces only its own requests do not grow.</summary>
+    public static Activity? Current => WetwareTelemetry.Activities.HasListeners() ? Activity.Current : null;
 
     /// <summary>Whether a message of some size has room for a context.</summary>
     public static bool Fit(int bytes, in QueueOptions queue) =>

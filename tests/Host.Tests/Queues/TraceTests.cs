@@ -50,6 +50,7 @@ public class TraceTests(QueueNode fixture) : IClassFixture<QueueNode>
     [Fact]
     public async Task A_context_neither_replaces_the_publishers_nor_makes_a_message_too_large()
     {
+        using var listener = Listen(static _ => { });
         var small = await Session.Queues.OpenAsync("small", new() { BytesMax = 4_000 }, Stop);
         await PublishAsync(small, 4_000, default);
         await small.PurgeAsync(Stop);
