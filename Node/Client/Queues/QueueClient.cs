@@ -132,7 +132,7 @@ public sealed class QueueClient : IQueueClient
                 throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
             }
 
-            queues.Add(await OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
+            queues.Add(await FindOrCreateAsync(partition, options, known: null, cancellationToken).ConfigureAwait(false));
         }
 
         return new PartitionedQueue(new KeyClient(Commands), name, queues);

@@ -59,7 +59,7 @@ internal sealed class WaitingList(IRemoteMachine<SeatCommand, CountSeats, object
 {
     public async ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken)
     {
-        Booking? booking = await seats.ExecutePooledAsync(new Book(message.Value), cancellationToken);
+        var booking = await seats.ExecutePooledAsync(new Book(message.Value), cancellationToken);
         if (booking is null)
         {
             await message.Lease.NackAsync(TimeSpan.FromMinutes(5), cancellationToken);

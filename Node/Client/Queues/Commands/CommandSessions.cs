@@ -21,8 +21,10 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     private readonly ChangeSignal _freed = new();
     private Task _opening = Task.CompletedTask;
     private int _sessions;
+    private volatile bool _isUsed;
 
-    public bool IsOpen => Volatile.Read(ref _sessions) > 0;
+    /// <summary>Whether a command has ended in a session. The first one has to wait for that, and later ones must not pass it.</summary>
+    public bool IsOpen => _isUsed;
 
     /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
     public async ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
@@ -50,7 +52,16 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     }
 
     /// <summary>Gives a place to the next command.</summary>
-    public void Release(Place place) => Add(place with { Number = place.Number + QueueLimits.SessionWindow });
+    public void Release(Place place)
+    {
+        lock (_gate)
+        {
+            _free.Enqueue(place with { Number = place.Number + QueueLimits.SessionWindow });
+            _isUsed = true;
+        }
+
+        _freed.Raise();
+    }
 
     /// <summary>Stops using a session that the cluster has closed.</summary>
     public void Forget(Opened session)
@@ -60,16 +71,6 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
             _sessions -= session.IsForgotten ? 0 : 1;
             session.IsForgotten = true;
         }
-    }
-
-    private void Add(Place place)
-    {
-        lock (_gate)
-        {
-            _free.Enqueue(place);
-        }
-
-        _freed.Raise();
     }
 
     /// <summary>Opens one session at a time. If there are enough, it only waits for <paramref name="free"/>.</summary>
@@ -98,13 +99,15 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         var opened = new Opened(await open().ConfigureAwait(false));
         lock (_gate)
         {
+            // All at once, or a command could wait for a place that a later one finds.
             _sessions++;
+            for (var number = 1UL; number <= (ulong)places; number++)
+            {
+                _free.Enqueue(new Place(opened, number));
+            }
         }
 
-        for (var number = 1UL; number <= (ulong)places; number++)
-        {
-            Add(new Place(opened, number));
-        }
+        _freed.Raise();
     }
 
     /// <summary>A session of the queue machine. It may have expired there.</summary>
