@@ -10,7 +10,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [tests, simulation, cluster, checker, crawler, mutants, processes, deploy, hostile, upgrade, install, bench]
+        area: [tests, simulation, cluster, checker, crawler, mutants, processes, deploy, hostile, upgrade, install, templates, bench]
     steps:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
