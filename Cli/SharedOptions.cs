@@ -38,7 +38,7 @@ internal static class SharedOptions
         {
             Description =
                 description
-                + $" A multicast group (without a value, {BootTarget.Default}), a network (10.0.1.0/24), a port, "
+                + " Without a value, on this machine. 'lan' for its networks, a multicast group, a network (10.0.1.0/24), a port, "
                 + "0 for any (/ip4/127.0.0.1/udp/0), or a peer. Repeat for several.",
             HelpName = "multiaddr",
             Arity = ArgumentArity.ZeroOrMore,

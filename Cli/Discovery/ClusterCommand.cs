@@ -14,7 +14,7 @@ internal static class ClusterCommand
     {
         var discover = new Option<string>("--discover")
         {
-            Description = "The multicast group, or the network whose port is used.",
+            Description = "'lan', a multicast group, or the network whose port is used.",
             HelpName = "multiaddr",
             Arity = ArgumentArity.ZeroOrOne,
             DefaultValueFactory = _ => BootTarget.Default,

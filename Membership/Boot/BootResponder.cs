@@ -36,6 +36,9 @@ public sealed class BootResponder : IDisposable
         _limit = new TokenBucket(AnswersPerSecond, AnswersBurst, TimeSpan.FromMilliseconds((long)now));
     }
 
+    /// <summary>Returns whether a peer is known to be in this node's cluster.</summary>
+    public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
+
     /// <summary>Packets that were rejected as invalid.</summary>
     public long Refused { get; private set; }
 
@@ -99,7 +102,7 @@ public sealed class BootResponder : IDisposable
         }
 
         var asked = packet.Kind == BootPacketKind.Request || SurveyRule.Answers(_key.Peer, packet.Peer, packet.Distance);
-        if (!asked || !IsAdvertised(packet.Namespace, now))
+        if (!asked || (packet.Distance == SurveyRule.OtherClusters && IsMember(packet.Peer)) || !IsAdvertised(packet.Namespace, now))
         {
             Ignored++;
             return BootSend.Nothing;

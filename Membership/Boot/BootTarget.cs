@@ -13,6 +13,7 @@ namespace Wetware.Membership.Boot;
 /// /ip4/228.8.8.8/udp/8822/multicast/lo/survey   the same, the nearest peers first
 /// /ip4/10.0.1.0/udp/8822/cidr/24                crawl of a network
 /// /ip4/10.0.1.7/udp/8822                        one request to one port
+/// lan                                           survey of the default group, on the networks of this machine
 /// </code>
 /// </summary>
 /// <param name="Kind">The kind of search.</param>
@@ -25,10 +26,17 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
     /// <summary>The default survey.</summary>
     public const string Default = "/ip4/228.8.8.8/udp/8822/multicast/lo";
 
+    /// <summary>The survey of the local networks.</summary>
+    public const string Lan = "lan";
+
+    /// <summary>The <see cref="Interface"/> that stands for each on which a node listens, and for all of a client.</summary>
+    public const string AllInterfaces = "*";
+
     /// <summary>Parses a target. Returns false and a reason of one line if the text is not a target.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out BootTarget? target, [NotNullWhen(false)] out string? error)
     {
         target = null;
+        text = Lan.Equals(text, StringComparison.OrdinalIgnoreCase) ? Default[..^"lo".Length] + AllInterfaces : text;
         if (!TryRead(text, out var address, out error))
         {
             return false;
@@ -78,7 +86,7 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
             && (one is null ? port is null : IsGroup(one))
         )
         {
-            (address, error) = (null, $"write host:port, a network such as 10.0.1.0/24, or a multicast group as in {Default}");
+            (address, error) = (null, $"write host:port, lan, a network such as 10.0.1.0/24, or a multicast group as in {Default}");
             return false;
         }
 

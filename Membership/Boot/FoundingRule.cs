@@ -9,6 +9,10 @@ namespace Wetware.Membership.Boot;
 /// </summary>
 public sealed class FoundingRule
 {
+    /// <summary>Windows for which others can delay the decision. An asker that has founded no cluster by then is a client.</summary>
+    private const ulong WindowsMax = 4;
+
+    private readonly ulong _decideAtMax;
     private readonly PeerId _self;
     private readonly string _ns;
     private readonly ulong _windowMs;
@@ -25,6 +29,7 @@ public sealed class FoundingRule
         _ns = ns;
         _windowMs = windowMs;
         _decideAt = now + windowMs;
+        _decideAtMax = now + (WindowsMax * windowMs);
     }
 
     /// <summary>Whether there is a cluster to join.</summary>
@@ -43,10 +48,10 @@ public sealed class FoundingRule
         {
             Joins = true;
         }
-        else if (packet.Peer < _self)
+        else if (packet.Peer < _self && packet.Distance < SurveyRule.OtherClusters)
         {
             // That node founds the cluster and then answers. If it stops instead, the other nodes decide again.
-            _decideAt = Math.Max(_decideAt, now + _windowMs);
+            _decideAt = Math.Clamp(now + _windowMs, _decideAt, _decideAtMax);
         }
     }
 

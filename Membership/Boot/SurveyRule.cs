@@ -13,6 +13,12 @@ public static class SurveyRule
     /// <summary>From this distance on, every peer answers.</summary>
     public const byte AllPeers = 32;
 
+    /// <summary>The distance with which a cluster looks for others with its name. Peers that know the asker need not answer.</summary>
+    public const byte OtherClusters = 254;
+
+    /// <summary>The distance with which a client asks all peers. It will not found a cluster, so nobody waits for that.</summary>
+    public const byte FromClient = 255;
+
     /// <summary>Whether a peer answers a survey.</summary>
     public static bool Answers(in PeerId self, in PeerId asker, byte distance) =>
         distance >= AllPeers || (Last(in self) ^ Last(in asker)) >> distance == 0;

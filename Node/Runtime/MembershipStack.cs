@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
@@ -55,6 +56,8 @@ internal sealed class MembershipStack : IAsyncDisposable
         )
         {
             Jobs = jobs,
+            IsMember = peer => Gossip.Table.TryFind(peer, out _),
+            Probes = () => Gossip.Table.Snapshot.TryFirst(Protocol.Routing.Query.All, out var first) && first.Peer == _peer,
         };
     }
 
@@ -130,7 +133,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     {
         foreach (var text in _options.Listen)
         {
-            _listeners.Add(ListenerPair.Listen(text, Endpoints.ToEndPoint(Endpoints.ParseListen(text))!, ListenerPair.BindDatagrams));
+            _listeners.Add(ListenerPair.Listen(text, Endpoints.ToEndPoint(Endpoints.ParseListen(text))!, BindDatagrams));
         }
 
         Addresses = Announced();
@@ -169,18 +172,14 @@ internal sealed class MembershipStack : IAsyncDisposable
             FirstSeq = first,
         };
         _gossip = new GossipLoop(identity, GossipOptions.Default, server.Value, pool, _logger);
-        foreach (var listener in _listeners)
+        var sockets = _listeners.Select(static listener => listener.TakeDatagrams()).OfType<Socket>().ToList();
+        sockets.ForEach(_gossip.Add);
+        if (_options.Discover.Count > 0)
         {
-            if (listener.TakeDatagrams() is { } datagrams)
-            {
-                _gossip.Add(datagrams);
-            }
-        }
-
-        foreach (var text in _options.Discover)
-        {
-            Invariant.Check(BootTarget.TryParse(text, out var target, out _));
-            _boot.Add(target, answers: true);
+            _boot.Add(
+                [.. _options.Discover.Select(BootFinder.Parse)],
+                new(sockets, _options.Advertise.Count > 0 && !Addresses.All(BootScope.IsLoopback))
+            );
         }
 
         Remember();
@@ -285,6 +284,20 @@ internal sealed class MembershipStack : IAsyncDisposable
 
         await _boot.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// A socket on all addresses would keep a multicast group at its port from every process of the machine. The listener for connections
+    /// still keeps a second node out.
+    /// </summary>
+    private Socket BindDatagrams(IPEndPoint endPoint) =>
+        !OperatingSystem.IsWindows()
+        && BootScope.IsWildcard(endPoint)
+        && _options
+            .Discover.Append(BootTarget.Default)
+            .Select(BootFinder.Parse)
+            .Any(target => target.Interface is not null && target.EndPoint!.Port == endPoint.Port)
+            ? ListenerPair.BindDatagrams(endPoint, MulticastGroup.SharePort)
+            : ListenerPair.BindDatagrams(endPoint);
 
     private List<Multiaddr> Announced() =>
         _options.Advertise.Count > 0

@@ -65,11 +65,15 @@ internal sealed class ListenerPair : IDisposable
 
     /// <summary>Binds a socket for the datagrams of an address.</summary>
     /// <exception cref="SocketException">The address is in use.</exception>
-    public static Socket BindDatagrams(IPEndPoint endPoint)
+    public static Socket BindDatagrams(IPEndPoint endPoint) => BindDatagrams(endPoint, prepare: null);
+
+    /// <inheritdoc cref="BindDatagrams(IPEndPoint)"/>
+    public static Socket BindDatagrams(IPEndPoint endPoint, Action<Socket>? prepare)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
         {
+            prepare?.Invoke(socket);
             socket.Bind(endPoint);
             return socket;
         }

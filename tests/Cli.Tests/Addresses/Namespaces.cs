@@ -8,7 +8,7 @@ namespace Wetware.Cli.Tests.Addresses;
 /// </summary>
 internal sealed class Namespaces : IDisposable
 {
-    private readonly string _name = $"ww{Environment.ProcessId % 100_000}";
+    private readonly string _name = "ww" + Guid.NewGuid().ToString("N")[..8];
 
     public Namespaces()
     {
@@ -28,6 +28,9 @@ internal sealed class Namespaces : IDisposable
 
     /// <summary>The command that starts a program inside a namespace.</summary>
     public static string[] Launcher(string name) => ["ip", "netns", "exec", name];
+
+    /// <summary>Connects or disconnects the left namespace.</summary>
+    public void SetLeftLink(bool isUp) => Run("-n", Left, "link", "set", $"{_name}v1", isUp ? "up" : "down");
 
     public void Dispose()
     {

@@ -159,4 +159,18 @@ public class BootRulesTests
         Assert.True(PeerId.TryFromBytes(multihash, out var id));
         return id;
     }
+
+    [Theory]
+    [InlineData(SurveyRule.FromClient, 3_500)]
+    [InlineData(SurveyRule.AllPeers, 14_000)]
+    public void A_peer_that_asks_for_ever_does_not_prevent_the_founding(byte distance, ulong foundsAt)
+    {
+        var peers = new[] { PeerId.FromPublicKey([1]), PeerId.FromPublicKey([2]) }.Order().ToArray();
+        var rule = new FoundingRule(peers[1], "ww", 3_500, now: 0);
+        for (var now = 0UL; now <= foundsAt; now += 500)
+        {
+            rule.Hear(new(BootPacketKind.Survey, "ww", peers[0], distance, []), now);
+            Assert.Equal(now == foundsAt, rule.Founds(now));
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
@@ -63,6 +64,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private volatile Func<bool>? _isAlone;
     private bool _advertises;
     private bool _hasCompany;
+    private bool _isClient;
+    private bool _hasIgnored;
+    private ulong _probeAt;
     private ulong _searchAgainAt = ulong.MaxValue;
 
     /// <param name="key">The key that signs packets. Owned.</param>
@@ -86,6 +90,12 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <summary>Called on the loop with every found address.</summary>
     public Action<Multiaddr>? WhenFound { get; set; }
 
+    /// <inheritdoc cref="BootResponder.IsMember"/>
+    public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
+
+    /// <summary>Returns whether this node is the one that looks for other clusters with the name of its own. Called on the loop.</summary>
+    public Func<bool> Probes { get; init; } = static () => false;
+
     /// <summary>The configured addresses. They do not change after <see cref="Start"/>.</summary>
     public IReadOnlyList<Multiaddr> Told { get; private set; } = [];
 
@@ -97,9 +107,36 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private ulong Now => (ulong)(_loop?.Now ?? 0);
 
+    /// <summary>Adds the places of a node, as far as they are in its scope.</summary>
+    /// <exception cref="WetwareException">A place cannot be searched.</exception>
+    public void Add(IReadOnlyList<BootTarget> targets, BootScope scope)
+    {
+        var remote = targets.Where(static target => target.Kind != BootKind.Static && !BootScope.StaysLocal(target)).ToList();
+        foreach (var target in targets)
+        {
+            if (!scope.IsLocal || !remote.Contains(target))
+            {
+                Add(target, answers: true, scope);
+            }
+            else if (target.Interface is not null)
+            {
+                Add(target with { Interface = "lo" }, answers: true, scope);
+            }
+        }
+
+        if (scope.IsLocal && remote.Count > 0)
+        {
+            Log.NodeIsLocal(_logger);
+        }
+        else if (!scope.IsLocal && remote.Count == 0 && IsSearching)
+        {
+            Log.SearchIsLocal(_logger);
+        }
+    }
+
     /// <summary>Adds a place to search. Must be called before <see cref="Start"/>.</summary>
     /// <exception cref="WetwareException">The place cannot be searched.</exception>
-    public void Add(BootTarget target, bool answers)
+    public void Add(BootTarget target, bool answers, BootScope? scope = null)
     {
         Invariant.Check(_loop is null);
         if (target.Kind == BootKind.Static)
@@ -117,7 +154,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             throw new WetwareOptionsException($"'{target.Address}': {failure.Message}");
         }
 
-        _places.Add((target, BootSocket.Open(target, answers)));
+        _isClient = !answers;
+        _places.Add((target, BootSocket.Open(target, answers, scope)));
     }
 
     /// <summary>Begins to look.</summary>
@@ -143,7 +181,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private EventLoop<BootEvent> StartLoop()
     {
-        _responder = new BootResponder(_key, now: 0, _admission);
+        _responder = new BootResponder(_key, now: 0, _admission) { IsMember = IsMember };
         var loop = _loop = new EventLoop<BootEvent>("boot", this, _places.Count == 0 ? s_idleTick : s_tick, DatagramsMax);
         SearchAnew(UrgentPauseMs);
         var window = _searches.Count == 0 ? 0 : _searches.Max(search => search.Search.PassMs) + FoundingMs;
@@ -279,11 +317,30 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         {
             Stop();
             _searchAgainAt = ulong.MaxValue;
+            Probe(now);
         }
         else if (hadCompany || now >= _searchAgainAt)
         {
             SearchAnew(PauseMs);
             _searchAgainAt = ulong.MaxValue;
+        }
+    }
+
+    /// <summary>Nodes that could not hear each other at their start have founded two clusters. These must meet, also if neither is alone.</summary>
+    private void Probe(ulong now)
+    {
+        if (now < _probeAt || !_advertises)
+        {
+            return;
+        }
+
+        _probeAt = now + PauseMs;
+        foreach (var (_, socket) in _places)
+        {
+            if (socket.Group is { } group && Probes())
+            {
+                socket.Send(Question(new(BootPacketKind.Survey, SurveyRule.OtherClusters, group)), group);
+            }
         }
     }
 
@@ -312,7 +369,11 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         var key = (question.Kind, question.Distance);
         if (!_questions.TryGetValue(key, out var datagram))
         {
-            datagram = _responder.Ask(question.Kind, _ns, question.Distance);
+            datagram = _responder.Ask(
+                question.Kind,
+                _ns,
+                _isClient && question.Distance == SurveyRule.AllPeers ? SurveyRule.FromClient : question.Distance
+            );
             _questions[key] = datagram;
         }
 
@@ -327,16 +388,55 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             datagram.Socket.Send(answer, send == BootSend.ToGroup && datagram.Socket.Group is { } group ? group : datagram.From);
         }
 
-        if (packet is null)
+        if (packet is null || packet.Namespace != _ns || IsStranger(packet, datagram))
         {
             return;
         }
 
         _founding?.Hear(packet, now);
-        foreach (var address in BootResponder.Addresses(packet, _ns))
+
+        // The loopback address of another machine leads to this one.
+        var addresses = BootResponder.Addresses(packet, _ns).ToLookup(BootScope.IsLoopback);
+        foreach (
+            var address in IPAddress.IsLoopback(datagram.From.Address) || !addresses.Contains(false)
+                ? addresses[false].Concat(addresses[true])
+                : addresses[false]
+        )
         {
             Meet(address, now);
         }
+    }
+
+    /// <summary>A node waits neither to join a peer that it would refuse, nor for such a peer to found the cluster.</summary>
+    private bool IsStranger(BootPacket packet, BootDatagram datagram)
+    {
+        if (_admission.Refuse(packet.Peer, packet.Certificate.Span, asNode: true) is not { } reason)
+        {
+            return false;
+        }
+
+        if (packet.Kind != BootPacketKind.Response)
+        {
+            return true;
+        }
+
+        // A new node learns from its cluster that the key which has signed both certificates has succeeded the authority.
+        if (
+            !packet.Certificate.IsEmpty
+            && !_key.Certificate.IsEmpty
+            && MembershipCertificate.SignerOf(packet.Certificate.Span) == MembershipCertificate.SignerOf(_key.Certificate.Span)
+        )
+        {
+            return false;
+        }
+
+        if (!_hasIgnored)
+        {
+            _hasIgnored = true;
+            Log.StrangerIgnored(_logger, datagram.From.Address.ToString(), reason);
+        }
+
+        return true;
     }
 
     private void Meet(Multiaddr address, ulong now)

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Membership.Boot;
@@ -13,23 +12,25 @@ internal sealed class BootSocket : IDisposable
     private const int BufferBytes = Wetware.Membership.Limits.BootDatagramBytesMax + 1;
 
     private readonly Socket _socket;
+    private readonly MulticastGroup? _group;
 
-    private BootSocket(Socket socket, IPEndPoint? group)
+    private BootSocket(Socket socket, MulticastGroup? group)
     {
         _socket = socket;
-        Group = group;
+        _group = group;
     }
 
     /// <summary>The multicast group; null if it is in none.</summary>
-    public IPEndPoint? Group { get; }
+    public IPEndPoint? Group => _group?.EndPoint;
 
     /// <summary>Opens the socket that a target needs.</summary>
     /// <param name="target">Not static.</param>
     /// <param name="answers">
     /// Whether other nodes must reach the socket: a crawl of a network asks the target's port at every address.
     /// </param>
+    /// <param name="scope">Where the node listens; null for a client.</param>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>
-    public static BootSocket Open(BootTarget target, bool answers)
+    public static BootSocket Open(BootTarget target, bool answers, BootScope? scope = null)
     {
         var endPoint = target.EndPoint!;
         var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
@@ -37,8 +38,7 @@ internal sealed class BootSocket : IDisposable
         {
             if (target.Interface is { } name)
             {
-                JoinGroup(socket, endPoint, name);
-                return new BootSocket(socket, endPoint);
+                return new BootSocket(socket, new MulticastGroup(socket, endPoint, name, scope));
             }
 
             var any = AnyAddress(socket);
@@ -70,7 +70,14 @@ internal sealed class BootSocket : IDisposable
     {
         try
         {
-            _socket.SendTo(datagram, SocketFlags.None, to);
+            if (to.Equals(Group))
+            {
+                _group!.Send(datagram);
+            }
+            else
+            {
+                _socket.SendTo(datagram, SocketFlags.None, to);
+            }
         }
         catch (SocketException)
         {
@@ -109,53 +116,6 @@ internal sealed class BootSocket : IDisposable
 
     private static IPAddress AnyAddress(Socket socket) =>
         socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
-
-    private static void JoinGroup(Socket socket, IPEndPoint group, string name)
-    {
-        var chosen = FindInterface(name);
-        var properties = chosen.GetIPProperties();
-        if (chosen.NetworkInterfaceType == NetworkInterfaceType.Loopback)
-        {
-            // Datagrams without a hop stay on this machine, whichever route the system picks for them (RFC 1112, section 6.1).
-            var level = group.AddressFamily == AddressFamily.InterNetwork ? SocketOptionLevel.IP : SocketOptionLevel.IPv6;
-            socket.SetSocketOption(level, SocketOptionName.MulticastTimeToLive, 0);
-        }
-
-        // Every node of a machine is in the group, each with its own socket on the same port. On Linux, a socket that is not bound to the
-        // group would also receive the groups that other sockets have joined.
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
-        socket.Bind(OperatingSystem.IsLinux() ? group : new IPEndPoint(AnyAddress(socket), group.Port));
-        var own = properties.UnicastAddresses.FirstOrDefault(one => one.Address.AddressFamily == group.AddressFamily)?.Address;
-        if (OperatingSystem.IsMacOS() && own is { AddressFamily: AddressFamily.InterNetwork })
-        {
-            // macOS does not select an IPv4 interface reliably by its index (dotnet/corefx#25699).
-            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(group.Address, own));
-            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastInterface, BitConverter.ToInt32(own.GetAddressBytes()));
-        }
-        else if (group.AddressFamily == AddressFamily.InterNetwork)
-        {
-            var index = properties.GetIPv4Properties().Index;
-            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(group.Address, index));
-            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastInterface, IPAddress.HostToNetworkOrder(index));
-        }
-        else
-        {
-            var index = properties.GetIPv6Properties().Index;
-            socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.AddMembership, new IPv6MulticastOption(group.Address, index));
-            socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.MulticastInterface, index);
-        }
-    }
-
-    /// <summary>The name "lo" stands for the loopback interface of any system.</summary>
-    private static NetworkInterface FindInterface(string name)
-    {
-        var all = NetworkInterface.GetAllNetworkInterfaces();
-        return Array.Find(all, one => one.Name == name)
-            ?? Array.Find(all, one => name == "lo" && one.NetworkInterfaceType == NetworkInterfaceType.Loopback)
-            ?? throw new WetwareException(
-                $"there is no network interface '{name}'; there are {string.Join(", ", all.Select(static one => one.Name))}"
-            );
-    }
 
     private static bool TryBind(Socket socket, IPEndPoint endPoint)
     {

@@ -70,7 +70,7 @@ public static class BootWatch
     {
         if (socket.Group is { } group)
         {
-            socket.Send(Question(BootPacketKind.Survey, distance: byte.MaxValue), group);
+            socket.Send(Question(BootPacketKind.Survey, distance: SurveyRule.FromClient), group);
             return Task.CompletedTask;
         }
 

@@ -1,0 +1,170 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Wetware.Core;
+using Wetware.Membership.Boot;
+
+namespace Wetware.Host.Membership.Boot;
+
+/// <summary>A socket's membership in a multicast group, on one network interface or on several. One thread at a time sends.</summary>
+internal sealed class MulticastGroup
+{
+    /// <summary>Milliseconds after which a send lists the interfaces again. One can get its address after the node has started.</summary>
+    private const long RefreshMs = 900;
+
+    private readonly Socket _socket;
+    private readonly Socket _receiver;
+    private readonly bool _isOnAll;
+    private readonly BootScope? _scope;
+    private NetworkInterface[] _interfaces = [];
+    private long _refreshAt;
+
+    /// <summary>Binds a borrowed socket, and joins the group.</summary>
+    /// <exception cref="WetwareException">There is no such interface.</exception>
+    public MulticastGroup(Socket socket, IPEndPoint group, string interfaceName, BootScope? scope)
+    {
+        _socket = socket;
+        _scope = scope;
+        _isOnAll = interfaceName == BootTarget.AllInterfaces;
+        EndPoint = group;
+        _receiver = Bind() ? socket : scope?.FindHolder(group) ?? socket;
+        if (_isOnAll)
+        {
+            Refresh();
+        }
+        else
+        {
+            _interfaces = [FindInterface(interfaceName)];
+            Join(_interfaces[0]);
+        }
+    }
+
+    public IPEndPoint EndPoint { get; }
+
+    private bool IsVersion4 => EndPoint.AddressFamily == AddressFamily.InterNetwork;
+
+    private SocketOptionLevel Level => IsVersion4 ? SocketOptionLevel.IP : SocketOptionLevel.IPv6;
+
+    public static bool IsLoopback(NetworkInterface network) => network.NetworkInterfaceType == NetworkInterfaceType.Loopback;
+
+    /// <summary>The name "lo" stands for the loopback interface of any system.</summary>
+    public static NetworkInterface FindInterface(string name)
+    {
+        var all = NetworkInterface.GetAllNetworkInterfaces();
+        return Array.Find(all, one => one.Name == name)
+            ?? Array.Find(all, one => name == "lo" && IsLoopback(one))
+            ?? throw new WetwareException(
+                $"there is no network interface '{name}'; there are {string.Join(", ", all.Select(static one => one.Name))}"
+            );
+    }
+
+    /// <summary>Lets other sockets bind the port of one that is not bound yet.</summary>
+    public static void SharePort(Socket socket)
+    {
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
+        if (OperatingSystem.IsLinux() && socket.AddressFamily == AddressFamily.InterNetwork)
+        {
+            // With IP_MULTICAST_ALL, it would receive what any socket of the machine has joined, on any interface (ip(7)).
+            const int MulticastAll = 49;
+            try
+            {
+                socket.SetRawSocketOption((int)SocketOptionLevel.IP, MulticastAll, BitConverter.GetBytes(0));
+            }
+            catch (SocketException)
+            {
+                // Emulators of Linux can lack the option.
+            }
+        }
+    }
+
+    /// <summary>Sends on each interface.</summary>
+    public void Send(ReadOnlySpan<byte> datagram)
+    {
+        if (_isOnAll && Environment.TickCount64 >= _refreshAt)
+        {
+            Refresh();
+        }
+
+        foreach (var network in _interfaces)
+        {
+            try
+            {
+                var selector =
+                    AddressOnMac(network) is { } own ? BitConverter.ToInt32(own.GetAddressBytes())
+                    : IsVersion4 ? IPAddress.HostToNetworkOrder(IndexOf(network))
+                    : IndexOf(network);
+                _socket.SetSocketOption(Level, SocketOptionName.MulticastInterface, selector);
+
+                // Datagrams without a hop stay on this machine, whichever route the system picks for them (RFC 1112, section 6.1).
+                _socket.SetSocketOption(Level, SocketOptionName.MulticastTimeToLive, IsLoopback(network) ? 0 : 1);
+                _socket.SendTo(datagram, SocketFlags.None, EndPoint);
+            }
+            catch (SocketException)
+            {
+                // The question will be repeated, and the other interfaces may work.
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns false if a node has the port for itself, as on Windows. That node then receives the group's datagrams on its own socket,
+    /// and answers to the port from which this one asks.
+    /// </summary>
+    private bool Bind()
+    {
+        var any = IsVersion4 ? IPAddress.Any : IPAddress.IPv6Any;
+        SharePort(_socket);
+        try
+        {
+            // Bound to the group, it takes no datagram away from a node at the same port. Windows does not allow that.
+            _socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(any, EndPoint.Port) : EndPoint);
+            return true;
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        {
+            _socket.Bind(new IPEndPoint(any, 0));
+            return false;
+        }
+    }
+
+    private void Refresh()
+    {
+        _refreshAt = Environment.TickCount64 + RefreshMs;
+        var all = NetworkInterface.GetAllNetworkInterfaces();
+        var usable = Array.FindAll(all, one =>
+            (IsLoopback(one) || one is { SupportsMulticast: true, OperationalStatus: OperationalStatus.Up or OperationalStatus.Unknown })
+            && AddressOf(one) is not null
+            && _scope?.Includes(one) != false
+        );
+        _interfaces = usable.Length > 0 ? usable : Array.FindAll(all, IsLoopback);
+        foreach (var network in _interfaces)
+        {
+            try
+            {
+                Join(network);
+            }
+            catch (SocketException)
+            {
+                // It is a member there already, or the interface has just gone.
+            }
+        }
+    }
+
+    private void Join(NetworkInterface network)
+    {
+        object membership =
+            AddressOnMac(network) is { } own ? new MulticastOption(EndPoint.Address, own)
+            : IsVersion4 ? new MulticastOption(EndPoint.Address, IndexOf(network))
+            : new IPv6MulticastOption(EndPoint.Address, IndexOf(network));
+        _receiver.SetSocketOption(Level, SocketOptionName.AddMembership, membership);
+    }
+
+    private int IndexOf(NetworkInterface network) =>
+        IsVersion4 ? network.GetIPProperties().GetIPv4Properties().Index : network.GetIPProperties().GetIPv6Properties().Index;
+
+    private IPAddress? AddressOf(NetworkInterface network) =>
+        network.GetIPProperties().UnicastAddresses.FirstOrDefault(one => one.Address.AddressFamily == EndPoint.AddressFamily)?.Address;
+
+    /// <summary>macOS does not select an IPv4 interface reliably by its index (dotnet/corefx#25699).</summary>
+    private IPAddress? AddressOnMac(NetworkInterface network) => OperatingSystem.IsMacOS() && IsVersion4 ? AddressOf(network) : null;
+}
