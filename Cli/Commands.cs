@@ -209,6 +209,7 @@ internal static class Commands
             new(Coordinate, "find", FindCommand.Create),
             new(Programs, "run", RunCommand.Create),
             new(Programs, "exec", ExecCommand.Create),
+            new(Programs, "program", ProgramCommand.Create),
             new(Programs, "ps", ProcessesCommand.Create),
             new(Programs, "kill", KillCommand.Create),
             new(Programs, "registry", RegistryCommand.Create),

@@ -29,6 +29,7 @@ Area[] areas =
     new(Wetware.Bench.Checker.SimulatorBench.Command(), "--runs 1"),
     new(Wetware.Bench.Pages.LinkBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),
+    new(Wetware.Bench.Wasm.SingletonBench.Command(), "--kills 1 --ttl 2"),
     new(Wetware.Bench.Suites.Suites.Command(), "--smoke"),
 ];
 

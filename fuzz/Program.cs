@@ -9,6 +9,7 @@ Area[] areas =
     new(Wetware.Fuzz.Crawler.CrawlerFuzz.Command(), "--cases 2000"),
     new(Wetware.Fuzz.LogArea.Command(), "--seed 1 --cases 500") { IsSimulated = true },
     new(Wetware.Fuzz.RaftArea.Command(), "smoke --seed 1") { IsSimulated = true },
+    new(Wetware.Fuzz.EndToEnd.ClusterFuzz.Detached(), "--seed 6 --runs 1") { IsSimulated = true },
     new(Wetware.Fuzz.EndToEnd.ClusterFuzz.Command(), "--seed 1 --runs 3") { IsSimulated = true },
     new(Wetware.Fuzz.LedgerArea.Command(), "--seed 1 --scenarios 20") { IsSimulated = true },
     new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),

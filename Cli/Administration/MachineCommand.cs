@@ -42,8 +42,7 @@ internal static class MachineCommand
                     ]
             ),
         ];
-        var widths = rows[0].Select((_, column) => rows.Max(row => row[column].Length)).ToArray();
-        return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+        return TextTable.Lines(rows);
     }
 
     private static bool IsDown(MachineReplicaInfo replica) =>

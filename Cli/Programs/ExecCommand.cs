@@ -18,8 +18,7 @@ internal static class ExecCommand
         };
         var at = new Option<string?>("--at")
         {
-            Description =
-                "Run on the node of this anchor, such as /<peer id>/hello, and store the process there. 'ww anchor rm' removes it.",
+            Description = "Run on the node of this anchor, such as /<peer id>/hello, and store the process there while it runs.",
             HelpName = "path",
         };
         var command = new Command(
@@ -32,6 +31,18 @@ internal static class ExecCommand
         };
         var rom = RomOptions.AddTo(command);
         command.Add(rom.Engine);
+        var detach = new Option<bool>("--detach")
+        {
+            Description = "Leave the program running, and return when it has started. The cluster restarts it; see 'ww program'.",
+        };
+        var name = new Option<string>("--name")
+        {
+            Description = "With --detach: the name of the program. [default: that of its file]",
+            HelpName = "name",
+        };
+        command.Add(detach);
+        command.Add(name);
+        var detached = new DetachOptions(command);
         var connect = ConnectOptions.AddTo(command);
         command.Validators.Add(result =>
         {
@@ -39,14 +50,34 @@ internal static class ExecCommand
             {
                 result.AddError("--on and --at exclude each other.");
             }
+
+            if (
+                !result.GetValue(detach)
+                && detached.All.Append(name).FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } given
+            )
+            {
+                result.AddError($"{given.Name} needs --detach.");
+            }
         });
         command.SetAction(
             (parsed, cancellationToken) =>
-                parsed.GetValue(at) is { } path
-                    ? AtAsync(rom, parsed, connect.Read(parsed), path, cancellationToken)
-                    : RunAsync(rom, parsed, connect.Read(parsed), parsed.GetValue(on), cancellationToken)
+                parsed.GetValue(detach) ? DetachAsync(parsed, cancellationToken)
+                : parsed.GetValue(at) is { } path ? AtAsync(rom, parsed, connect.Read(parsed), path, cancellationToken)
+                : RunAsync(rom, parsed, connect.Read(parsed), parsed.GetValue(on), cancellationToken)
         );
         return command;
+
+        async Task<int> DetachAsync(ParseResult parsed, CancellationToken stop)
+        {
+            var module = rom.Load(parsed);
+            var spec = rom.Apply(parsed, new(parsed.GetValue(name) ?? rom.Stem(parsed)!), module);
+            spec = detached.Apply(parsed, spec, parsed.GetValue(on), parsed.GetValue(at));
+            await using var client = await connect.Read(parsed).ConnectAsync(stop);
+            client.KeepNode();
+            await client.Session.Programs.StartAsync(spec, module.Bytecode, stop);
+            await ProgramCommand.ReportStartAsync(client, spec.Name, rom.IsJson(parsed), stop);
+            return ExitCode.Success;
+        }
     }
 
     private static async Task<int> RunAsync(

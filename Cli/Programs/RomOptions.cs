@@ -72,6 +72,43 @@ internal sealed class RomOptions
         return options;
     }
 
+    /// <summary>Adds the options to a command that changes a program, for which the module is optional.</summary>
+    public static RomOptions AddForUpdate(Command command)
+    {
+        var options = AddTo(command);
+        options._rom.Arity = ArgumentArity.ZeroOrOne;
+        options._arguments.Description = "With a module, these replace the arguments. Put -- before arguments that start with a dash.";
+        options._grant.Description = "Replaces the services that the program can use, as for 'ww exec'; 'none' for none.";
+        options._json.Description = "Print the program as JSON.";
+        command.Add(options.Engine);
+        return options;
+    }
+
+    public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
+
+    /// <summary>The name of the module's file without its extension; null without a module.</summary>
+    public string? Stem(ParseResult parsed) => Path.GetFileNameWithoutExtension(parsed.GetValue(_rom)?.Name);
+
+    /// <summary>Changes what the command line names of a detached program.</summary>
+    public ProgramSpec Apply(ParseResult parsed, ProgramSpec spec, Rom? module) =>
+        spec with
+        {
+            Module = module?.Blob ?? spec.Module,
+            Arguments = parsed.GetValue(_arguments) is [_, ..] arguments ? arguments : spec.Arguments,
+            Environment = SymbolValues
+                .Pairs(parsed.GetValue(_environment) ?? [])
+                .UnionBy(spec.Environment, static pair => pair.Key)
+                .ToDictionary(StringComparer.Ordinal),
+            Grants = Grants(parsed) switch
+            {
+                null or [] => spec.Grants,
+                ["none"] => [],
+                var grants => grants,
+            },
+            Function = parsed.GetValue(_invoke) ?? spec.Function,
+            Engine = parsed.GetValue(Engine) ?? spec.Engine,
+        };
+
     /// <summary>Adds <c>--dial</c> and <c>--local</c>, which <c>--grant</c> replaces.</summary>
     public void AddDeprecatedGrants(Command command)
     {

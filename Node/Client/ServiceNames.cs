@@ -47,10 +47,13 @@ public static class ServiceNames
     /// <summary>HTTP requests of programs, with the address guard and the politeness of crawls.</summary>
     public const string Http = "http";
 
+    /// <summary>Starts and manages programs that outlive their starter. The account also needs <see cref="Processes"/>.</summary>
+    public const string Detach = "detach";
+
     /// <summary>Connects to peers of the cluster through this node.</summary>
     public const string Relay = Net.Circuit.ServiceName;
 
     /// <summary>All services that a session can contain.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Machines, Http, Relay];
+    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Machines, Http, Detach, Relay];
 }

@@ -65,6 +65,9 @@ public sealed class WetwareSession
     /// <summary>The running programs of the node.</summary>
     public ProcessClient Processes => field ?? Keep(ref field, new(() => _source.Current.Executor));
 
+    /// <summary>The detached programs of the cluster, which outlive their starter.</summary>
+    public ProgramClient Programs => field ?? Keep(ref field, new(_source));
+
     /// <summary>The topics of the cluster.</summary>
     public TopicClient Topics => field ?? Keep(ref field, new(() => _source.Current.PubSub));
 

@@ -79,14 +79,15 @@ public record RuntimeOptions
     public IReadOnlyList<string> Join { get; init; } = [];
 
     /// <summary>
-    /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: a multicast group to survey
+    /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: <c>lan</c>, a multicast group to survey
     /// (<c>/ip4/228.8.8.8/udp/8822/multicast/lo</c>, with <c>/survey</c> at the end to ask the nearest peers first), a network to crawl
     /// (<c>/ip4/10.0.1.0/udp/8822/cidr/24</c>), a port to ask, or any port with 0 (<c>/ip4/127.0.0.1/udp/0</c>), or a peer to dial. A node
     /// with an empty data folder joins the cluster that it finds, or founds one if it finds none.
     /// </summary>
     [Setting(
-        "Where to search for peers. Joins the cluster that it finds, or founds one if there is none. A multicast group (the default one "
-            + "without a value), a network (/ip4/10.0.1.0/udp/8822/cidr/24), a port, 0 for any (/ip4/127.0.0.1/udp/0), or a peer. "
+        "Where to search for peers. Joins the cluster that it finds, or founds one if there is none. Without a value, on this machine. "
+            + "'lan' for the networks on which the node listens, a multicast group, "
+            + "a network (/ip4/10.0.1.0/udp/8822/cidr/24), a port, 0 for any (/ip4/127.0.0.1/udp/0), or a peer. "
             + "Repeat for several.",
         Value = "multiaddr",
         Bare = BootTarget.Default
@@ -456,7 +457,7 @@ public record RuntimeOptions
         Require(
             // Earlier releases allowed own services with these two names. Such a service takes the place of the node's.
             Services.All(static service =>
-                service.Name is ServiceNames.Machines or ServiceNames.Http
+                service.Name is ServiceNames.Machines or ServiceNames.Http or ServiceNames.Detach
                 || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
             )
                 && Services.DistinctBy(static service => service.Name).Count() == Services.Count,

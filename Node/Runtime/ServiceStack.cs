@@ -23,7 +23,7 @@ using Wetware.Rpc;
 namespace Wetware.Host;
 
 /// <summary>Starts and stops the services that the node offers to sessions, in the right order, and the node's own session.</summary>
-internal sealed class ServiceStack : IAsyncDisposable
+internal sealed class ServiceStack : IAccounts, IAsyncDisposable
 {
     /// <summary>
     /// Routing queries that wait for their receivers at the same time. Each can keep a whole table in memory: 6 MB with 10,000 members.
@@ -43,6 +43,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private RightsLife? _ownLife;
     private PeerEndpoint? _peerEndpoint;
     private ClientGuide? _guide;
+    private PeerKey? _key;
 
     /// <param name="options">The options of the node.</param>
     /// <param name="admission">Decides who logs in.</param>
@@ -71,6 +72,8 @@ internal sealed class ServiceStack : IAsyncDisposable
     }
 
     public ModuleSet Modules { get; }
+
+    public ReadOnlyMemory<byte> OwnCertificate => _key!.Certificate;
 
     /// <inheritdoc cref="ClusterAdmission.IsOpen"/>
     public bool IsOpen => _admission.IsOpen;
@@ -117,6 +120,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     public void Open(PeerKey key, ServerId server, ConsensusStack consensus, MembershipStack membership, PeerPool pool)
     {
         Invariant.Check(_services is null && _own is null);
+        _key = key;
         var peer = key.Peer;
         _guide = new ClientGuide(
             consensus.Group,
@@ -152,7 +156,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         _peerEndpoint = new PeerEndpoint(other => NewConsensusServer(consensus, handler, known, other, null), membership.Gossip);
         var blobs = _blobs = new BlobService(_options, groups.KeysOf(ServiceNames.Blobs), groups.KeysOf("pins"), hosts, groups.Jobs);
         groups.Backups.OpenBlobs = stop => BlobArchive.OpenAsync(blobs.Pins, blobs.Exchange, consensus.Group.Status.Level, stop);
-        var parts = new NodeParts(_options, server, consensus, groups, membership.Gossip, hosts, blobs, _peers, _heap, _logger);
+        var parts = new NodeParts(_options, server, consensus, groups, membership.Gossip, hosts, blobs, _peers, this, _heap, _logger);
         foreach (var module in _options.BundledModules.Concat(_options.Modules))
         {
             Modules.Add(module, parts);
@@ -295,8 +299,22 @@ internal sealed class ServiceStack : IAsyncDisposable
     {
         Invariant.Check(_services is not null);
         var rights = (await AdmitAsync(account, certificate).ConfigureAwait(false)).Restrict(part);
-        using var session = _services.Open(rights);
-        return (HeldSession.Make(session.Write), rights);
+        return (OpenSession(rights), rights);
+    }
+
+    public HeldSession OpenSession(SessionRights rights)
+    {
+        using var session = _services!.Open(rights);
+        return HeldSession.Make(session.Write);
+    }
+
+    public async Task RefreshAsync()
+    {
+        await Revocations.ReadAsync(isLinear: true).ConfigureAwait(false);
+        if (!IsOpen && await Policies.ReadAsync(0, isLinear: false).ConfigureAwait(false) is ({ } text, var version))
+        {
+            _policy.Offer(new(text, version));
+        }
     }
 
     /// <inheritdoc cref="NodeServices.OpenForHttp"/>

@@ -6,10 +6,20 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>Runs <see cref="ClusterScenario"/> in the cluster simulator.</summary>
+/// <summary>Runs a scenario in the cluster simulator.</summary>
 internal static class ClusterFuzz
 {
-    public static Command Command()
+    public static Command Command() =>
+        Command(
+            "cluster",
+            "Real nodes, clients and web hosts under one seed, with all faults and operator steps.",
+            ClusterScenario.RunAsync
+        );
+
+    public static Command Detached() =>
+        Command("detached", "Detached programs on real nodes under one seed, with all faults.", DetachedScenario.RunAsync);
+
+    private static Command Command(string name, string description, Func<SimulatedCluster, Task> scenario)
     {
         var seed = new SeedOption();
         var runs = new CountOption("--runs", 200, "The number of seeds.", min: 1);
@@ -30,17 +40,7 @@ internal static class ClusterFuzz
         {
             Description = "Runs the seeds again, backwards and in other processes, and compares the schedules.",
         };
-        var command = new Command("cluster", "Real nodes, clients and web hosts under one seed, with all faults and operator steps.")
-        {
-            seed,
-            runs,
-            shrinks,
-            faults,
-            replay,
-            level,
-            survey,
-            compare,
-        };
+        var command = new Command(name, description) { seed, runs, shrinks, faults, replay, level, survey, compare };
         command.SetAction(
             (parsed, stop) =>
             {
@@ -54,23 +54,29 @@ internal static class ClusterFuzz
                     Argument = string.Join(',', parsed.GetValue(faults) ?? []),
                     OnRun = Print,
                 };
-                Console.WriteLine($"fuzz cluster --seed {options.Seed} --runs {options.Runs}");
-                return RunAsync(options, parsed.GetValue(survey), parsed.GetValue(compare), stop);
+                Console.WriteLine($"fuzz {name} --seed {options.Seed} --runs {options.Runs}");
+                return RunAsync(scenario, options, parsed.GetValue(survey), parsed.GetValue(compare), stop);
             }
         );
         return command;
     }
 
-    private static async Task<int> RunAsync(ClusterSimulatorOptions options, bool keepsGoing, bool compares, CancellationToken stop)
+    private static async Task<int> RunAsync(
+        Func<SimulatedCluster, Task> scenario,
+        ClusterSimulatorOptions options,
+        bool keepsGoing,
+        bool compares,
+        CancellationToken stop
+    )
     {
         try
         {
             var seeds = Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);
             var passed = keepsGoing
-                ? await SurveyAsync(options, seeds, stop)
-                : await ClusterSimulator.RunAsync(ClusterScenario.RunAsync, options, stop);
+                ? await SurveyAsync(scenario, options, seeds, stop)
+                : await ClusterSimulator.RunAsync(scenario, options, stop);
             var different = compares
-                ? passed.Except(await SurveyAsync(options, passed.Select(static run => run.Seed).Reverse(), stop)).ToList()
+                ? passed.Except(await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), stop)).ToList()
                 : [];
             different.ForEach(static run => Console.WriteLine($"FAILED: seed {run.Seed} had another schedule in the second process"));
             Console.WriteLine($"{passed.Count} runs passed, with {passed.Sum(static run => run.Elapsed.TotalMinutes):F0} virtual minutes");
@@ -85,12 +91,13 @@ internal static class ClusterFuzz
 
     /// <summary>Returns the runs that have passed.</summary>
     private static async Task<IReadOnlyList<ClusterRun>> SurveyAsync(
+        Func<SimulatedCluster, Task> scenario,
         ClusterSimulatorOptions options,
         IEnumerable<ulong> seeds,
         CancellationToken stop
     )
     {
-        using var campaign = new ClusterCampaign(ClusterScenario.RunAsync, options, [], stop);
+        using var campaign = new ClusterCampaign(scenario, options, [], stop);
         var passed = new List<ClusterRun>();
         foreach (var plan in seeds.Select(static seed => new RunPlan(seed)))
         {

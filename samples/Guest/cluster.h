@@ -1,5 +1,5 @@
 /*
- * The services of a program as functions: queues, keys, HTTP, and copies of the program on other nodes. Compile cluster.c beside ww.c.
+ * The services of a program as functions: queues, keys, HTTP, blobs, anchors, channels and other programs. Compile cluster.c beside ww.c.
  *
  * Each function returns -1 if it fails; ww_error() then says why. What it returns through a struct is valid until the next call of the same
  * function, except the number of a lease.
@@ -69,6 +69,46 @@ typedef struct {
 /* One GET request, when the host may be asked. A failure of the site is a response too. */
 int ww_fetch(const char *url, ww_response *response);
 
+/* ---- Blobs: --grant blobs ---- */
+
+/* Stores content, and pins it on so many nodes. */
+int ww_blob_put(ww_bytes content, uint32_t replicas, const char **id);
+
+/* Reads a blob of up to 32 MiB. */
+int ww_blob_get(const char *id, ww_bytes *content);
+
+/* ---- Anchors: --grant anchors. A path starts with a node: /NODE/some/name ---- */
+
+/* The value of an anchor or in a channel. A capability that a function returns is the caller's (ww_release). */
+typedef struct {
+    enum { WW_EMPTY, WW_DATA, WW_PROCESS, WW_CAPABILITY, WW_SESSION } kind;
+    ww_bytes data;    /* WW_DATA */
+    ww_cap cap;       /* WW_PROCESS, and WW_CAPABILITY such as a channel */
+    uint64_t version; /* set by ww_anchor_load */
+} ww_value;
+
+ww_value ww_data(ww_bytes data);
+ww_value ww_capability(ww_cap cap);
+
+/* 1, or 0 if the anchor is empty. */
+int ww_anchor_load(const char *path, ww_value *value);
+
+/* 1, or 0 if the anchor has a value and `overwrite` is 0. WW_EMPTY clears it. */
+int ww_anchor_store(const char *path, ww_value value, int overwrite);
+
+/* 1, or 0 if the anchor no longer has the version. */
+int ww_anchor_update(const char *path, uint64_t version, ww_value value);
+
+/* ---- Channels: --grant channels to make one ---- */
+
+/* Makes a channel with a buffer of so many values. With 0, each send waits for a receiver. */
+int ww_channel_make(uint32_t items, ww_cap *channel);
+
+/* Both wait. They fail if the channel is closed, a receive only after the last value. */
+int ww_channel_send(ww_cap channel, ww_value value);
+int ww_channel_receive(ww_cap channel, ww_value *value);
+int ww_channel_close(ww_cap channel);
+
 /* ---- Other nodes: --grant anchors --grant processes ---- */
 
 /* The number of nodes. ww_peer returns their peer ids, until the next call. */
@@ -80,5 +120,28 @@ int ww_spawn(const char *peer, const char *const *arguments, uint32_t count, ww_
 
 /* Waits for the end of a process, releases it, and returns its exit code. Fails if its node is lost. */
 int64_t ww_wait(ww_cap process);
+
+/* Runs a module on this node, without grants, and returns its exit code. Fails if it traps, takes too long, or writes more than 64 KiB.
+ * If the node refuses the module, it fails with WW_NOT_STARTED. */
+enum { WW_NOT_STARTED = -2 };
+int64_t ww_filter(ww_bytes module, const char *argument, ww_bytes input, uint32_t milliseconds, ww_bytes *output);
+
+/* ---- Detached programs: --grant detach ---- */
+
+/* Node/Protocol/schemas/program.capnp explains the fields. Only the name is required. */
+typedef struct {
+    const char *name, *node, *query, *anchor;
+    ww_bytes module;                                                   /* empty for this program, which needs --grant processes */
+    const char *const *arguments, *const *environment, *const *grants; /* each ends with a null pointer */
+    uint32_t count, lock_milliseconds;
+    uint64_t folder_bytes;
+    enum { WW_ALWAYS, WW_ON_FAILURE, WW_NEVER } restart;
+} ww_program;
+
+/* Starts a program that outlives this one, with at most its grants. Does nothing if the same program exists. */
+int ww_detach(const ww_program *program);
+
+/* Stops it, and deletes its folders: 1, or 0 if there is none. */
+int ww_program_remove(const char *name);
 
 #endif

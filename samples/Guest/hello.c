@@ -1,6 +1,6 @@
 /*
  * The hello world: publishes to the topic "hello", then starts the program that is embedded in this one at /<peer id>/hello on another node, where it
- * publishes to the same topic. The anchor there holds the process from then on.
+ * publishes to the same topic. The anchor there holds the process while it runs.
  *
  *     ww subscribe hello &
  *     ww run --grant pubsub --grant anchors --grant processes hello.wasm

@@ -580,7 +580,7 @@ ww_cap ww_get_service(ww_answer *answer, ww_view session, unsigned pointer) {
     static const char *const denied[] = {
         unnamed, DENIED("view"), DENIED("queues"), DENIED("crawls"), DENIED("member-admin"), unnamed, DENIED("processes"),
         DENIED("pubsub"), DENIED("anchors"), DENIED("channels"), DENIED("registry"), unnamed, DENIED("names"), DENIED("blobs"),
-        DENIED("machines"), DENIED("http"),
+        DENIED("machines"), DENIED("http"), DENIED("detach"),
     };
     ww_cap service = ww_get_cap(answer, session, pointer);
     if (service == WW_NONE && pointer < sizeof denied / sizeof *denied) refuse(answer, missing = denied[pointer]);

@@ -20,6 +20,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     private readonly Registry.Client _registry = held.Wire.Registry;
     private readonly ProcessNames.Client _names = held.Wire.Names;
     private readonly BlobStore.Client _blobs = held.Wire.Blobs;
+    private readonly ProgramService.Client _programs = held.Wire.Programs;
     private readonly MachineService.Client _machines = held.Wire.Machines;
     private readonly MemberAdmin.Client _members = held.Wire.Members;
     private volatile bool _isLost;
@@ -61,6 +62,8 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     public ProcessNames.Client Names => Require(_names, ServiceNames.Names);
 
     public BlobStore.Client Blobs => Require(_blobs, ServiceNames.Blobs);
+
+    public ProgramService.Client Programs => Require(_programs, ServiceNames.Detach);
 
     public MachineService.Client Machines =>
         _endReason is null

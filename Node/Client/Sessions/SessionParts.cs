@@ -22,6 +22,7 @@ internal static class SessionParts
         new(ServiceNames.Blobs, static held => held.Blobs.Capability, static (wire, one) => wire.SetBlobs(new(one))),
         new(ServiceNames.Machines, static held => held.Machines.Capability, static (wire, one) => wire.SetMachines(new(one))),
         new(ServiceNames.Http, static held => held.Http.Capability, static (wire, one) => wire.SetHttp(new(one))),
+        new(ServiceNames.Detach, static held => held.Programs.Capability, static (wire, one) => wire.SetPrograms(new(one))),
     ];
 
     /// <summary>The names of the services in a session. Those of the application come last.</summary>

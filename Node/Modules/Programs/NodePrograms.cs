@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Modules;
+using Wetware.Host.Services.Detached;
 using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
@@ -22,6 +23,8 @@ internal sealed class NodePrograms : ModuleInstance
     private readonly Lazy<BytecodeStore> _bytecode;
     private readonly Lazy<NameBook> _names;
     private readonly Lazy<NameKeeper> _keeper;
+    private readonly Lazy<DetachedPrograms> _detached;
+    private readonly NodeParts _node;
 
     public NodePrograms(ProcessOptions options, NodeParts node)
     {
@@ -31,6 +34,8 @@ internal sealed class NodePrograms : ModuleInstance
         _bytecode = new(() => new(Options, node.Logger, Table.Shares) { ReadBlob = node.Blobs.Exchange.ReadAllAsync });
         _names = new(() => new(node.Groups.KeysOf(ServiceNames.Names)));
         _keeper = new(() => new(_names.Value, Table, node.Hosts));
+        _detached = new(AssembleDetached);
+        _node = node;
         node.Blobs.ProgramHeld += root => Bytecode.Prepare(root);
     }
 
@@ -51,11 +56,18 @@ internal sealed class NodePrograms : ModuleInstance
         [
             new ProcessesService(_table, () => Bytecode),
             new LazyService(ServiceNames.Names, session => new NamesServer(_names.Value, _keeper.Value, session.Rights)),
+            new LazyService(ServiceNames.Detach, session => new ProgramServer(_node, _detached, new(session.Rights))),
         ];
 
     public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
     {
+        var watching = new VersionWatch(_node).RunAsync(() => _detached.Value.Supervisor.Wake(), stopping);
+        await _node.Groups.Jobs.WatchAsync("detached programs", watching, stopping).ConfigureAwait(false);
         await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_detached.IsValueCreated)
+        {
+            await _detached.Value.Supervisor.DisposeAsync().ConfigureAwait(false);
+        }
 
         // Also if no program has run, so that none starts from now on.
         await Table.DisposeAsync().ConfigureAwait(false);
@@ -66,5 +78,17 @@ internal sealed class NodePrograms : ModuleInstance
         await _keeper.Value.DisposeAsync().ConfigureAwait(false);
         await Table.DisposeAsync().ConfigureAwait(false);
         await base.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private DetachedPrograms AssembleDetached()
+    {
+        var store = new ProgramStore(_node.Groups.KeysOf(ProgramStore.Service));
+        var folders = new PrivateFolders(
+            Path.GetFullPath(Path.Combine(_node.Options.DataFolder, ProgramStore.Service)),
+            Options.FolderBytesMax
+        );
+        var launcher = new InstanceLauncher(_node, Table, Bytecode, _keeper.Value, folders);
+        var admin = new ProgramAdmin(_node, store, new(_node, store, Bytecode), _names.Value, Options.FolderBytesMax);
+        return new(store, admin, new(_node, store, launcher, folders));
     }
 }

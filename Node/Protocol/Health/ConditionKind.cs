@@ -131,4 +131,13 @@ public enum ConditionKind
 
     /// <summary>Committed messages wait for a queue of another placement group.</summary>
     OutboxBlocked = 42,
+
+    /// <summary>A detached program keeps ending soon after its start.</summary>
+    ProgramCrashLoop = 50,
+
+    /// <summary>A detached program cannot start, or has no node.</summary>
+    ProgramBlocked = 51,
+
+    /// <summary>The private folder of a detached program is full.</summary>
+    ProgramFolderFull = 52,
 }

@@ -5,7 +5,7 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0xda23f0d3a8250633UL, "Process", "wait", "kill")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xb390c219a884d33dUL, "ByteSource", "read")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xcb877fdd6e52119dUL, "ByteSink", "write", "end", Streaming = new ushort[] { 0 })]
-[assembly: global::Wetware.Rpc.RpcInterface(0xef622b23fee0980eUL, "BootContext", "pid", "cid", "args", "session", "queues")]
+[assembly: global::Wetware.Rpc.RpcInterface(0xef622b23fee0980eUL, "BootContext", "pid", "cid", "args", "session", "queues", "putBlob", "getBlob")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xc3f8e1265b7a09d4UL, "ProgramQueues", "create", "count", "lease", "commit", "get")]
 
 namespace Wetware.Protocol.Wire;
@@ -987,6 +987,9 @@ public static class Launch
         /// </summary>
         public global::Wetware.Capnp.TextReader Function => _raw.GetPointer(1).GetText();
 
+        /// <summary>The program traps after this time; 0 for the limit of the node.</summary>
+        public uint Milliseconds => _raw.GetUInt32(0);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1042,14 +1045,21 @@ public static class Launch
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownFunction() => _raw.GetPointer(1).Disown();
 
+        /// <summary>The program traps after this time; 0 for the limit of the node.</summary>
+        public uint Milliseconds
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Launch.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
     }
 }
 
@@ -1643,6 +1653,29 @@ public static class BootContext
         /// <summary>Fails unless the session has the queues.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.QueuesResults.Reader, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Pipeline> Queues(global::System.Threading.CancellationToken cancellationToken = default) => QueuesRequest().Send(cancellationToken);
 
+        /// <summary>Stores and pins content through the blobs of the session, so that a guest kit needs no hashes and trees.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.BootContext.PutBlobParams.Builder, global::Wetware.Protocol.Wire.BootContext.PutBlobResults.Reader, global::Wetware.Rpc.NoPipeline> PutBlobRequest() => new(Capability.NewRequest(TypeId, 5));
+
+        /// <summary>Stores and pins content through the blobs of the session, so that a guest kit needs no hashes and trees.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.PutBlobResults.Reader, global::Wetware.Rpc.NoPipeline> PutBlob(global::System.ReadOnlySpan<byte> content, uint replicas, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = PutBlobRequest();
+            request.Params.SetContent(content);
+            request.Params.Replicas = replicas;
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Fails for more than 32 MiB.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.BootContext.GetBlobParams.Builder, global::Wetware.Protocol.Wire.BootContext.GetBlobResults.Reader, global::Wetware.Rpc.NoPipeline> GetBlobRequest() => new(Capability.NewRequest(TypeId, 6));
+
+        /// <summary>Fails for more than 32 MiB.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.GetBlobResults.Reader, global::Wetware.Rpc.NoPipeline> GetBlob(global::System.ReadOnlySpan<char> id, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = GetBlobRequest();
+            request.Params.SetId(id);
+            return request.Send(cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -1672,6 +1705,12 @@ public static class BootContext
         /// <summary>Fails unless the session has the queues.</summary>
         global::System.Threading.Tasks.ValueTask QueuesAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.QueuesParams.Reader, global::Wetware.Protocol.Wire.BootContext.QueuesResults.Builder> call) => call.UnimplementedAsync();
 
+        /// <summary>Stores and pins content through the blobs of the session, so that a guest kit needs no hashes and trees.</summary>
+        global::System.Threading.Tasks.ValueTask PutBlobAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.PutBlobParams.Reader, global::Wetware.Protocol.Wire.BootContext.PutBlobResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Fails for more than 32 MiB.</summary>
+        global::System.Threading.Tasks.ValueTask GetBlobAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.GetBlobParams.Reader, global::Wetware.Protocol.Wire.BootContext.GetBlobResults.Builder> call) => call.UnimplementedAsync();
+
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
             TypeId => DispatchAsync(this, methodId, call),
@@ -1686,6 +1725,8 @@ public static class BootContext
             2 => server.ArgsAsync(new(call)),
             3 => server.SessionAsync(new(call)),
             4 => server.QueuesAsync(new(call)),
+            5 => server.PutBlobAsync(new(call)),
+            6 => server.GetBlobAsync(new(call)),
             _ => call.UnimplementedAsync(),
         };
     }
@@ -2272,6 +2313,288 @@ public static class BootContext
             public global::Wetware.Protocol.Wire.ProgramQueues.Client Queues => new(_answer.GetCapability(_path.Field(0)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+
+    /// <summary>The struct putBlob$Params.</summary>
+    public static class PutBlobParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x97a28cda532de0ffUL;
+
+        /// <summary>Reads PutBlobParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether content is set.</summary>
+            public bool HasContent => _raw.HasPointer(0);
+
+            /// <summary>The field content.</summary>
+            public global::Wetware.Capnp.DataReader Content => _raw.GetPointer(0).GetData();
+
+            /// <summary>The field replicas.</summary>
+            public uint Replicas => _raw.GetUInt32(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PutBlobParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether content is set.</summary>
+            public bool HasContent => _raw.HasPointer(0);
+
+            /// <summary>The field content.</summary>
+            public global::Wetware.Capnp.DataBuilder Content => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetContent(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitContent(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptContent(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownContent() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field replicas.</summary>
+            public uint Replicas
+            {
+                get => _raw.GetUInt32(0);
+                set => _raw.SetUInt32(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.PutBlobParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+        }
+    }
+
+    /// <summary>The struct putBlob$Results.</summary>
+    public static class PutBlobResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xaab0eb92d588b81eUL;
+
+        /// <summary>Reads PutBlobResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether id is set.</summary>
+            public bool HasId => _raw.HasPointer(0);
+
+            /// <summary>The field id.</summary>
+            public global::Wetware.Capnp.TextReader Id => _raw.GetPointer(0).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PutBlobResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether id is set.</summary>
+            public bool HasId => _raw.HasPointer(0);
+
+            /// <summary>The field id.</summary>
+            public global::Wetware.Capnp.TextBuilder Id => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetId(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetId(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptId(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownId() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.PutBlobResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct getBlob$Params.</summary>
+    public static class GetBlobParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xea404e36f022ea2eUL;
+
+        /// <summary>Reads GetBlobParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether id is set.</summary>
+            public bool HasId => _raw.HasPointer(0);
+
+            /// <summary>The field id.</summary>
+            public global::Wetware.Capnp.TextReader Id => _raw.GetPointer(0).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes GetBlobParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether id is set.</summary>
+            public bool HasId => _raw.HasPointer(0);
+
+            /// <summary>The field id.</summary>
+            public global::Wetware.Capnp.TextBuilder Id => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetId(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetId(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptId(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownId() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.GetBlobParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct getBlob$Results.</summary>
+    public static class GetBlobResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x87cbe00b93cb9c46UL;
+
+        /// <summary>Reads GetBlobResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether content is set.</summary>
+            public bool HasContent => _raw.HasPointer(0);
+
+            /// <summary>The field content.</summary>
+            public global::Wetware.Capnp.DataReader Content => _raw.GetPointer(0).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes GetBlobResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether content is set.</summary>
+            public bool HasContent => _raw.HasPointer(0);
+
+            /// <summary>The field content.</summary>
+            public global::Wetware.Capnp.DataBuilder Content => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetContent(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitContent(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptContent(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownContent() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.BootContext.GetBlobResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
         }
     }
 }

@@ -1254,6 +1254,12 @@ public static class Session
         /// <summary>The field http.</summary>
         public global::Wetware.Protocol.Wire.HttpService.Client Http => _raw.GetPointer(15).Get<global::Wetware.Protocol.Wire.HttpService.Client>();
 
+        /// <summary>Whether programs is set.</summary>
+        public bool HasPrograms => _raw.HasPointer(16);
+
+        /// <summary>Detached programs: the service "detach".</summary>
+        public global::Wetware.Protocol.Wire.ProgramService.Client Programs => _raw.GetPointer(16).Get<global::Wetware.Protocol.Wire.ProgramService.Client>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1441,14 +1447,23 @@ public static class Session
         /// <summary>Sets the capability. The message adds a reference.</summary>
         public void SetHttp(global::Wetware.Protocol.Wire.HttpService.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(15), value.Capability);
 
+        /// <summary>Whether programs is set.</summary>
+        public bool HasPrograms => _raw.HasPointer(16);
+
+        /// <summary>Detached programs: the service "detach".</summary>
+        public global::Wetware.Protocol.Wire.ProgramService.Client Programs => _raw.GetPointer(16).Get<global::Wetware.Protocol.Wire.ProgramService.Client>();
+
+        /// <summary>Sets the capability. The message adds a reference.</summary>
+        public void SetPrograms(global::Wetware.Protocol.Wire.ProgramService.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(16), value.Capability);
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Session.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 16);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 17);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 16)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 17)));
     }
 
     /// <summary>The capabilities in a Session that has not arrived yet.</summary>
@@ -1502,6 +1517,9 @@ public static class Session
 
         /// <summary>The field http.</summary>
         public global::Wetware.Protocol.Wire.HttpService.Client Http => new(_answer.GetCapability(_path.Field(15)));
+
+        /// <summary>Detached programs: the service "detach".</summary>
+        public global::Wetware.Protocol.Wire.ProgramService.Client Programs => new(_answer.GetCapability(_path.Field(16)));
 
         static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
     }

@@ -54,6 +54,9 @@ struct Launch {
   function @1 :Text;
   # An exported function to call with the arguments as numbers, after `_initialize` or `_start`. `wait` returns its results, with spaces
   # between them.
+
+  milliseconds @2 :UInt32;
+  # The program traps after this time; 0 for the limit of the node.
 }
 
 struct Stdio {
@@ -89,6 +92,12 @@ interface BootContext {
 
   queues @4 () -> (queues :ProgramQueues);
   # Fails unless the session has the queues.
+
+  putBlob @5 (content :Data, replicas :UInt32) -> (id :Text);
+  # Stores and pins content through the blobs of the session, so that a guest kit needs no hashes and trees.
+
+  getBlob @6 (id :Text) -> (content :Data);
+  # Fails for more than 32 MiB.
 }
 
 interface ProgramQueues @0xc3f8e1265b7a09d4 {

@@ -17,6 +17,7 @@ using ProcessNames = import "names.capnp".ProcessNames;
 using BlobStore = import "blob.capnp".BlobStore;
 using MachineService = import "machine.capnp".MachineService;
 using HttpService = import "http.capnp".HttpService;
+using ProgramService = import "program.capnp".ProgramService;
 
 interface Terminal {
   # The bootstrap capability of every connection.
@@ -100,6 +101,9 @@ struct Session {
   blobs @13 :BlobStore;
   machines @14 :MachineService;
   http @15 :HttpService;
+
+  programs @16 :ProgramService;
+  # Detached programs: the service "detach".
 
   struct Account {
     peer @0 :Data;

@@ -19,7 +19,7 @@ internal sealed class PolicyWatch
     private readonly string? _file;
     private readonly string[] _services;
     private readonly ILogger _logger;
-    private readonly bool _hasOwnHttp;
+    private readonly string[] _ownServices;
     private readonly Lock _gate = new();
     private FileStamp _stamp;
     private bool _isReloadDue;
@@ -38,7 +38,7 @@ internal sealed class PolicyWatch
     {
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
         _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
-        _hasOwnHttp = options.Services.Any(static service => service.Name == ServiceNames.Http);
+        _ownServices = [.. options.Services.Select(static service => service.Name)];
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
@@ -126,12 +126,15 @@ internal sealed class PolicyWatch
             .Values.SelectMany(static section => section)
             .ToList();
         _ = Read(text);
-        if (
-            level < ClusterLevel.Third
-            && grants.Any(grant => grant.Split('.', '=')[0] == ServiceNames.Http && !(_hasOwnHttp && grant == ServiceNames.Http))
-        )
+        foreach (var (service, since) in new[] { (ServiceNames.Http, ClusterLevel.Third), (ServiceNames.Detach, ClusterLevel.Fifth) })
         {
-            throw new WetwareException(FailureReason.Unsupported, "a policy with 'http' needs cluster level 3; run 'ww upgrade finalize'");
+            if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))
+            {
+                throw new WetwareException(
+                    FailureReason.Unsupported,
+                    $"a policy with '{service}' needs cluster level {since}; run 'ww upgrade finalize'"
+                );
+            }
         }
 
         if (grants.Find(grant => LevelOf(grant) > level) is { } newer)

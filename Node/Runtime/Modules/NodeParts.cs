@@ -17,6 +17,7 @@ internal sealed record NodeParts(
     IHosts Hosts,
     BlobService Blobs,
     PeerMemory PeerMemory,
+    IAccounts Accounts,
     Heap Heap,
     ILogger Logger
 );

@@ -60,6 +60,7 @@ internal static class GrantText
         [ServiceNames.Names] = [Read, Write],
         [ServiceNames.Blobs] = [Read, Write],
         [ServiceNames.Machines] = [Read, Write],
+        [ServiceNames.Detach] = [Read, Write],
         [ServiceNames.Http] = [Fetch],
         [ServiceNames.MemberAdmin] = [Read, Change],
         [ServiceNames.Processes] = [ProgramLimits.Count, ProgramLimits.Memory, ProgramLimits.Time],

@@ -151,7 +151,9 @@ internal sealed class DataFolder : IDisposable
         entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         var isShared =
             FolderModes.IsPublic(FullPath)
-            || _before.Any(entry => Path.ChangeExtension(entry, ".pem") != IdentityFile && !own.Contains(Path.GetFileName(entry)));
+            || _before.Any(entry =>
+                Path.ChangeExtension(entry, ".pem") != IdentityFile && !own.Append("programs").Contains(Path.GetFileName(entry))
+            );
         return FolderModes.Close(isShared ? entries : entries.Prepend(FullPath));
     }
 

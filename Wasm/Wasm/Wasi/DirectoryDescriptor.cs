@@ -18,6 +18,8 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
 
     public bool Writable { get; } = writable;
 
+    public FolderQuota? Quota { get; init; }
+
     public string? GuestName { get; } = guestName;
 
     /// <summary>

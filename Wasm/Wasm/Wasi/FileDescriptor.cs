@@ -16,12 +16,22 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
 
     public override FileStatus Status => HostFiles.Status(handle, openedAs);
 
+    public FolderQuota? Quota { get; init; }
+
+    /// <summary>Only Linux tells a deleted file from a renamed one.</summary>
+    public bool MayBeDeleted => OperatingSystem.IsLinux() ? Status.Links == 0 : HostFiles.Status(openedAs)?.Size != Length;
+
     public long Position { get; set; }
 
     public long Length
     {
         get => RandomAccess.GetLength(handle);
-        set => RandomAccess.SetLength(handle, value);
+        set
+        {
+            Quota?.Charge(Math.Max(0, value) - Length);
+            Quota?.Free();
+            RandomAccess.SetLength(handle, value);
+        }
     }
 
     public override Errno Read(Span<byte> destination, CancellationToken stopping, out int count)
@@ -38,6 +48,7 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
             Position = Length;
         }
 
+        Quota?.Charge(source.IsEmpty ? 0 : long.CreateSaturating((Int128)Position + source.Length - Length));
         RandomAccess.Write(handle, source, Position);
         count = source.Length;
         Position += count;
@@ -53,5 +64,10 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
 
     public override void Flush() => DiskSync.Sync(handle, openedAs);
 
-    public override void Close() => handle.Dispose();
+    public override void Close()
+    {
+        Quota?.OpenFiles.Remove(this);
+        Quota?.Free();
+        handle.Dispose();
+    }
 }

@@ -46,6 +46,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
                 Flags = flags,
                 Rights = parent.Rights & parent.Inheriting,
                 Inheriting = parent.Inheriting,
+                Quota = parent.Quota,
             };
         }
 
@@ -60,11 +61,23 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
             (Reads ? 0 : Rights.Read)
             | (Writes ? 0 : Rights.Write | Rights.Allocate | Rights.Resize)
             | (parent.Writable ? 0 : Rights.SetTimes);
-        return new FileDescriptor(OpenFile(place, mode, access, isNew: type is null || mode == FileMode.CreateNew), place.Host)
+        if (type is null)
+        {
+            parent.Quota?.ChargeEntry(place);
+        }
+        else if (Has(Truncate))
+        {
+            parent.Quota?.Free();
+        }
+
+        var file = new FileDescriptor(OpenFile(place, mode, access, isNew: type is null || mode == FileMode.CreateNew), place.Host)
         {
             Flags = flags,
             Rights = Rights.File & parent.Inheriting & ~denied,
+            Quota = parent.Quota,
         };
+        parent.Quota?.OpenFiles.Add(file);
+        return file;
     }
 
     /// <summary>Neither an exclusive creation nor a pinned path follows a link that has appeared since the check.</summary>

@@ -60,35 +60,45 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
                 )
             );
 
-    private static Errno Do(Action change)
+    private static Errno Create(ResolvedPath place, Action change)
     {
+        place.Folder.Quota?.ChargeEntry(place);
+        change();
+        return Errno.Success;
+    }
+
+    private static Errno Delete(ResolvedPath place, Action change)
+    {
+        place.Folder.Quota?.Free();
         change();
         return Errno.Success;
     }
 
     private static Errno MakeFolder(ResolvedPath place) =>
-        place.Status is null ? Do(() => Directory.CreateDirectory(place.Host)) : Errno.Exist;
+        place.Status is null ? Create(place, () => Directory.CreateDirectory(place.Host)) : Errno.Exist;
 
     private static Errno RemoveFolder(ResolvedPath place) =>
         place.Status is not { } status ? Errno.NoEnt
         : status.Type != FileType.Directory ? Errno.NotDir
         : place.IsStart ? Errno.Inval
         : Directory.EnumerateFileSystemEntries(place.Host).Any() ? Errno.NotEmpty
-        : Do(() => Directory.Delete(place.Host));
+        : Delete(place, () => Directory.Delete(place.Host));
 
     private static Errno RemoveFile(ResolvedPath place) =>
         place.Status is not { } status ? Errno.NoEnt
         : status.Type == FileType.Directory ? Errno.IsDir
-        : Do(() => File.Delete(place.Host));
+        : Delete(place, () => File.Delete(place.Host));
 
     private Errno Rename(ResolvedPath from, ResolvedPath to) =>
         from.Status is not { } status ? Errno.NoEnt
         : from.IsStart || to.IsStart ? Errno.Busy
         : to.NeedsFolder && status.Type != FileType.Directory ? Errno.NotDir
+        : from.Folder.Quota != to.Folder.Quota ? Errno.XDev
         : Move(from, to);
 
     private Errno Move(ResolvedPath from, ResolvedPath to)
     {
+        to.Folder.Quota?.Move(from, to);
         HostFiles.Move(from.Host, to.Host);
         foreach (var folder in descriptors.Folders)
         {
@@ -99,9 +109,9 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
     }
 
     private static Errno Link(ResolvedPath from, ResolvedPath to) =>
-        !OperatingSystem.IsLinux() ? Errno.NotSup
+        !OperatingSystem.IsLinux() || (from.Folder.Quota ?? to.Folder.Quota) is not null ? Errno.NotSup
         : to.Vacancy is not Errno.Success and var taken ? taken
-        : Do(() => LinuxFiles.Link(from.Host, to.Host));
+        : Create(to, () => LinuxFiles.Link(from.Host, to.Host));
 
     /// <summary>Creates a link. Its target must not be absolute. The target is checked when the link is followed.</summary>
     private static Errno Symlink(GuestMemory memory, int address, int count, ResolvedPath place) =>
@@ -110,7 +120,7 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
         : target.Contains('\0', StringComparison.Ordinal) ? Errno.IlSeq
         : Path.IsPathRooted(target) ? Errno.NotCapable
         : place.Vacancy is not Errno.Success and var taken ? taken
-        : Do(() => File.CreateSymbolicLink(place.Host, target));
+        : Create(place, () => File.CreateSymbolicLink(place.Host, target));
 
     private static Errno ReadLink(GuestMemory memory, ResolvedPath place, int buffer, int size, int result)
     {

@@ -4,4 +4,8 @@ namespace Wetware.Wasm.Wasi;
 /// <param name="GuestPath">The guest's name for the folder, such as "/".</param>
 /// <param name="HostPath">The folder on this machine.</param>
 /// <param name="Writable">Whether the guest can change its content.</param>
-public sealed record Preopen(string GuestPath, string HostPath, bool Writable);
+public sealed record Preopen(string GuestPath, string HostPath, bool Writable)
+{
+    /// <summary>Its size limit. It does not bind a component.</summary>
+    internal FolderQuota? Quota { get; init; }
+}

@@ -51,6 +51,7 @@ public sealed class WasiProcess : IDisposable
                     // Also if it is read-only: a C library would silently drop a missing right, and the write would fail instead of the
                     // open.
                     Inheriting = Rights.All,
+                    Quota = preopen.Quota,
                 }
             );
         }

@@ -17,10 +17,13 @@ const ROUTER: u64 = 0xde50b3e61b766f3a;
 const TOPIC: u64 = 0x986ea9282f106bb0;
 const NAMES: u64 = 0xc5b1d7a04e93f216;
 const HTTP_SERVICE: u64 = 0xe5a90c37d41b6f82;
+const PROGRAM_SERVICE: u64 = 0xd7c41e9b52a3f068;
 
 /// The services by the number of their pointer in a session.
-const SERVICES: [&str; 16] =
-    ["", "view", "queues", "crawls", "member-admin", "", "processes", "pubsub", "anchors", "channels", "registry", "", "names", "blobs", "machines", "http"];
+const SERVICES: [&str; 17] = [
+    "", "view", "queues", "crawls", "member-admin", "", "processes", "pubsub", "anchors", "channels", "registry", "", "names", "blobs", "machines", "http",
+    "detach",
+];
 
 /// What a capability in an anchor is.
 pub enum Stored {
@@ -47,6 +50,50 @@ pub struct Response {
     pub body: Vec<u8>,
     pub links: Vec<String>,
     pub headers: Vec<String>,
+}
+
+#[derive(Clone, Copy, Default)]
+pub enum Restart { #[default] Always, OnFailure, Never }
+
+/// A detached program. Node/Protocol/schemas/program.capnp explains the fields.
+#[derive(Default)]
+pub struct Program<'a> {
+    pub name: &'a str,
+    pub arguments: &'a [&'a str],
+    pub environment: &'a [&'a str],
+    pub grants: &'a [&'a str],
+    pub node: &'a str,
+    pub query: Option<&'a str>,
+    pub anchor: &'a str,
+    pub count: u32,
+    pub lock_time_to_live: std::time::Duration,
+    pub folder_bytes: u64,
+    pub restart: Restart,
+}
+
+pub struct ProgramStatus {
+    pub name: String,
+    pub arguments: Vec<String>,
+    pub node: String,
+    pub revision: u64,
+    /// Why instances do not run.
+    pub problems: Vec<String>,
+}
+
+/// The calls that read the capability in an anchor, for a program that cannot wait for them. Each returns the target of the next.
+#[derive(Clone, Copy)]
+pub enum Lookup { Walk, Cell, Load }
+
+pub enum Found { Next(Lookup, Call), Value(Option<Cap>) }
+
+impl Lookup {
+    pub fn after(self, results: View) -> Found {
+        match (self, results.cap(0)) {
+            (Lookup::Walk, Some(anchor)) => Found::Next(Lookup::Cell, anchor.call(ANCHOR, 2, 0, 0)),
+            (Lookup::Cell, Some(loader)) => Found::Next(Lookup::Load, loader.call(LOADER, 0, 0, 0)),
+            _ => Found::Value(results.view(0).cap(0)),
+        }
+    }
 }
 
 /// The services of one node.
@@ -83,10 +130,27 @@ impl Session {
             }
             Err(Error(format!("the node of {} does not answer", path)))
         };
-        let first = |call| send(call)?.results().cap(0).ok_or_else(|| Error(format!("{} cannot be read", path)));
+        let mut found = Found::Next(Lookup::Walk, self.walk(path)?);
+        loop {
+            match found {
+                Found::Next(step, call) => found = step.after(send(call)?.results()),
+                Found::Value(value) => return Ok(value),
+            }
+        }
+    }
+
+    /// The first call of a `Lookup`.
+    pub fn walk(&self, path: &str) -> Result<Call> {
         let mut walk = self.service("anchors")?.call(ANCHOR, 1, 0, 1);
         walk.params().set_text(0, path);
-        Ok(send(first(first(walk)?.call(ANCHOR, 2, 0, 0))?.call(LOADER, 0, 0, 0))?.results().view(0).cap(0))
+        Ok(walk)
+    }
+
+    /// Empties an anchor.
+    pub fn clear(&self, path: &str) -> Result<()> {
+        let mut store = self.cell(path, 1)?.call(STORER, 0, 1, 1);
+        store.params().set_bool(0, true);
+        store.send().map(drop)
     }
 
     /// Replaces the value of an anchor.
@@ -103,10 +167,13 @@ impl Session {
         returned(make, 0)
     }
 
-    pub fn topic(&self, name: &str) -> Result<Cap> {
+    pub fn topic(&self, name: &str) -> Result<Cap> { returned(self.join(name)?, 0) }
+
+    /// The call that returns a topic.
+    pub fn join(&self, name: &str) -> Result<Call> {
         let mut join = self.service("pubsub")?.call(ROUTER, 0, 0, 1);
         join.params().set_text(0, name);
-        returned(join, 0)
+        Ok(join)
     }
 
     /// Starts a program on the node, with some of the services. It ends with this program.
@@ -117,6 +184,43 @@ impl Session {
         for name in grants { session.set_cap(pointer(name), self.service(name)?); }
         returned(exec, 0)
     }
+
+    /// Starts a program that outlives this one, with at most its grants. Does nothing if the same program exists.
+    pub fn detach(&self, bytecode: &[u8], program: &Program) -> Result<()> { self.update_program(bytecode, program, 0).map(drop) }
+
+    /// Replaces a detached program, and keeps its folders. Returns false if it has another revision.
+    pub fn update_program(&self, bytecode: &[u8], program: &Program, revision: u64) -> Result<bool> {
+        let mut put = self.service("detach")?.call(PROGRAM_SERVICE, 0, 2, 2);
+        let mut params = put.params();
+        let mut spec = params.set_u64(0, revision).set_data(1, bytecode).init(0, 3, 10);
+        spec.set_text(0, program.name).set_texts(2, program.arguments).set_texts(3, program.environment).set_texts(4, program.grants);
+        spec.set_text(5, program.node).set_text(7, program.anchor).set_u64(1, program.folder_bytes).set_u16(8, program.restart as u16);
+        spec.set_u32(0, program.count).set_u32(1, program.lock_time_to_live.as_millis().try_into().unwrap_or(u32::MAX));
+        if let Some(query) = program.query { spec.set_text(6, query); }
+        Ok(put.send()?.results().bool(0))
+    }
+
+    /// The detached programs, in the order of their names.
+    pub fn programs(&self) -> Result<Vec<ProgramStatus>> {
+        const RUNNING: u16 = 1;
+        let read = |wire: &View| ProgramStatus {
+            name: wire.view(0).text(0),
+            arguments: wire.view(0).list(2).iter().map(|one| one.text(0)).collect(),
+            node: wire.view(0).text(5),
+            revision: wire.u64(0),
+            problems: wire.list(2).iter().filter(|one| one.u16(0) != RUNNING).map(|one| one.text(1)).collect(),
+        };
+        Ok(self.service("detach")?.call(PROGRAM_SERVICE, 1, 0, 1).send()?.results().list(0).iter().map(read).collect())
+    }
+
+    /// Stops a detached program, and deletes its folders. Returns whether it existed.
+    pub fn remove_program(&self, name: &str) -> Result<bool> {
+        let mut remove = self.service("detach")?.call(PROGRAM_SERVICE, 2, 0, 1);
+        remove.params().set_text(0, name);
+        Ok(remove.send()?.results().bool(0))
+    }
+
+    pub fn is_granted(&self, service: &str) -> bool { self.service(service).is_ok() }
 
     /// One GET request, when the host may be asked. A failure of the site is a response too.
     pub fn fetch(&self, url: &str) -> Result<Response> {
@@ -156,11 +260,7 @@ impl Session {
         Ok(call)
     }
 
-    fn cell(&self, path: &str, part: usize) -> Result<Cap> {
-        let mut walk = self.service("anchors")?.call(ANCHOR, 1, 0, 1);
-        walk.params().set_text(0, path);
-        returned(returned(walk, 0)?.call(ANCHOR, 2, 0, 0), part)
-    }
+    fn cell(&self, path: &str, part: usize) -> Result<Cap> { returned(returned(self.walk(path)?, 0)?.call(ANCHOR, 2, 0, 0), part) }
 }
 
 /// The address of this program; none if it does not run on a node.

@@ -52,7 +52,10 @@ public sealed class CrawlerProgramTests
 
         Assert.StartsWith("2 of 3 workers finished", (await run).Succeeded().Output, StringComparison.Ordinal);
         var origin = site.Root.ToString().Length - 1;
-        var lines = await results.ScanAsync().Select(one => Encoding.UTF8.GetString(one.Payload.Span)[origin..].Split('\t')).ToListAsync();
+        var lines = await results
+            .ScanAsync()
+            .Select(one => Encoding.UTF8.GetString(one.Payload.Span)[origin..].Split('\n')[0].Split('\t'))
+            .ToListAsync();
         Assert.Distinct(lines.Select(static line => line[0]));
         var found = lines.ToDictionary(static line => line[0]);
         var expected = (await File.ReadAllLinesAsync(Path.Combine(folder, "expected.tsv"))).Select(static line => line.Split('\t')).Skip(1);

@@ -180,6 +180,53 @@ public sealed class ProgramFetchTests
         Assert.Contains(reason, Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Long]
+    public async Task The_sample_crawler_stores_each_body_and_the_items_of_a_program()
+    {
+        var (small, large) = ("<title>Small</title><a href=large>x</a>", "<title>Large</title>" + new string('y', 9 << 20));
+        await using var site = await ScriptedSite.StartAsync(
+            (path, _) =>
+                path == "/" ? small
+                : path == "/large" ? large
+                : null
+        );
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, cluster.ClientOptions);
+        await using var item = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "extract.wasm"));
+        using var error = new MemoryStream();
+        var session = await client.OpenSessionAsync(["anchors", "processes", "queues", "blobs", "http=" + site.Authority]);
+        var request = new ProcessRequest(site.Root, "site", "-")
+        {
+            Session = session,
+            Grant = session.Granted,
+            Input = item,
+            Error = error,
+        };
+        using var process = await client.Session.Processes.StartAsync(
+            await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "crawler.wasm")),
+            request
+        );
+        Assert.True((await Patience.For(process.WaitAsync(), "the program")).ExitCode == 0, Encoding.UTF8.GetString(error.ToArray()));
+
+        var results = await ReadAsync("site/results");
+        Assert.EndsWith($"length: {small.Length}\n\n{small}", results[0], StringComparison.Ordinal);
+        Assert.True(Core.Multiformats.Cid.TryParse(results[1].Split("blob: ")[^1].Trim(), out var blob), results[1]);
+        using var body = new MemoryStream();
+        await session.Blobs.GetAsync(blob, body);
+        Assert.Equal(large, Encoding.UTF8.GetString(body.ToArray()));
+        Assert.Equal(
+            ["Small", "Large"],
+            (await ReadAsync("site/items")).Select(static text => (string?)System.Text.Json.Nodes.JsonNode.Parse(text)!["title"])
+        );
+
+        async Task<List<string>> ReadAsync(string queue) =>
+            await (await session.Queues.FindAsync(queue))
+                .ScanAsync()
+                .Select(static one => Encoding.UTF8.GetString(one.Payload.Span))
+                .ToListAsync();
+    }
+
     private static async Task RefusedAsync(WetwareSession session, string url, string reason) =>
         Assert.Contains(
             reason,

@@ -26,7 +26,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         page.SetDefaultTimeout((float)Patience.Limit.TotalMilliseconds);
         await page.GotoAsync(served.Node.Http!);
         await page.GetByText("<b>north</b>").WaitForAsync();
-        foreach (var section in new[] { "Keys", "Crawls", "Programs", "Topics", "Log", "Queues" })
+        foreach (var section in new[] { "Keys", "Crawls", "Programs", "Detached", "Topics", "Log", "Queues" })
         {
             await page.GetByRole(AriaRole.Link, new() { Name = section }).PressAsync("Enter");
             await page.Locator($"main:has(h1:text-is('{section}')) .card").First.WaitForAsync();

@@ -40,14 +40,7 @@ public sealed class HelloTests : IDisposable
             .WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
         Assert.Equal(0, subscriber.ExitCode);
 
-        Assert.Equal(
-            [$"/{two.Peer}/hello"],
-            (await Ww.RunAsync("anchor", "ls", "--join", one.Address, "/" + two.Peer)).Succeeded().OutputLines
-        );
-        Assert.Equal(
-            ["<Process>"],
-            (await Ww.RunAsync("anchor", "get", "--join", one.Address, $"/{two.Peer}/hello")).Succeeded().OutputLines
-        );
+        Assert.Empty((await Ww.RunAsync("anchor", "ls", "--join", one.Address, "/" + two.Peer)).Succeeded().OutputLines);
 
         Task<string?> LineAsync() => Patience.For(subscriber.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask(), "a message");
     }
@@ -74,6 +67,8 @@ public sealed class HelloTests : IDisposable
         );
 
         Assert.Equal(7, (await Ww.RunAsync(["exec", .. join, "--at", $"/{two.Peer}/jobs/seven", Rom("worker"), "exit", "7"])).Code);
+        (await Ww.RunAsync(["exec", .. join, "--detach", "--at", $"/{two.Peer}/jobs/seven", Rom("service")])).Succeeded();
+        Assert.Equal(["<Process>"], (await Ww.RunAsync(["anchor", "get", .. join, $"/{two.Peer}/jobs/seven"])).Succeeded().OutputLines);
         (await Ww.RunAsync(["exec", .. join, "--at", $"/{two.Peer}/jobs/seven", Rom("worker"), "exit", "8"])).Refused(
             1,
             "already has a value"

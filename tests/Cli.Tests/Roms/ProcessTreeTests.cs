@@ -111,19 +111,17 @@ public sealed class ProcessTreeTests : IAsyncLifetime
     public async Task Raft_as_a_program_survives_the_node_that_its_starter_has_joined()
     {
         // A limited grant also holds on the connections to other nodes.
-        string[] limited = ["-g", "anchors.read", "-g", "processes", "-g", "channels"];
+        string[] limited = ["-g", "anchors.read", "-g", "detach", "-g", "channels"];
         Assert.Equal(1, (await Ww.RunAsync(["run", "--join", _nodes[0].Address, .. limited, Rom("raft")])).Code);
         Assert.Empty((await Ww.RunAsync("anchor", "ls", "--join", _nodes[1].Address, $"/{_nodes[1].Peer}")).Succeeded().OutputLines);
 
-        using var group = new WwWatch("run", "--join", _nodes[0].Address, "--grant", "all", Rom("raft"));
-        await group.SaysAsync("started", _nodes[0].Peer);
-        await Patience.Until(() => AskAsync("put", "colour", "green"), static put => put.Code == 0, "a leader");
+        (await Ww.RunAsync("run", "--join", _nodes[0].Address, "--grant", "all", Rom("raft"))).Succeeded();
+        (await AskAsync("put", "colour", "green")).Succeeded();
         await using var client = await ConnectAsync(_nodes[1]);
         _nodes[0].Kill();
-        await group.SaysAsync("lost", _nodes[0].Peer);
         await WarnsAsync(client, PeerId.Parse(_nodes[0].Peer));
         Assert.Equal(["green"], (await AskAsync("get", "colour")).Succeeded().OutputLines);
-        await group.InterruptAsync();
+        (await AskAsync("destroy")).Succeeded();
         await RunsAsync(null, 0, 0);
 
         Task<Ended> AskAsync(params string[] command) =>

@@ -52,6 +52,14 @@ internal static class ServedItems
             items.Add(Line($"blob {blob.Cid} replicas {blob.Replicas} {Show(content.ToArray())}"));
         }
 
+        foreach (var (spec, owner, _, instances) in await session.Programs.ListAsync(limit))
+        {
+            items.Add(Line($"program {spec.Name} of {owner} {spec.Module} {string.Join(' ', spec.Arguments.Concat(spec.Grants))}"));
+            items.Add(
+                Line($"  {spec.Count} on '{spec.Query}' at {spec.Anchor} {spec.Restart} {instances[0].State} {instances[0].FencingToken}")
+            );
+        }
+
         return items;
     }
 

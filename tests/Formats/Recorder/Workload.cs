@@ -35,6 +35,7 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         await WriteRetriedCrawlAsync();
         var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
         await session.Blobs.PinAsync(blob, 1, limit);
+        await WriteProgramAsync();
         await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
     }
 
@@ -48,6 +49,32 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         }
 
         return bytes;
+    }
+
+    /// <summary>A detached program whose <c>_start</c> returns at once. It has completed, so it changes nothing when the fixture is opened.</summary>
+    private async Task WriteProgramAsync()
+    {
+        var spec = new ProgramSpec($"{prefix}/job")
+        {
+            Arguments = ["one", "two"],
+            Grants = ["queues.publish=jobs/*"],
+            Query = "",
+            Count = 1,
+            Restart = ProgramRestart.OnFailure,
+            Anchor = "job",
+        };
+        await session.Programs.StartAsync(
+            spec,
+            Convert.FromHexString("0061736d0100000001040160000003020100070a01065f737461727400000a040102000b"),
+            limit
+        );
+        while ((await session.Programs.GetAsync(spec.Name, limit)).Instances[0].State != ProgramState.Completed)
+        {
+            await Task.Delay(100, limit);
+        }
+
+        // The lease of the node's process names expires.
+        await Task.Delay(TimeSpan.FromSeconds(7), limit);
     }
 
     private async Task WriteStatesAsync()

@@ -166,9 +166,9 @@ public sealed class AnchorTests : IAsyncDisposable
 
         using (var cell = anchor.Cell())
         using (var loaded = cell.Pipeline.Loader.Load())
-        using (var wait = (await loaded).Value.Process.Wait())
+        using (var kill = (await loaded).Value.Process.Kill())
         {
-            Assert.Equal(77u, (await wait).ExitCode);
+            await kill;
         }
 
         Assert.False(dropped.Task.IsCompleted);
@@ -280,11 +280,10 @@ public sealed class AnchorTests : IAsyncDisposable
 
     private sealed class StubProcess(TaskCompletionSource? dropped = null) : Process.IServer, IDisposable
     {
-        public ValueTask WaitAsync(CallContext<Process.WaitParams.Reader, Process.WaitResults.Builder> call)
-        {
-            call.Results.ExitCode = 77;
-            return ValueTask.CompletedTask;
-        }
+        public ValueTask WaitAsync(CallContext<Process.WaitParams.Reader, Process.WaitResults.Builder> call) =>
+            new(Task.Delay(Timeout.Infinite, call.Cancellation));
+
+        public ValueTask KillAsync(CallContext<Process.KillParams.Reader, Process.KillResults.Builder> call) => ValueTask.CompletedTask;
 
         public void Dispose() => dropped?.TrySetResult();
     }

@@ -53,11 +53,8 @@ public sealed class HelloTests
         Assert.Equal(new ProcessOutcome(0, ProcessEnding.Exited, ""), outcome);
         Assert.Equal(["Hello, World", "Hello, World"], await subscription.TakeAsync(2));
 
-        // The process stays in its anchor, visible from every node.
-        Assert.Equal(["hello"], await one.Session.Anchors.ListAsync($"/{two.Peer}", Limit));
-        using var value = await one.Session.Anchors.LoadAsync($"/{two.Peer}/hello", Limit);
-        Assert.Equal(AnchorKind.Process, value.Kind);
-        Assert.Equal(new ProcessOutcome(0, ProcessEnding.Exited, ""), await value.Process!.WaitAsync(Limit).WaitAsync(s_patience, Limit));
+        // The anchor has gone with its process.
+        await Dialogue.UntilAsync(async () => (await one.Session.Anchors.ListAsync($"/{two.Peer}", Limit)).Count == 0);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
-/// <summary>The sample in samples/Guest/rust/raft.</summary>
+/// <summary>The module in Roms/Raft.</summary>
 [Long]
 public class RaftRomTests
 {
@@ -64,6 +64,7 @@ public class RaftRomTests
         using var group = await Dialogue.StartAsync(cluster.Nodes[0], "raft", "start", "3", transport);
         string[] started = [await group.ReadAsync(), await group.ReadAsync(), await group.ReadAsync()];
         Assert.Equal(cluster.Nodes.Select(node => $"started /{node.Peer}/raft/0.1.0").Order(), started.Order());
+        Assert.Equal(0u, (await group.Process.WaitAsync()).ExitCode);
         var clients = await Task.WhenAll(cluster.Nodes.Select(_ => Dialogue.StartAsync(cluster.Nodes[0], "raft", "shell")));
         await Task.WhenAll(clients.Select(WorkAsync));
 
@@ -76,7 +77,6 @@ public class RaftRomTests
         });
         using var member = await cluster.Nodes[0].Session.Anchors.LoadAsync(leader!);
         await Task.WhenAll([.. clients.Select(WorkAsync), member.Process!.KillAsync()]);
-        Assert.Equal($"lost {leader}", await group.ReadAsync());
         Assert.All(await Task.WhenAll(clients.Select(WorkAsync)), static answered => Assert.True(answered > 0));
         Model.Map<string, string>(missing: "").Check(_history.ToHistory()).EnsureLinearizable();
     }

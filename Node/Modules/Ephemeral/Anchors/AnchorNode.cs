@@ -27,6 +27,9 @@ internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account
 
     public Register Value { get; set; }
 
+    /// <summary>Ends the wait for the process that is its value.</summary>
+    public CancellationTokenSource? Watch { get; set; }
+
     /// <summary>The version of the value; 0 if nothing was ever stored.</summary>
     public ulong Version { get; set; }
 

@@ -183,8 +183,33 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
 
         node.Value = value;
         node.Version = ++_version;
+        _ = node.Watch?.CancelAsync();
+        node.Watch = null;
+        if (value.AsProcess is { } process)
+        {
+            node.Watch = new();
+            _ = ClearAtEndAsync(Hold(node), node.Version, process.AddRef(), node.Watch.Token);
+        }
+
         Check();
         return old;
+    }
+
+    /// <summary>Empties a register when its process has ended or is lost. Owns both references.</summary>
+    private async Task ClearAtEndAsync(AnchorNode node, ulong version, Protocol.Wire.Process.Client process, CancellationToken replaced)
+    {
+        // The caller holds the lock.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await WaitAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        TryUpdate(node, version, default);
+        Release(node);
+
+        async Task WaitAsync()
+        {
+            using var owned = process;
+            using var answer = process.Wait(replaced);
+            await answer.ConfigureAwait(false);
+        }
     }
 
     private void Check()

@@ -18,6 +18,9 @@ internal readonly struct Register : IDisposable
         _isProcess = isProcess;
     }
 
+    /// <summary>The process, borrowed; null for another kind of value.</summary>
+    public Process.Client? AsProcess => _isProcess ? new Process.Client(_capability!) : null;
+
     public bool IsNull => _data is null && _capability is null;
 
     /// <summary>The account that is charged for the bytes.</summary>

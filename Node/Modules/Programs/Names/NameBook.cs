@@ -21,9 +21,9 @@ internal sealed class NameBook(ReservedKeys keys)
     public async Task<ProcessAddress?> GetAsync(string path) =>
         await LiveAsync(await keys.GetAsync(Entries + path).ConfigureAwait(false)).ConfigureAwait(false);
 
-    /// <summary>Invariant: the process runs on this node, or is foreign.</summary>
+    /// <summary>Invariant: the process runs on this node, or is foreign. <paramref name="mayReplace"/> is asked after the read.</summary>
     /// <exception cref="WetwareException">Another process has the name.</exception>
-    public async Task PutAsync(string path, ProcessAddress process, CancellationToken cancellationToken)
+    public async Task PutAsync(string path, ProcessAddress process, Func<bool>? mayReplace, CancellationToken cancellationToken)
     {
         Invariant.Check(process.Node.Value != 0);
         var (key, value) = (keys.Key(Entries + path), new byte[2 * sizeof(ulong)]);
@@ -33,7 +33,7 @@ internal sealed class NameBook(ReservedKeys keys)
         {
             var old = await keys.GetAsync(Entries + path).ConfigureAwait(false);
             var holder = await LiveAsync(old).ConfigureAwait(false);
-            if (holder is { } other && other != process)
+            if (holder is { } other && other != process && mayReplace?.Invoke() != true)
             {
                 throw new WetwareException(FailureReason.Conflict, $"process {other.Process} on node {other.Node} has the name '{path}'");
             }

@@ -30,7 +30,25 @@ internal sealed class NameKeeper : IAsyncDisposable
         );
     }
 
-    public async Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken)
+    public Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken) =>
+        PutAsync(environment, name, process, mayReplace: null, cancellationToken);
+
+    /// <summary>Gives a name to a process of this node. While that is in charge, it replaces the holder.</summary>
+    public async Task TakeOverAsync(string environment, string name, ProcessAddress process, Func<bool> isInCharge)
+    {
+        if (await _book.GetAsync($"{environment}/{name}").ConfigureAwait(false) != process)
+        {
+            await PutAsync(environment, name, process, isInCharge, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private async Task PutAsync(
+        string environment,
+        string name,
+        ProcessAddress process,
+        Func<bool>? mayReplace,
+        CancellationToken cancellationToken
+    )
     {
         if (process.Node == _processes.Server)
         {
@@ -52,7 +70,7 @@ internal sealed class NameKeeper : IAsyncDisposable
         {
             using var counted = _count.Begin(environment);
             // Not cancelled, because the sweep must come after the write.
-            await _book.PutAsync($"{environment}/{name}", process, CancellationToken.None).ConfigureAwait(false);
+            await _book.PutAsync($"{environment}/{name}", process, mayReplace, CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {

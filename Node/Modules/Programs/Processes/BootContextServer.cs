@@ -1,6 +1,8 @@
+using System.Threading.RateLimiting;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -22,8 +24,31 @@ internal sealed class BootContextServer(
 ) : BootContext.IServer, IDisposable
 {
     private readonly Lock _lock = new();
+    private readonly Lazy<RateLimiter> _blobReads = new(static () => Permits.Of(1));
     private ProgramQueuesServer? _queues;
     private bool _hasEnded;
+
+    /// <summary>Keeps a program from granting a detached one the services that its own session lacks.</summary>
+    public static async Task RestrictProgramsAsync(Session.Builder wire, CancellationToken stop)
+    {
+        var granted = SessionParts.Names(wire.AsReader());
+        if (wire.AsReader().Programs is { Capability.IsNull: false } programs)
+        {
+            var request = programs.RestrictRequest();
+            TextList.Write(request.Params.InitServices(granted.Count), granted);
+            using var answer = request.Send(stop);
+            try
+            {
+                wire.SetPrograms((await answer.ConfigureAwait(false)).Programs);
+            }
+            catch (WetwareException lost)
+            {
+                // The other services of the session may still work.
+                using var broken = Sessions.SessionRights.Refuse<ProgramService.Client>(lost);
+                wire.SetPrograms(broken);
+            }
+        }
+    }
 
     public ValueTask PidAsync(CallContext<BootContext.PidParams.Reader, BootContext.PidResults.Builder> call)
     {
@@ -44,7 +69,7 @@ internal sealed class BootContextServer(
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask SessionAsync(CallContext<BootContext.SessionParams.Reader, BootContext.SessionResults.Builder> call)
+    public async ValueTask SessionAsync(CallContext<BootContext.SessionParams.Reader, BootContext.SessionResults.Builder> call)
     {
         var wire = call.Results.InitSession();
         if (session is not null)
@@ -54,9 +79,8 @@ internal sealed class BootContextServer(
             session.WriteTo(wire);
             wire.SetExecutor(hasExecutor ? executor : default);
             wire.SetAnchor(root);
+            await RestrictProgramsAsync(wire, call.Cancellation).ConfigureAwait(false);
         }
-
-        return ValueTask.CompletedTask;
     }
 
     public ValueTask QueuesAsync(CallContext<BootContext.QueuesParams.Reader, BootContext.QueuesResults.Builder> call)
@@ -73,6 +97,22 @@ internal sealed class BootContextServer(
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    public async ValueTask PutBlobAsync(CallContext<BootContext.PutBlobParams.Reader, BootContext.PutBlobResults.Builder> call)
+    {
+        using var blobs = new ProgramBlobs(session);
+        var id = await blobs.PutAsync(call.Params.Content.ToArray(), (int)call.Params.Replicas, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetId(id.ToString());
+    }
+
+    public async ValueTask GetBlobAsync(CallContext<BootContext.GetBlobParams.Reader, BootContext.GetBlobResults.Builder> call)
+    {
+        // A small call can ask for a large blob.
+        using var permit = await _blobReads.Value.AcquireAsync(1, call.Cancellation).ConfigureAwait(false);
+        using var blobs = new ProgramBlobs(session);
+        var content = await blobs.GetAsync(PeerText.Read(call.Params.Id), call.Cancellation).ConfigureAwait(false);
+        call.Results.SetContent(content.Span);
     }
 
     /// <summary>The program has ended. Its messages return to their queues, even if it has passed its capabilities on.</summary>

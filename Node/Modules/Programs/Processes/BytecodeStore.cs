@@ -70,6 +70,9 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         return bytecode;
     }
 
+    /// <summary>Lets a program that comes from a blob read its own bytecode, as any other can.</summary>
+    public void Share(Cid cid, byte[] bytecode) => Put(cid, bytecode, isBlob: false);
+
     private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode, bool isBlob)
     {
         lock (_lock)

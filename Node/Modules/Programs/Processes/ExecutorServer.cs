@@ -115,7 +115,7 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     )
     {
         string[] arguments = [cid.ToString(), .. TextList.Read(args)];
-        var environment = Environment(TextList.Read(env));
+        var environment = ProgramCodec.ReadEnvironment(TextList.Read(env));
         if (
             arguments.Sum(static text => (long)text.Length) + environment.Sum(static pair => (long)pair.Key.Length + pair.Value.Length)
                 > Limits.ProcessTextMax
@@ -145,6 +145,7 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
                 new ProcessSpec(cid, module, arguments, environment, streams, capabilities, NewExecutor)
                 {
                     HasExecutor = hasExecutor,
+                    WallTimeMax = launch.Milliseconds > 0 ? TimeSpan.FromMilliseconds(Math.Min(launch.Milliseconds, int.MaxValue)) : null,
                     Entry = EntryPoint.Of(module, function, arguments[1..]),
                 },
                 group,
@@ -160,27 +161,10 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     }
 
     /// <summary>Creates the executor of a program. Like the program, it ends with the rights of the account.</summary>
-    private Executor.Client NewExecutor(uint child)
+    public Executor.Client NewExecutor(uint child)
     {
         var executor = new ExecutorServer(table, bytecode, new ProcessGroup(child, group.Budget));
         return group.Budget.Rights is { } rights ? rights.Serve<Executor.Client>(executor) : Executor.Client.Serve(executor);
-    }
-
-    private static Dictionary<string, string> Environment(string[] entries)
-    {
-        var environment = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var entry in entries)
-        {
-            var at = entry.IndexOf('=', StringComparison.Ordinal);
-            if (at <= 0 || entry.Contains('\0', StringComparison.Ordinal))
-            {
-                throw new WetwareException(FailureReason.Invalid, "an entry of the environment must have the form NAME=value");
-            }
-
-            environment[entry[..at]] = entry[(at + 1)..];
-        }
-
-        return environment;
     }
 
     private GuestProcess Find(uint pid) =>

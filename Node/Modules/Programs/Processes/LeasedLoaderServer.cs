@@ -31,6 +31,7 @@ internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLe
             wire.SetExecutor(executor);
             wire.SetAnchor(root);
             SessionParts.Keep(wire, isGranted);
+            await BootContextServer.RestrictProgramsAsync(wire, call.Cancellation).ConfigureAwait(false);
         }
         else
         {

@@ -63,4 +63,10 @@ internal static class Limits
 
     /// <summary>Bytes of the leased messages of a program, which the host keeps too. From there on, further leases are refused.</summary>
     public const int ProgramLeaseBytesMax = 4 << 20;
+
+    /// <summary>Accounts whose programs are time-sliced separately. Further accounts share these run queues.</summary>
+    public const int RunQueuesMax = 8;
+
+    /// <summary>Bytes of a blob that a program reads in one call, which must fit a message. A larger one is refused.</summary>
+    public const int BlobBytesMax = 32 << 20;
 }

@@ -107,6 +107,10 @@ public sealed record ProcessOptions
     [Setting("Size of the machine code in that folder; 0 keeps none.", Min = "0")]
     public long CodeBytesMax { get; init; } = 1L << 30;
 
+    /// <summary>Bytes of the private folders of all detached programs on the node, counted by their limits.</summary>
+    [Setting("Sum of the sizes of the private folders of detached programs. One account can have three quarters.", Min = "0")]
+    public long FolderBytesMax { get; init; } = 16L << 30;
+
     /// <summary>The limits of one program.</summary>
     internal StoreOptions StoreLimits(long memoryBytes, TimeSpan? wallTime) =>
         new()

@@ -26,13 +26,16 @@ internal sealed record ProcessSpec(
     /// <summary>Whether the program's session includes an executor.</summary>
     public bool HasExecutor { get; init; }
 
+    /// <summary>Its own folders, beside those of all programs.</summary>
+    public IReadOnlyList<Wasm.Wasi.Preopen> Folders { get; init; } = [];
+
     public EntryPoint Entry { get; init; } = EntryPoint.Main;
 
     /// <summary>The time limit for the program, if it is shorter than the general one.</summary>
     public TimeSpan? WallTimeMax { get; init; }
 
     /// <summary>The module that contains the socket.</summary>
-    private const string SocketModule = "ww";
+    public const string SocketModule = "ww";
 
     /// <summary>Whether the program imports its socket. If not, it gets none.</summary>
     public bool HasSocket => ImportsSocket(Module);

@@ -12,7 +12,7 @@ internal sealed class ProcessStreams(Stream input, Stream output, Stream error) 
     public Stream Error { get; } = error;
 
     /// <summary>Null if the output is not for people.</summary>
-    public OutputTail? Tail { get; private init; }
+    public OutputTail? Tail { get; init; }
 
     /// <summary>Copies the references from a message.</summary>
     public static ProcessStreams From(Stdio.Reader wire)

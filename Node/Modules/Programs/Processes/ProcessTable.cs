@@ -242,7 +242,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
             {
                 Server = Server,
                 PeerMemory = PeerMemory,
-                Folders = options.Folders,
+                Folders = [.. options.Folders, .. spec.Folders],
                 Shares = Shares,
             };
             _live.GetValueOrDefault(parent)?.HasHadChildren = true;
@@ -291,8 +291,15 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         var all = new ProgramLimits(null, options.MemoryBytesMax, options.WallTimeMax)
             .And(new ProgramLimits(WallTimeMax: spec.WallTimeMax))
             .And(budget.Limits);
-        var turns = _turns[budget.Account] = _turns.GetValueOrDefault(budget.Account) ?? new GuestTurns(Environment.ProcessorCount);
+        var turns = _turns[budget.Account] = _turns.GetValueOrDefault(budget.Account) ?? ChooseTurns();
         return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax) with { Turns = turns, Stacks = _stacks };
+    }
+
+    /// <summary>With many accounts, several share their turns. So the number of runnable guests has a bound.</summary>
+    private GuestTurns ChooseTurns()
+    {
+        var used = _turns.Values.CountBy(static turns => turns).ToArray();
+        return used.Length < Limits.RunQueuesMax ? new GuestTurns(Environment.ProcessorCount) : used.MinBy(static one => one.Value).Key;
     }
 
     private void Remove(GuestProcess process)

@@ -278,6 +278,34 @@ export const program = {
   render: ({ output }) => card("Latest output", output ? h("pre", {}, code(output)) : h("p", {}, "It has written nothing yet.")),
 };
 
+export const detached = {
+  title: () => "Detached programs",
+  route: () => "detached",
+  render: (rows) =>
+    table({
+      title: "Instances in the cluster",
+      rows,
+      key: ({ name, index, nodeName }) => `${name} ${index} ${nodeName}`,
+      empty: ["There is no detached program. Start one with ", code("ww exec --detach FILE.wasm"), "."],
+      more: [code("ww program ls"), " prints all."],
+      columns: [
+        ["Program", ({ name, index, nodeName }) => link(name, "instance", { name, index, node: nodeName ?? "" })],
+        ["Index", (one) => `${one.index}`, "number"],
+        ["Node", (one) => one.nodeName ?? ""],
+        ["State", (one) => [one.state, small(one.note)], "rest"],
+        ["Restarts", (one) => `${one.restarts}`, "number"],
+        ["Since", (one) => (one.since ? time(one.since) : "")],
+      ],
+    }),
+};
+
+export const instance = {
+  section: "detached",
+  title: ({ name }) => `Program ${name}`,
+  route: () => "detached/output",
+  render: program.render,
+};
+
 export const topics = {
   title: () => "Topics",
   route: ({ name }) => name && "topic",

@@ -12,6 +12,11 @@ internal sealed record Pin(Cid Cid, long Size, Dictionary<Guid, int> Owners)
     private const int HeadBytes = 1 + sizeof(long);
     private const int OwnerBytes = 16;
 
+    /// <summary>The account that pins the modules of detached programs. No key has it.</summary>
+    public static PeerId Programs { get; } = PeerId.FromPublicKey(SHA512.HashData("detached programs"u8));
+
+    public bool IsModule => Owners.ContainsKey(OwnerOf(Programs));
+
     public int Replicas => Owners.Values.Max();
 
     public static Guid OwnerOf(PeerId account) => new(SHA256.HashData(account.Bytes).AsSpan(0, OwnerBytes));

@@ -54,12 +54,33 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
             rights,
             old =>
                 Task.FromResult(
-                    old is null || rights.IsOperator ? null
+                    old is { IsModule: true } && rights.IsOperator
+                        ? throw new WetwareException(
+                            FailureReason.Conflict,
+                            $"{root} is the module of a detached program; see 'ww program ls'"
+                        )
+                    : old is null || rights.IsOperator ? null
                     : old.Owners.Remove(Pin.OwnerOf(rights.Account)) ? old
                     : throw new WetwareException(FailureReason.Denied, $"peer {rights.Account} has not pinned {root}; ask an operator")
                 ),
             cancellationToken
         );
+
+    /// <summary>Returns the operations that require a blob to be pinned as a module, and that end that pin; null if it is not.</summary>
+    public async Task<(QueueOperation Expect, QueueOperation Release)?> FindModuleAsync(Cid root)
+    {
+        if (await keys.GetAsync(root.ToString()).ConfigureAwait(false) is not { } entry || Pin.Read(entry) is not { IsModule: true } pin)
+        {
+            return null;
+        }
+
+        var key = keys.Key(entry.Key);
+        pin.Owners.Remove(Pin.OwnerOf(Pin.Programs));
+        return (
+            QueueOperation.Expect(key, entry.Revision),
+            pin.Owners.Count > 0 ? QueueOperation.Put(key, pin.ToBytes()) : QueueOperation.Delete(key)
+        );
+    }
 
     private static void Require(Int128 amount, ExceededLimit limit, string refusal)
     {

@@ -67,6 +67,19 @@ impl Raft {
         raft
     }
 
+    /// The term, the vote and the commit index.
+    pub fn hard_state(&self) -> (u64, u64, u64) { (self.term, self.vote, self.log.commit) }
+
+    /// Continues after a restart with what was stored after the snapshot. A later entry replaces an earlier one.
+    pub fn resume(&mut self, hard: (u64, u64, u64), entries: Vec<Entry>) {
+        entries.into_iter().for_each(|entry| self.log.put(entry));
+        (self.log.storing, self.log.stable) = (self.log.last(), self.log.last());
+        self.log.commit_to(hard.2);
+        self.become_follower(hard.0, 0);
+        self.vote = hard.1;
+        self.outbox.hard = self.hard_state();
+    }
+
     pub fn tick(&mut self) {
         self.election_elapsed += 1;
         if self.role != Role::Leader {

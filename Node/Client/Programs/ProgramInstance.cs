@@ -1,0 +1,42 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>One copy of a detached program, as its node has last reported it.</summary>
+public sealed record ProgramInstance
+{
+    /// <summary>Its number below <see cref="ProgramSpec.Count"/>; 0 without a count.</summary>
+    public int Index { get; init; }
+
+    /// <summary>Its current or last node; none if it has had none.</summary>
+    public PeerId Node { get; init; }
+
+    /// <summary>Its state.</summary>
+    public ProgramState State { get; init; }
+
+    /// <summary>Why it does not run, or how its previous run has ended. For people.</summary>
+    public string Reason { get; init; } = "";
+
+    /// <summary>Its current or last process.</summary>
+    public ProcessAddress Process { get; init; }
+
+    /// <summary>Greater than that of each earlier holder of its lock; 0 without a count.</summary>
+    public ulong FencingToken { get; init; }
+
+    /// <summary>Its starts after the first, since the last update.</summary>
+    public int Restarts { get; init; }
+
+    /// <summary>When its node has last started it, or has seen it end.</summary>
+    public DateTimeOffset Since { get; init; } = DateTimeOffset.UnixEpoch;
+
+    /// <summary>Whether its private folder has refused the last write that needed room.</summary>
+    public bool IsFolderFull { get; init; }
+
+    /// <summary>The revision of the specification that it runs.</summary>
+    internal ulong Revision { get; init; }
+
+    /// <summary>Short runs and failed starts in a row.</summary>
+    internal int Failures { get; init; }
+
+    internal bool IsFinished => State is ProgramState.Completed or ProgramState.Failed;
+}

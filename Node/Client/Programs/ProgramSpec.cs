@@ -1,0 +1,47 @@
+using Wetware.Core.Multiformats;
+
+namespace Wetware.Client;
+
+/// <summary>The specification of a detached program. Without a node, a query and a count, it runs on the node of the session.</summary>
+/// <param name="Name">Unique in the cluster: up to 200 bytes without spaces, in parts between slashes.</param>
+public sealed record ProgramSpec(string Name)
+{
+    /// <summary>The blob with its bytecode. It is ignored by calls that take bytecode.</summary>
+    public Cid Module { get; init; }
+
+    /// <summary>Its arguments. The id of its module precedes them.</summary>
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    /// <summary>Its environment. The node adds <c>WW_PROGRAM</c>, <c>WW_NODE</c>, <c>WW_INSTANCE</c> and <c>WW_FENCING_TOKEN</c>.</summary>
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>Its services, as in a policy: <c>pubsub</c>, <c>queues.publish=orders/*</c> or <c>all</c>. Its owner's rights bound them.</summary>
+    public IReadOnlyList<string> Grants { get; init; } = [];
+
+    /// <summary>The name or peer id of its only node; empty for none.</summary>
+    public string Node { get; init; } = "";
+
+    /// <summary>Selects its nodes, such as <c>WHERE region=eu</c>. An empty query selects all.</summary>
+    public string? Query { get; init; }
+
+    /// <summary>How many instances the cluster keeps, each with a lock; 1 for a singleton. With 0, each selected node has one.</summary>
+    public int Count { get; init; }
+
+    /// <summary>How long the lock of an instance outlives its node: from 1 second to 1 day, by default 15 seconds.</summary>
+    public TimeSpan LockTimeToLive { get; init; } = LockOptions.Default.TimeToLive;
+
+    /// <summary>When it starts again.</summary>
+    public ProgramRestart Restart { get; init; }
+
+    /// <summary>The size limit of each instance's private folder <c>/data</c>; 0 for no folder. A folder stays on its node.</summary>
+    public long FolderBytes { get; init; }
+
+    /// <summary>The path below its node that holds its process; empty for none. With a count above 1, the index is appended.</summary>
+    public string Anchor { get; init; } = "";
+
+    /// <inheritdoc cref="ProcessRequest.Engine"/>
+    public string Engine { get; init; } = "";
+
+    /// <summary>An exported function to call with the arguments as numbers; empty for none. Its results go to the output.</summary>
+    public string Function { get; init; } = "";
+}

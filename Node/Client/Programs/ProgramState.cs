@@ -1,0 +1,23 @@
+namespace Wetware.Client;
+
+/// <summary>The state of an instance of a detached program. The numbers are those of the schema.</summary>
+public enum ProgramState
+{
+    /// <summary>It waits for a node, or is starting.</summary>
+    Pending,
+
+    /// <summary>It runs.</summary>
+    Running,
+
+    /// <summary>It has ended, and starts again after its backoff.</summary>
+    Restarting,
+
+    /// <summary>Its node cannot start it, and keeps trying.</summary>
+    Blocked,
+
+    /// <summary>It has exited with code 0, and does not start again.</summary>
+    Completed,
+
+    /// <summary>It has ended in another way, and does not start again.</summary>
+    Failed,
+}

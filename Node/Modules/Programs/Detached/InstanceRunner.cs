@@ -1,0 +1,204 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Text;
+using Wetware.Host.Modules;
+using Wetware.Host.Services.Processes;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>Keeps one instance running on this node, for one specification and one hold of its lock.</summary>
+internal sealed class InstanceRunner(
+    Slot slot,
+    NodeParts node,
+    ProgramStore store,
+    InstanceLauncher launcher,
+    OutputTail output,
+    Action changed
+)
+{
+    private static readonly TimeSpan s_namingMax = TimeSpan.FromSeconds(2);
+
+    private readonly SlotLock? _lock = slot.HasLock ? new(slot, node.Hosts.Self, store, node.Groups.Commands) : null;
+    private volatile ProgramInstance _state = new();
+    private volatile bool _isFolderFull;
+    private Task _reporting = Task.CompletedTask;
+
+    public Slot Slot => slot;
+
+    /// <summary>Runs until it is stopped, loses its lock, or leaves the instance to another node.</summary>
+    public async Task RunAsync(ProgramSurvey survey, CancellationToken stop)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, _lock?.Lost ?? default);
+        try
+        {
+            if (_lock is null || await _lock.TryAcquireAsync(survey.ReportOf(slot).Revision, stop).ConfigureAwait(false))
+            {
+                var before = survey.StateOf(slot) ?? new() { Index = slot.Index, Revision = slot.Program.Revision };
+                _state = before with
+                {
+                    State = ProgramState.Pending,
+                    Node = node.Hosts.Self,
+                    Process = before.Process with { Node = node.Server },
+                    FencingToken = _lock?.FencingToken ?? 0,
+                };
+                await RepeatAsync(ending.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or WetwareException)
+        {
+            Note(
+                stop.IsCancellationRequested ? "stopped"
+                : ending.IsCancellationRequested ? "stopped: its lock is lost"
+                : $"cannot take its lock: {failure.Message}"
+            );
+            await Task.Delay(Limits.BlockedBackoffMax, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            if (_lock is not null)
+            {
+                await _lock.DisposeAsync().ConfigureAwait(false);
+            }
+
+            changed();
+        }
+    }
+
+    /// <summary>Stores the state if the replica has another. The next round repeats a write that fails.</summary>
+    public void Report(ProgramSurvey survey, CancellationToken stop)
+    {
+        var (stored, revision) = survey.ReportOf(slot);
+        var state = _state with { IsFolderFull = _isFolderFull };
+        if (_reporting.IsCompleted && state.State != ProgramState.Pending && state != stored && _lock?.IsHeld != false)
+        {
+            _reporting = TryAsync(store.ReportAsync(slot, state, revision, stop));
+        }
+    }
+
+    private static async Task TryAsync(Task repeatedLater) => await repeatedLater.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task RepeatAsync(CancellationToken stop)
+    {
+        // Another node may have what this one lacks.
+        for (var blocked = 0; _lock is null || blocked < Limits.FailuresMax; )
+        {
+            try
+            {
+                await RunOnceAsync(stop).ConfigureAwait(false);
+                blocked = 0;
+            }
+            catch (Exception failure) when (failure is WetwareException or IOException or UnauthorizedAccessException)
+            {
+                stop.ThrowIfCancellationRequested();
+                End(ProgramState.Blocked, $"cannot start: {ProcessEnd.Printable(failure.Message)}");
+                blocked++;
+            }
+
+            // A finished instance keeps its lock until its state is stored, so that no other node runs it again.
+            var most = blocked > 0 ? Limits.BlockedBackoffMax : Limits.BackoffMax;
+            var backoff = Limits.BackoffMin * Math.Min(Math.Pow(2, _state.Failures - 1), most / Limits.BackoffMin);
+            await Task.Delay(_state.IsFinished ? Timeout.InfiniteTimeSpan : backoff, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RunOnceAsync(CancellationToken stop)
+    {
+        _isFolderFull = false;
+        var run = await launcher.StartAsync(slot, _lock, output, SetFolderFull, stop).ConfigureAwait(false);
+        await using (run.ConfigureAwait(false))
+        {
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, run.Owner.Changed);
+            await WatchAsync(run, run.Process.Completion.WaitAsync(ending.Token)).ConfigureAwait(false);
+        }
+
+        stop.ThrowIfCancellationRequested();
+        var end = await run.Process.Completion.ConfigureAwait(false);
+        var isSuccess = end is { Ending: Ending.Exited, ExitCode: 0 };
+        if (run.Owner.Changed.IsCancellationRequested && !isSuccess)
+        {
+            End(ProgramState.Restarting, "stopped: the rights of its owner have changed");
+            return;
+        }
+
+        output.Add(end.Results.Length > 0 ? Encoding.UTF8.GetBytes(end.Results + "\n") : []);
+        var state = (slot.Program.Spec.Restart, isSuccess) switch
+        {
+            (ProgramRestart.Always, _) or (ProgramRestart.OnFailure, false) => ProgramState.Restarting,
+            (_, true) => ProgramState.Completed,
+            _ => ProgramState.Failed,
+        };
+        End(
+            state,
+            end.Ending switch
+            {
+                Ending.Exited => $"exited with code {end.ExitCode}",
+                Ending.Killed => "was killed",
+                _ => $"trapped: {end.Reason}",
+            }
+        );
+    }
+
+    private async Task WatchAsync(InstanceLauncher.Run run, Task ended)
+    {
+        var naming = TryAsync(launcher.NameAsync(slot, run, _lock));
+        await ((Task)Task.WhenAny(naming, ended)).WaitAsync(s_namingMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var before = _state.State == ProgramState.Blocked ? _state with { Failures = 0, Reason = "" } : _state;
+        Enter(
+            before with
+            {
+                State = ProgramState.Running,
+                Process = new(node.Server, run.Process.Pid),
+                Restarts = before.Process.Process == 0 ? 0 : before.Restarts + 1,
+            }
+        );
+        while (true)
+        {
+            await ended.WaitAsync(Limits.StableAfter).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCompleted)
+            {
+                return;
+            }
+
+            _state = _state with { Failures = 0 };
+
+            // The name is lost if the node is cut off for long.
+            naming = naming.IsCompleted ? TryAsync(launcher.NameAsync(slot, run, _lock)) : naming;
+        }
+    }
+
+    private void End(ProgramState state, string reason)
+    {
+        if ((state, reason) != (_state.State, _state.Reason))
+        {
+            Note(reason);
+        }
+
+        Enter(_state with { State = state, Reason = reason, Failures = _state.Failures + 1 });
+    }
+
+    private void Enter(ProgramInstance state)
+    {
+        // With the precision of the stored state, to which it is compared.
+        _state = state with { Since = DateTimeOffset.FromUnixTimeMilliseconds(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()) };
+        changed();
+    }
+
+    private void SetFolderFull(bool isFull)
+    {
+        _isFolderFull = isFull;
+        if (isFull)
+        {
+            Write($"the private folder is full ({SizeText.Format(slot.Program.Spec.FolderBytes)})");
+        }
+    }
+
+    private void Note(string text)
+    {
+        Log.ProgramChanged(node.Logger, slot.Name, text);
+        Write(text);
+    }
+
+    private void Write(string text) => output.Add(Encoding.UTF8.GetBytes($"ww: {text}\n"));
+}

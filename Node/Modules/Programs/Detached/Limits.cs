@@ -1,0 +1,47 @@
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>The limits of detached programs.</summary>
+internal static class Limits
+{
+    /// <summary>Instances in the cluster, because each node reads the state of all in each round. Further programs are refused.</summary>
+    public const int InstancesMax = 1_024;
+
+    /// <summary>Bytes of a name, so that it fits the registry with the suffix of an instance. Longer ones are refused.</summary>
+    public const int NameBytesMax = 200;
+
+    /// <summary>Bytes of a stored specification, so that all fit one answer. Larger ones are refused.</summary>
+    public const int SpecBytesMax = 16 << 10;
+
+    /// <summary>Bytes of an instance's output that its node keeps. Older ones are dropped.</summary>
+    public const int OutputBytesMax = 64 << 10;
+
+    /// <summary>Nodes that hold a module.</summary>
+    public const int ModuleReplicas = 3;
+
+    /// <summary>Short runs or failed starts in a row that are a health condition.</summary>
+    public const int FailuresMax = 3;
+
+    /// <summary>Programs with a condition of their own, because each status report has all conditions. 'ww program ls' shows the others.</summary>
+    public const int ConditionsMax = 16;
+
+    /// <summary>The delay after the first failure. It doubles with each further one.</summary>
+    public static TimeSpan BackoffMin => TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The longest delay after a run.</summary>
+    public static TimeSpan BackoffMax => TimeSpan.FromSeconds(30);
+
+    /// <summary>The longest delay after a failed start, which costs little.</summary>
+    public static TimeSpan BlockedBackoffMax => TimeSpan.FromSeconds(5);
+
+    /// <summary>A run of this length ends the backoff.</summary>
+    public static TimeSpan StableAfter => TimeSpan.FromSeconds(10);
+
+    /// <summary>An instance that is pending for longer than a restart of its node takes is a health condition.</summary>
+    public static TimeSpan PendingMax => TimeSpan.FromSeconds(30);
+
+    /// <summary>The interval at which a node with detached programs reads its replica. It adds to each failover.</summary>
+    public static TimeSpan Round => TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The interval of the work that only repairs and tidies.</summary>
+    public static TimeSpan Upkeep => TimeSpan.FromSeconds(5);
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Core.Text;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>
+/// The private folders on a node. Each is named <c>PROGRAM-INDEX-ACCOUNT-BYTES</c>, in hexadecimal, where the size is the largest that it was
+/// ever allowed. So the room that is reserved needs no other record. Safe for concurrent use.
+/// </summary>
+internal sealed class PrivateFolders(string root, long bytesMax)
+{
+    private readonly Lock _lock = new();
+
+    /// <summary>Reserves the room of an instance that does not run, and returns its folder.</summary>
+    /// <exception cref="WetwareException">The node has no room.</exception>
+    public string Open(Slot slot)
+    {
+        lock (_lock)
+        {
+            var all = List();
+            var old = all.Find(one => one.Program == slot.Program.Id && one.Index == slot.Index);
+            var wanted = new Entry(slot.Program.Id, slot.Index, SessionRights.NumberOf(slot.Program.Owner), slot.Program.Spec.FolderBytes);
+            if (old?.Bytes >= wanted.Bytes)
+            {
+                return PathOf(old);
+            }
+
+            all = [.. all.Where(one => one != old), wanted];
+            if (
+                all.Sum(static one => one.Bytes) > bytesMax
+                || all.Where(one => one.Account == wanted.Account).Sum(static one => one.Bytes) > bytesMax / 4 * 3
+            )
+            {
+                throw new WetwareException(
+                    FailureReason.Exhausted,
+                    $"the node has no room for a private folder of {SizeText.Format(wanted.Bytes)} (processes-folder-bytes-max)"
+                );
+            }
+
+            if (old is null)
+            {
+                DiskSync.CreateFolder(root);
+                DiskSync.CreateFolder(PathOf(wanted));
+            }
+            else
+            {
+                DiskSync.Rename(PathOf(old), PathOf(wanted));
+            }
+
+            return PathOf(wanted);
+        }
+    }
+
+    public List<Entry> List() => Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(Parse).OfType<Entry>()] : [];
+
+    public void Delete(Entry folder) => Directory.Delete(PathOf(folder), recursive: true);
+
+    private static Entry? Parse(string path) =>
+        Array.ConvertAll(Path.GetFileName(path).Split('-'), static part =>
+            ulong.TryParse(part, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number) ? number : (ulong?)null
+        )
+            is [{ } program, { } index, { } account, { } bytes]
+            ? new(program, (int)index, (uint)account, (long)bytes)
+            : null;
+
+    private string PathOf(Entry folder) =>
+        Path.Combine(root, $"{folder.Program:x16}-{folder.Index:x}-{folder.Account:x8}-{folder.Bytes:x}");
+
+    public sealed record Entry(ulong Program, int Index, uint Account, long Bytes);
+}

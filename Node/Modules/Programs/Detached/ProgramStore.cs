@@ -1,0 +1,96 @@
+using Wetware.Capnp;
+using Wetware.Client;
+using Wetware.Core.Threading;
+using Wetware.Host.Services.Queues;
+using Wetware.Membership.Routing;
+using Wetware.Protocol.Queues;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>
+/// The keys of detached programs: their specifications, the states and locks of their instances, and a version that each change of a
+/// specification writes. Safe for concurrent use.
+/// </summary>
+internal sealed class ProgramStore(ReservedKeys keys)
+{
+    public const string Service = "programs";
+    public const string Version = "version";
+
+    private const string Specs = "spec/";
+
+    public ReservedKeys Keys => keys;
+
+    public async Task<ulong> VersionAsync() => (await keys.GetAsync(Version).ConfigureAwait(false))?.Revision ?? 0;
+
+    public async Task<List<StoredProgram>> ListAsync() =>
+        (await keys.ListAsync(Specs).ConfigureAwait(false)).ConvertAll(StoredProgram.Read);
+
+    public async Task<StoredProgram?> FindAsync(string name) =>
+        SpecRules.IsPath(name) && await keys.GetAsync(Specs + name).ConfigureAwait(false) is { } entry ? StoredProgram.Read(entry) : null;
+
+    public async Task<ProgramSurvey> SurveyAsync(RoutingSnapshot nodes)
+    {
+        var states = await keys.ListAsync(Slot.States).ConfigureAwait(false);
+        var locks = await keys.ListAsync(Slot.Locks).ConfigureAwait(false);
+        return new(
+            nodes,
+            states.ToDictionary(static entry => entry.Key, static entry => (ReadState(entry), entry.Revision), StringComparer.Ordinal),
+            locks.ToDictionary(static entry => entry.Key, SlotLock.HolderOf, StringComparer.Ordinal)
+        );
+    }
+
+    public QueueOperation Expect(string key, ulong revision) => QueueOperation.Expect(keys.Key(key), revision);
+
+    /// <summary>Holds while neither the specification nor the state of an instance has changed.</summary>
+    public QueueOperation[] Expect(Slot slot, ulong stateRevision) =>
+        [Expect(Specs + slot.Program.Name, slot.Program.Revision), Expect(slot.StateKey, stateRevision)];
+
+    /// <summary>Returns false if another change has come first.</summary>
+    public Task<bool> PutAsync(StoredProgram program, ulong revision, ulong version, QueueOperation isPinned, CancellationToken stop) =>
+        keys.CommitAsync(
+            [
+                Expect(Version, version),
+                Expect(Specs + program.Name, revision),
+                isPinned,
+                QueueOperation.Put(keys.Key(Specs + program.Name), program.ToBytes()),
+                QueueOperation.Put(keys.Key(Version), default),
+            ],
+            stop
+        );
+
+    /// <inheritdoc cref="PutAsync"/>
+    public async Task<bool> RemoveAsync(StoredProgram program, CancellationToken stop)
+    {
+        var isRemoved = await DeleteAsync(Specs + program.Name, program.Revision, stop).ConfigureAwait(false);
+
+        // A full disk refuses this write, but not the deletion. Nodes then notice that at their next upkeep.
+        using var limit = stop.WithTimeout(Limits.Upkeep);
+        await ((Task)keys.CommitAsync([QueueOperation.Put(keys.Key(Version), default)], limit.Token)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+        return isRemoved;
+    }
+
+    /// <inheritdoc cref="PutAsync"/>
+    public Task<bool> DeleteAsync(string key, ulong revision, CancellationToken stop) =>
+        keys.CommitAsync([Expect(key, revision), QueueOperation.Delete(keys.Key(key))], stop);
+
+    /// <inheritdoc cref="PutAsync"/>
+    public Task<bool> ReportAsync(Slot slot, ProgramInstance state, ulong stateRevision, CancellationToken stop) =>
+        keys.CommitAsync([.. Expect(slot, stateRevision), QueueOperation.Put(keys.Key(slot.StateKey), Encode(state))], stop);
+
+    private static byte[] Encode(ProgramInstance state)
+    {
+        using var message = new MessageBuilder();
+        ProgramCodec.Write(message.InitRoot<ProgramService.Instance.Builder>(), state);
+        return message.ToArray();
+    }
+
+    private static ProgramInstance ReadState(KeyEntry entry)
+    {
+        using var message = new MessageReader();
+        message.Open(entry.Value);
+        return ProgramCodec.Read(message.GetRoot<ProgramService.Instance.Reader>());
+    }
+}

@@ -1,0 +1,70 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Membership.Routing;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>The nodes, the reported states and the holders of locks at one moment, and what follows from them. Immutable.</summary>
+internal sealed class ProgramSurvey(
+    RoutingSnapshot nodes,
+    Dictionary<string, (ProgramInstance State, ulong Revision)> states,
+    Dictionary<string, PeerId> holders
+)
+{
+    public int NodeCount => nodes.Count;
+
+    public IReadOnlyDictionary<string, (ProgramInstance State, ulong Revision)> States => states;
+
+    /// <summary>The known nodes on which a program may run.</summary>
+    public List<PeerId> NodesOf(StoredProgram program)
+    {
+        var found = new List<PeerId>();
+        foreach (ref readonly var record in nodes.Select(program.Query))
+        {
+            if (program.Node.IsNone || program.Node == record.Peer)
+            {
+                found.Add(record.Peer);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>The instances that a program should have: at least one.</summary>
+    public IEnumerable<Slot> SlotsOf(StoredProgram program) =>
+        program.Spec.Count > 0
+            ? Enumerable.Range(0, program.Spec.Count).Select(index => new Slot(program, index, PeerId.None))
+            : NodesOf(program).DefaultIfEmpty(program.Node).Select(node => new Slot(program, 0, node));
+
+    /// <summary>The last report, also about an earlier specification, and the revision of its key.</summary>
+    public (ProgramInstance? State, ulong Revision) ReportOf(Slot slot) => states.GetValueOrDefault(slot.StateKey);
+
+    /// <summary>The last report about the current specification.</summary>
+    public ProgramInstance? StateOf(Slot slot) =>
+        ReportOf(slot).State is { } state && state.Revision == slot.Program.Revision ? state : null;
+
+    public PeerId HolderOf(Slot slot) => holders.GetValueOrDefault(slot.LockKey);
+
+    /// <summary>The state for users. The report of a node that is gone does not count.</summary>
+    public ProgramInstance Describe(Slot slot)
+    {
+        var state = StateOf(slot);
+        if (state is not null && (state.IsFinished || IsCurrent(slot, state)))
+        {
+            return state;
+        }
+
+        var node = slot.HasLock ? HolderOf(slot) : slot.Node;
+        var reason =
+            NodesOf(slot.Program).Count == 0 ? (slot.Program.Node.IsNone ? "its query selects no peer" : "its node is down")
+            : node.IsNone ? "it waits for a node"
+            : slot.HasLock && state?.Node == node ? "it waits for the lock of its previous run to expire"
+            : "its node has not started it yet";
+        return (state ?? new() { Index = slot.Index, Node = node }) with { State = ProgramState.Pending, Reason = reason };
+    }
+
+    private bool IsCurrent(Slot slot, ProgramInstance state) =>
+        nodes.TryGet(state.Node, out var record)
+        && record.Server == state.Process.Node
+        && (!slot.HasLock || HolderOf(slot) == state.Node || state.State == ProgramState.Blocked);
+}

@@ -1,0 +1,124 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>
+/// The lock of an instance: a reserved key with a time to live, whose first revision is the fencing token. It has the timing of a
+/// <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is false before the key can expire.
+/// </summary>
+internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueueCommands commands) : IAsyncDisposable
+{
+    private const int NonceBytes = 16;
+
+    private readonly byte[] _value = [.. Guid.NewGuid().ToByteArray(), .. self.Bytes];
+    private readonly CancellationTokenSource _lost = new();
+    private Task _keeping = Task.CompletedTask;
+    private ulong _revision;
+
+    /// <summary>When the last successful write was sent.</summary>
+    private long _sent;
+
+    public ulong FencingToken { get; private set; }
+
+    public CancellationToken Lost => _lost.Token;
+
+    /// <summary>Reads the clock, because timers are late after a pause of the process.</summary>
+    public bool IsHeld => FencingToken != 0 && !_lost.IsCancellationRequested && Left > TimeSpan.Zero;
+
+    private TimeSpan TimeToLive => slot.Program.Spec.LockTimeToLive;
+
+    private TimeSpan Left => (TimeToLive * 4 / 5) - TimeProvider.System.GetElapsedTime(Volatile.Read(ref _sent));
+
+    public static PeerId HolderOf(KeyEntry entry) => ProgramCodec.ReadPeer(entry.Value.Span[NonceBytes..]);
+
+    /// <summary>Returns false if another node holds it, or this one has decided on an outdated replica.</summary>
+    public async Task<bool> TryAcquireAsync(ulong stateRevision, CancellationToken stop)
+    {
+        if (await TryWriteAsync(store.Expect(slot, stateRevision), stop).ConfigureAwait(false))
+        {
+            FencingToken = _revision;
+            _keeping = KeepAsync();
+        }
+
+        return IsHeld;
+    }
+
+    /// <summary>Releases it. If the cluster does not answer soon, it expires.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _lost.CancelAsync().ConfigureAwait(false);
+        await _keeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _lost.Dispose();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        await ReleaseAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ReleaseAsync(CancellationToken stop)
+    {
+        // A renewal that was under way can overtake the deletion.
+        for (var isGone = false; !isGone; )
+        {
+            isGone =
+                !await FindOwnAsync(stop).ConfigureAwait(false)
+                || await store.DeleteAsync(slot.LockKey, _revision, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task KeepAsync()
+    {
+        var retry = new Retry(LockLimits.RetryDelay);
+        for (var isRenewed = true; ; )
+        {
+            await (isRenewed ? Task.Delay(TimeToLive / 4, Lost) : retry.DelayAsync(Lost)).ConfigureAwait(false);
+            try
+            {
+                isRenewed = await TryWriteAsync([], Lost).ConfigureAwait(false);
+                if (!isRenewed && !await FindOwnAsync(Lost).ConfigureAwait(false))
+                {
+                    await _lost.CancelAsync().ConfigureAwait(false);
+                }
+            }
+            catch (WetwareException)
+            {
+                isRenewed = false;
+            }
+        }
+    }
+
+    /// <summary>Learns the revision, which a write without an answer may have changed.</summary>
+    private async Task<bool> FindOwnAsync(CancellationToken stop)
+    {
+        if (
+            await store.Keys.GetAsync(slot.LockKey).WaitAsync(stop).ConfigureAwait(false) is not { } entry
+            || !entry.Value.Span.SequenceEqual(_value)
+        )
+        {
+            return false;
+        }
+
+        _revision = entry.Revision;
+        return true;
+    }
+
+    private async Task<bool> TryWriteAsync(QueueOperation[] conditions, CancellationToken stop)
+    {
+        var sent = TimeProvider.System.GetTimestamp();
+        var put = QueueOperation.Put(store.Keys.Key(slot.LockKey), _value, (ulong)TimeToLive.TotalMilliseconds);
+        var reply = await commands
+            .ExecuteAsync(QueueCommand.Transact([.. conditions, store.Expect(slot.LockKey, _revision), put]), stop)
+            .ConfigureAwait(false);
+        if (reply.Status == QueueStatus.KeyChanged)
+        {
+            return false;
+        }
+
+        QueueFailures.ThrowUnlessOk(reply.Status, slot.Name);
+        _revision = reply.Outcomes[^1].Offset;
+        Volatile.Write(ref _sent, sent);
+        _lost.CancelAfter(TimeSpan.FromTicks(Math.Max(0, Left.Ticks)));
+        return true;
+    }
+}

@@ -1,0 +1,102 @@
+using System.IO.Enumeration;
+
+namespace Wetware.Wasm.Wasi;
+
+/// <summary>
+/// The size limit of a folder that only one guest changes. Growth is charged at once. Freed room is found by measuring the folder when a
+/// charge does not fit. Only the guest's thread uses it.
+/// </summary>
+/// <param name="root">The folder.</param>
+/// <param name="bytesMax">The limit.</param>
+/// <param name="changed">Learns whether the folder is full, when that changes.</param>
+internal sealed class FolderQuota(string root, long bytesMax, Action<bool> changed)
+{
+    /// <summary>What each file, folder and link costs beside its length: a block of the disk.</summary>
+    private const long EntryBytes = 4096;
+
+    /// <summary>Bytes of a path below the root. The host could neither measure nor delete a much longer one.</summary>
+    private const int PathBytesMax = 512;
+
+    private const int NoSpace = 28;
+
+    /// <summary>Invariant: at least what the folder takes.</summary>
+    private long _used = long.MaxValue;
+    private bool _isExact;
+    private bool _isFull;
+
+    /// <summary>They take room even after they are deleted.</summary>
+    public HashSet<FileDescriptor> OpenFiles { get; } = [];
+
+    /// <exception cref="IOException">There is no room.</exception>
+    public void Charge(long bytes)
+    {
+        if (bytes <= 0)
+        {
+            return;
+        }
+
+        if (bytes > bytesMax - _used && !_isExact)
+        {
+            _used =
+                Walk(root, static (ref entry) => EntryBytes + (entry.IsDirectory ? 0 : entry.Length)).Sum()
+                + OpenFiles.Where(static file => file.MayBeDeleted).Sum(static file => file.Length);
+            _isExact = true;
+        }
+
+        if (_isFull != (bytes > bytesMax - _used))
+        {
+            _isFull = !_isFull;
+            changed(_isFull);
+        }
+
+        _used += _isFull ? throw new IOException("the folder is full", NoSpace) : bytes;
+    }
+
+    /// <inheritdoc cref="Charge"/>
+    public void ChargeEntry(ResolvedPath place)
+    {
+        RequireShort(place, below: 0);
+        Charge(EntryBytes);
+    }
+
+    /// <summary>Called before a rename within the folder, which can replace a file.</summary>
+    public void Move(ResolvedPath from, ResolvedPath to)
+    {
+        var below =
+            from.Status?.Type != Platform.FileType.Directory
+                ? 0
+                : Walk(from.Host, static (ref entry) =>
+                        System.Text.Encoding.UTF8.GetByteCount(entry.ToFullPath().AsSpan(entry.RootDirectory.Length))
+                    )
+                    .DefaultIfEmpty()
+                    .Max();
+        RequireShort(to, below);
+        Free();
+    }
+
+    /// <summary>Called when room may become free.</summary>
+    public void Free() => _isExact = false;
+
+    private static void RequireShort(ResolvedPath place, long below)
+    {
+        if (System.Text.Encoding.UTF8.GetByteCount(string.Join('/', place.Inside)) + below > PathBytesMax)
+        {
+            throw new PathTooLongException();
+        }
+    }
+
+    private static FileSystemEnumerable<long> Walk(string folder, FileSystemEnumerable<long>.FindTransform measure) =>
+        new(
+            folder,
+            measure,
+            new()
+            {
+                RecurseSubdirectories = true,
+                AttributesToSkip = FileAttributes.None,
+                IgnoreInaccessible = false,
+            }
+        )
+        {
+            ShouldRecursePredicate = static (ref entry) => !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+        };
+}
