@@ -30,7 +30,7 @@ internal static class GroupConditions
             .. group.Fork.Others,
             group.Mismatch.Condition,
             OfProgress(status),
-            status.Group == GroupInfo.First && (status.AwaitsVote || status.IsJoint)
+            status.Group == GroupInfo.First && status.Leader != NodeId.None && (status.AwaitsVote || status.IsJoint)
                 ? New(status, ConditionKind.ReplicaPending, "waiting for a change of the voters")
                 : null,
             group.Snapshots.HasFailed ? New(status, ConditionKind.SnapshotFailed, "the last snapshot could not be stored") : null,
