@@ -28,6 +28,20 @@ internal static class Catalogue
             "return new(QuorumMath.Reached(incoming[..i]));"
         ),
         new(
+            "overlapping-changes",
+            "Raft/Consensus/Proposals.cs",
+            "return core.PendingConfIndex <= core.Apply.Applied &&",
+            "return",
+            World.Removals
+        ),
+        new(
+            "no-commit-after-removal",
+            "Raft/Consensus/Configuration.cs",
+            "if (LeaderSteps.MaybeCommit(core))",
+            "if (core.Id == NodeId.None)",
+            World.Removals
+        ),
+        new(
             "two-votes-a-term",
             "Raft/Consensus/Elections.cs",
             "var mayVote = core.Vote == message.From",

@@ -36,6 +36,11 @@ internal sealed class ConfigurationOracle : RuleOracle
             now.Role != Role.Leader || now.Config.Voters.Contains(member.Id) || now.Config.VotersOutgoing.Contains(member.Id),
             $"node {member.Id} leads although it is no voter"
         );
+        if (before.Config != now.Config && now.Role == Role.Leader)
+        {
+            Progresses(member, now);
+        }
+
         if (before.Config == now.Config)
         {
             if (before.Role == Role.Follower && now.Role is Role.PreCandidate or Role.Candidate)
@@ -59,6 +64,18 @@ internal sealed class ConfigurationOracle : RuleOracle
         before.IsJoint ? before.Voters.SequenceEqual(now.Voters) && (!now.IsJoint || before.IsEquivalentTo(now))
         : now.IsJoint ? before.Voters.SequenceEqual(now.VotersOutgoing)
         : before.Voters.Except(now.Voters).Count() + now.Voters.Except(before.Voters).Count() <= 1;
+
+    /// <summary>What the new quorum has acknowledged is committed at once, because no further acknowledgement need come.</summary>
+    private static void Progresses(SimMember leader, in MemberState now)
+    {
+        var next = now.Commit.Next;
+        leader.Oracle.Require(
+            next > now.Last.Index
+                || leader.TermAt(next) != now.Term
+                || !IsQuorum(now.Config, voter => leader.Raft.TryProgress(voter, out var progress) && progress.Match >= next),
+            $"leader {leader.Id} does not commit {next}, which a quorum of {Describe(now.Config)} has acknowledged"
+        );
+    }
 
     private void Campaigns(SimMember member, in MemberState before, in MemberState now)
     {
