@@ -1,0 +1,24 @@
+using System.Globalization;
+using System.Numerics;
+
+namespace Wetware.Orleans;
+
+/// <summary>A range of the ring of grain hashes. It wraps around unless it begins before its end.</summary>
+/// <param name="Begin">Exclusive.</param>
+/// <param name="End">Inclusive.</param>
+internal readonly record struct HashRange(uint Begin, uint End)
+{
+    public bool Contains(uint hash) => Begin < End ? hash > Begin && hash <= End : hash > Begin || hash <= End;
+
+    /// <summary>At most 17 different prefixes, of which one starts the eight hex digits of each hash in the range.</summary>
+    public IEnumerable<string> Prefixes()
+    {
+        var last = Begin < End ? End : End + (1L << 32);
+        var shift = Math.Min(BitOperations.Log2((ulong)(last - Begin)) / 4 * 4, 28);
+        var first = (long)Begin >> shift;
+        return Enumerable
+            .Range(0, (int)((last >> shift) - first + 1))
+            .Select(i => unchecked((uint)((first + i) << shift)).ToString("X8", CultureInfo.InvariantCulture)[..(8 - (shift / 4))])
+            .Distinct(StringComparer.Ordinal);
+    }
+}

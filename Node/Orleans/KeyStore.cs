@@ -1,0 +1,104 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Orleans;
+
+/// <summary>The keys of one Orleans service. Each call has a timeout, and fails with an exception that Orleans can serialize.</summary>
+internal sealed class KeyStore
+{
+    private const int PrefixBytesMax = 128;
+
+    private readonly WetwareSession _session;
+    private readonly GroupId _group;
+    private readonly TimeSpan _timeout;
+
+    public KeyStore(WetwareSession session, WetwareOrleansOptions options, string serviceId)
+    {
+        if (string.IsNullOrEmpty(options.Prefix) || Encoding.UTF8.GetByteCount(options.Prefix) > PrefixBytesMax)
+        {
+            throw new WetwareOptionsException($"WetwareOrleansOptions.Prefix must have 1 to {PrefixBytesMax} bytes");
+        }
+
+        if (options.Timeout <= TimeSpan.Zero || options.Timeout > TimeSpan.FromHours(1))
+        {
+            throw new WetwareOptionsException(
+                $"WetwareOrleansOptions.Timeout is {options.Timeout}; it must be above zero, and at most an hour"
+            );
+        }
+
+        _session = session;
+        _group = options.Group;
+        _timeout = options.Timeout;
+        Root = $"{options.Prefix}{KeySegment.Of(serviceId)}/";
+    }
+
+    /// <summary>The start of the service's keys.</summary>
+    public string Root { get; }
+
+    private KeyClient Keys => _session.Keys.In(_group);
+
+    /// <summary>Waits as long as the session does, because the other nodes may be starting too.</summary>
+    public Task AwaitQuorumAsync(CancellationToken stop) => Keys.GetAsync(Root, stop);
+
+    public Task<KeyEntry?> GetAsync(string key, CancellationToken stop) => RunAsync(key, token => Keys.GetAsync(key, token), stop);
+
+    public Task<List<KeyEntry>> ListAsync(string prefix, CancellationToken stop) =>
+        RunAsync(prefix, token => Keys.ListAsync(prefix, token).ToListAsync(token).AsTask(), stop);
+
+    /// <summary>Returns the new revision, or 0 if the key does not have the expected one.</summary>
+    public Task<ulong> TryPutAsync(string key, ReadOnlyMemory<byte> value, ulong? expected, CancellationToken stop) =>
+        RunAsync(key, token => Keys.PutAsync(key, value, new PutOptions { ExpectedRevision = expected }, token), stop);
+
+    /// <summary>Commits changes if a key has a revision, and returns whether all conditions held.</summary>
+    public Task<bool> TryCommitAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
+        RunAsync(
+            key,
+            async token =>
+            {
+                var transaction = _session.Queues.Transaction(_group).Expect(key, expected);
+                change(transaction);
+                await transaction.CommitAsync(token).ConfigureAwait(false);
+                return true;
+            },
+            stop
+        );
+
+    public Task<bool> TryDeleteAsync(string key, ulong expected, CancellationToken stop) =>
+        TryCommitAsync(key, expected, change => change.Delete(key), stop);
+
+    public async Task DeleteAllAsync(string prefix, CancellationToken stop)
+    {
+        foreach (var entry in await ListAsync(prefix, stop).ConfigureAwait(false))
+        {
+            await RunAsync(entry.Key, token => Keys.DeleteAsync(entry.Key, cancellationToken: token), stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>It has no inner exception, because the caller of a grain need not have Wetware's types.</summary>
+    private static OrleansException Explain(string key, WetwareException failure) =>
+        new($"Wetware key '{key}': {failure.Message} ({failure.Reason})");
+
+    /// <summary>A conflict gives the default value.</summary>
+    private async Task<T> RunAsync<T>(string key, Func<CancellationToken, Task<T>> call, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(_timeout);
+        try
+        {
+            return await call(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
+        {
+            throw new TimeoutException($"no Wetware quorum answered within {_timeout} for '{key}'; a write may still take effect", late);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
+        {
+            return default!;
+        }
+        catch (WetwareException failure)
+        {
+            throw Explain(key, failure);
+        }
+    }
+}

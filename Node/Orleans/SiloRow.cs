@@ -1,0 +1,51 @@
+namespace Wetware.Orleans;
+
+/// <summary>The stored form of a <see cref="MembershipEntry"/>.</summary>
+internal sealed record SiloRow(
+    string Address,
+    SiloStatus Status,
+    int ProxyPort,
+    string HostName,
+    string SiloName,
+    string? RoleName,
+    int UpdateZone,
+    int FaultZone,
+    DateTime StartTime,
+    DateTime IAmAliveTime,
+    SiloRow.Vote[] Votes
+)
+{
+    public static SiloRow Of(MembershipEntry entry) =>
+        new(
+            entry.SiloAddress.ToParsableString(),
+            entry.Status,
+            entry.ProxyPort,
+            entry.HostName,
+            entry.SiloName,
+            entry.RoleName,
+            entry.UpdateZone,
+            entry.FaultZone,
+            entry.StartTime,
+            entry.IAmAliveTime,
+            [.. (entry.SuspectTimes ?? []).Select(static vote => new Vote(vote.Item1.ToParsableString(), vote.Item2))]
+        );
+
+    public MembershipEntry ToEntry(DateTime heartbeat) =>
+        new()
+        {
+            SiloAddress = SiloAddress.FromParsableString(Address),
+            Status = Status,
+            ProxyPort = ProxyPort,
+            HostName = HostName,
+            SiloName = SiloName,
+            RoleName = RoleName,
+            UpdateZone = UpdateZone,
+            FaultZone = FaultZone,
+            StartTime = StartTime,
+            IAmAliveTime = heartbeat > IAmAliveTime ? heartbeat : IAmAliveTime,
+            SuspectTimes = [.. Votes.Select(static vote => Tuple.Create(SiloAddress.FromParsableString(vote.Voter), vote.Time))],
+        };
+
+    /// <summary>Another silo suspects this one.</summary>
+    internal sealed record Vote(string Voter, DateTime Time);
+}
