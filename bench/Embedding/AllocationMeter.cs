@@ -6,6 +6,12 @@ internal static class AllocationMeter
     /// <summary>Bytes per operation below which it counts as free of allocations. The smallest object has 24.</summary>
     public const int Amortized = 16;
 
+    /// <summary>
+    /// Windows in a round of a smoke run, whose caches still grow and whose machine may be slow. What each operation or batch allocates is
+    /// in all windows. Growth and periodic jobs are in few, and count only in a full run.
+    /// </summary>
+    public const int SmokeWindows = 15;
+
     /// <summary>Rounds that fill pools and caches, and do not count.</summary>
     private const int WarmUpRounds = 2;
 
@@ -32,22 +38,30 @@ internal static class AllocationMeter
     }
 
     /// <summary>Measures the middle half of a load, without the start and the end of its callers.</summary>
-    public static async Task<double> MeasureAsync(int count, CountedLoad load, CancellationToken stop)
+    public static Task<double> MeasureAsync(int count, CountedLoad load, CancellationToken stop) =>
+        MeasureAsync(count, windows: 1, load, stop);
+
+    /// <summary>Divides that half into windows, and returns the median one.</summary>
+    public static async Task<double> MeasureAsync(int count, int windows, CountedLoad load, CancellationToken stop)
     {
-        var (first, last, number, start, end) = (count / 4, count - (count / 4), 0, 0L, 0L);
+        var length = count / 2 / windows;
+        var totals = new long[windows + 1];
+        var number = -(count / 4);
         await load(count, Note, stop);
-        return number >= last ? (double)Math.Abs(end - start) / (last - first) : throw new InvalidDataException("the load has ended early");
+        if (number < windows * length)
+        {
+            throw new InvalidDataException("the load has ended early");
+        }
+
+        Array.Sort(totals);
+        return (double)totals.Skip(1).Zip(totals, static (end, start) => end - start).Order().ElementAt(windows / 2) / length;
 
         void Note()
         {
             var own = Interlocked.Increment(ref number);
-            if (own == first)
+            if (own >= 0 && own <= windows * length && own % length == 0)
             {
-                start = Total;
-            }
-            else if (own == last)
-            {
-                end = Total;
+                totals[own / length] = Total;
             }
         }
     }

@@ -29,8 +29,8 @@ internal sealed class AllocationRows
             new("`ProcessAsync` with ack, 256 in flight", Amortized, stop => ConsumedAsync(handled, loads.ProcessAsync, stop)),
             new("publish, one at a time", PerCall, stop => PublishedAsync(few, loads.PublishAsync, stop)),
             new("`ConsumeAsync` with ack, including the payload", WithValue, stop => ConsumedAsync(looped, loads.ConsumeAsync, stop)),
-            new("put", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutAsync, stop)),
-            new("put of a span", PerCall, stop => MeasureWholeAsync(few / 2, loads.PutSpanAsync, stop)),
+            new("put", PerCall, stop => MeasureWholeAsync(few, loads.PutAsync, stop)),
+            new("put of a span", PerCall, stop => MeasureWholeAsync(few, loads.PutSpanAsync, stop)),
             new("get, including the value", WithValue, stop => MeasureWholeAsync(Reads, loads.GetAsync, stop)),
             new("get to a buffer writer", PerCall, stop => MeasureWholeAsync(Reads, loads.GetToBufferAsync, stop)),
             new("routing query with a callback, per record", 1, stop => MeasureWholeAsync(many, loads.QueryAsync, stop)),
@@ -57,7 +57,9 @@ internal sealed class AllocationRows
     /// <summary>A queue that only grows has no steady state until its cache is full, so each round leaves it empty.</summary>
     private async Task<double> PublishedAsync(int count, CountedLoad load, CancellationToken stop)
     {
-        var bytes = await MeasureAsync(count, load, stop);
+        // A window that is shorter than a batch can miss what the batch allocates.
+        var windows = _isSmoke ? Math.Clamp(count / 2 / HostLoads.InFlight, 1, SmokeWindows) : 1;
+        var bytes = await MeasureAsync(count, windows, load, stop);
         await _loads.PurgeAsync(stop);
         return bytes;
     }

@@ -43,10 +43,10 @@ internal static class MachineBench
         using var folder = new TemporaryFolder();
         using var ours = new MemberGroup(Ours, folder.Take(), limit.Token);
         await ours.AddAsync();
-        var isRight = await GateAsync(ours, 0, "a single node");
+        var isRight = await GateAsync(ours, 0, "a single node", isSmoke);
         await ours.CompleteAsync();
-        isRight &= await GateAsync(ours, ours.Leader, "the leader");
-        isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower");
+        isRight &= await GateAsync(ours, ours.Leader, "the leader", isSmoke);
+        isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower", isSmoke);
 
         var rivalFolder = Directory.CreateDirectory(folder.Take()).FullName;
         DotNextMember.Prepare(rivalFolder);
@@ -56,9 +56,9 @@ internal static class MachineBench
         return isRight ? 0 : 1;
     }
 
-    private static async Task<bool> GateAsync(MemberGroup group, int member, string role)
+    private static async Task<bool> GateAsync(MemberGroup group, int member, string role, bool isSmoke)
     {
-        var bytes = (await group.AskAsync(member, MemberProcess.Gate))[0];
+        var bytes = (await group.AskAsync(member, Invariant($"{MemberProcess.Gate} {(isSmoke ? AllocationMeter.SmokeWindows : 1)}")))[0];
         await Console.Error.WriteLineAsync(
             Invariant($"a command on {role} allocates {bytes:N1} B; the limit is {AllocationMeter.Amortized}")
         );

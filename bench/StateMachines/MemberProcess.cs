@@ -12,7 +12,7 @@ internal static class MemberProcess
     /// <summary>Asks whether the member leads all three.</summary>
     public const string Leads = "leads";
 
-    /// <summary>Asks for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.</summary>
+    /// <summary>With the windows of a round: asks for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.</summary>
     public const string Gate = "gate";
 
     /// <summary>With the callers and the milliseconds: asks for the rate, and the bytes per command.</summary>
@@ -32,7 +32,7 @@ internal static class MemberProcess
                 line.Split(' ') switch
                 {
                     [Leads] => leading.IsCompleted ? "1" : "0",
-                    [Gate] => Invariant($"{await GateAsync(member)}"),
+                    [Gate, var windows] => Invariant($"{await GateAsync(member, Number(windows))}"),
                     [Load, var callers, var time] => await LoadAsync(member, Number(callers), TimeSpan.FromMilliseconds(Number(time))),
                     _ => throw new InvalidDataException($"unknown request '{line}'"),
                 }
@@ -42,12 +42,12 @@ internal static class MemberProcess
         static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
     }
 
-    private static async Task<double> GateAsync(IMember member)
+    private static async Task<double> GateAsync(IMember member, int windows)
     {
         // A node keeps each entry until the cache of its log is full.
         const int FillBytes = 256;
         await DriveAsync(member, GateCallers, static own => own * GateCallers * FillBytes < LogLimits.CacheBytesDefault, FillBytes);
-        return await AllocationMeter.MedianAsync(() => AllocationMeter.MeasureAsync(GateCommands, RunAsync, default));
+        return await AllocationMeter.MedianAsync(() => AllocationMeter.MeasureAsync(GateCommands, windows, RunAsync, default));
 
         Task RunAsync(int count, Action done, CancellationToken _) => DriveAsync(member, GateCallers, own =>
             {
