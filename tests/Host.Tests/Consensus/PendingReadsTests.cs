@@ -24,7 +24,7 @@ public sealed class PendingReadsTests
     [Fact]
     public void An_answer_to_a_request_before_the_last_retry_is_ignored()
     {
-        var (reads, read) = Ask(readsFrom: 0);
+        var (reads, read, _) = Ask(readsFrom: 0);
         var first = read.Number;
         reads.Tick(RetryMilliseconds);
         reads.Confirm([new ReadState(new LogIndex(1), first)]);
@@ -34,7 +34,27 @@ public sealed class PendingReadsTests
         Assert.True(read.Done.IsCompletedSuccessfully);
     }
 
-    private static (PendingReads Reads, LinearizableRead Read) Ask(ulong readsFrom)
+    [Fact]
+    public void A_read_without_a_leader_is_asked_again_once_there_is_one()
+    {
+        var (reads, read, node) = Ask(readsFrom: 0);
+        reads.Tick(now: 1);
+        Assert.Equal(1UL, read.Number);
+        _ = node.Step(
+            new Message
+            {
+                Type = MessageType.MsgHeartbeat,
+                From = new(2),
+                To = new(1),
+                Term = new(2),
+            }
+        );
+        reads.Tick(now: 2);
+        reads.Tick(now: 3);
+        Assert.Equal(2UL, read.Number);
+    }
+
+    private static (PendingReads Reads, LinearizableRead Read, RawNode Node) Ask(ulong readsFrom)
     {
         var logs = new MemoryLogs();
         var snapshot = new Snapshot(
@@ -52,6 +72,6 @@ public sealed class PendingReadsTests
         );
         var (reads, read) = (new PendingReads(node, RetryMilliseconds, readsFrom), new LinearizableRead(deadline: long.MaxValue));
         reads.Ask(read, now: 0);
-        return (reads, read);
+        return (reads, read, node);
     }
 }

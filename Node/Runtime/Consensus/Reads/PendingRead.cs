@@ -11,6 +11,9 @@ internal abstract class PendingRead
     /// <summary>When to ask again, because an answer may never arrive.</summary>
     public long AskAgain { get; set; }
 
+    /// <summary>The leader at the last request. That is lost if there was none, or if there is another now.</summary>
+    public NodeId Leader { get; set; }
+
     /// <summary>The number of the last request.</summary>
     public ulong Number { get; set; }
 

@@ -17,9 +17,7 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
     public void Ask(PendingRead read, long now)
     {
         _waiting.Add(read);
-        read.Number = NextNumber();
-        read.AskAgain = now + retryMilliseconds;
-        node.ReadIndex(read.Number);
+        Send(read, now);
     }
 
     /// <summary>Handles the leader's answers. An answer confirms every read that was requested no later.</summary>
@@ -66,11 +64,9 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
                     )
                 );
             }
-            else if (read.Index == LogIndex.Zero && read.AskAgain <= now)
+            else if (read.Index == LogIndex.Zero && (read.AskAgain <= now || read.Leader != node.SoftState.Leader))
             {
-                read.Number = NextNumber();
-                read.AskAgain = now + retryMilliseconds;
-                node.ReadIndex(read.Number);
+                Send(read, now);
             }
         }
     }
@@ -81,5 +77,11 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
         _waiting.Clear();
     }
 
-    private ulong NextNumber() => unchecked(++_number);
+    private void Send(PendingRead read, long now)
+    {
+        read.Number = unchecked(++_number);
+        read.AskAgain = now + retryMilliseconds;
+        read.Leader = node.SoftState.Leader;
+        node.ReadIndex(read.Number);
+    }
 }
