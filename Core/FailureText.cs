@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
@@ -7,6 +8,7 @@ namespace Wetware.Core;
 /// A failure as text with its reason and limit, for other processes: <c>NotFound: there is no crawl 5</c> or
 /// <c>TooLarge(PayloadBytesMax=262144): a message's payload is ...</c>. It is also readable for people.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class FailureText
 {
     /// <summary>Writes a failure.</summary>

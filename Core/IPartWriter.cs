@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.ComponentModel;
 
 namespace Wetware.Core;
 
 /// <summary>Stores bytes, of which parts can have files of their own. Later writers refer to a part instead of writing it again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPartWriter : IBufferWriter<byte>
 {
     /// <summary>Appends a part without copying it.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Core;
 
 /// <summary>Stored bytes that do not change, such as a file. Safe for concurrent use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStoredBytes : IDisposable
 {
     /// <summary>The number of bytes.</summary>

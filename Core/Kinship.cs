@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Core;
 
 /// <summary>What the data of one cluster is to that of another (see <see cref="Lineage.To"/>), the most serious last.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Kinship
 {
     /// <summary>Both are the same cluster, or one of them has no data yet.</summary>

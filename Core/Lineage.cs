@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Wetware.Core;
@@ -7,6 +8,7 @@ namespace Wetware.Core;
 /// Says from which cluster the replicated data of a node comes. A cluster gets a random id when it is founded, and another one when it is
 /// recovered from the data of a survivor. So two lineages tell which data continues, without other knowledge about the nodes. Immutable.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Lineage : IEquatable<Lineage>
 {
     /// <summary>The ids that are kept. A cluster that was recovered more often no longer recognizes its oldest data.</summary>

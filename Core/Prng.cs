@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
@@ -9,6 +10,7 @@ namespace Wetware.Core;
 /// field and pass it by reference. Do not use it for secrets.
 /// Invariant: the state is not zero, or every number would be.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct Prng
 {
     private ulong _s0;

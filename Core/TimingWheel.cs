@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Wetware.Core;
@@ -8,6 +9,7 @@ namespace Wetware.Core;
 /// time, the id stays in its slot until the earlier deadline.
 /// Invariant: every id is in at most one slot, and its slot is not later than its deadline.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimingWheel
 {
     private const int SlotBits = 6;

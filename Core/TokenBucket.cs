@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Wetware.Core;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Wetware.Core;
 /// does not fill. Not safe for concurrent use.
 /// Invariant: the level is never above the capacity.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct TokenBucket
 {
     /// <summary>

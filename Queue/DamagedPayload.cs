@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Wetware.Queue;
 
 /// <summary>A message, a value or a block of a packed queue that one replica cannot read. All replicas name it alike.</summary>
@@ -5,6 +7,7 @@ namespace Wetware.Queue;
 /// <param name="Offset">The offset of the message, the number of the block, or the revision of the value.</param>
 /// <param name="Key">The key of a value; otherwise empty.</param>
 /// <param name="Name">Its name for people, such as "message 7 of queue 'jobs'".</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte> Key, string Name)
 {
     /// <summary>Whether commands cannot be applied without it. That holds only for blocks.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Queue;
@@ -6,6 +7,7 @@ namespace Wetware.Queue;
 /// Writes and reads the files with a machine's payloads. A file is written once, and snapshots can refer to it. All methods are called on
 /// the machine's thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPayloadFiles : IDisposable
 {
     /// <summary>Starts to write a file. Can wait for a moment while the disk is slower than the machine.</summary>

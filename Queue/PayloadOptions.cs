@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -5,6 +6,7 @@ namespace Wetware.Queue;
 /// <summary>Where a machine stores the payloads of its messages.</summary>
 /// <param name="CacheBytes">Bytes of memory for payloads. Beyond it, the chunk that was unused for longest is written to a file.</param>
 /// <param name="Open">Opens an empty set of files, which the machine disposes of. Null to store all payloads in memory.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 {
     /// <summary>All payloads are in memory.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Repair;
@@ -9,6 +10,7 @@ namespace Wetware.Queue;
 /// Finds and repairs the damaged payloads of one replica, record by record. Nothing here changes the replicated state. Must be used on the
 /// machine's thread. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PayloadRepair
 {
     private readonly QueueState _state;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Queue.Sessions;
 using Wetware.Queue.Snapshots;
@@ -9,6 +10,7 @@ namespace Wetware.Queue;
 /// The replicated state of a machine at the time of <see cref="QueueMachine.Capture"/>. Any thread can write it as a snapshot while the
 /// machine applies commands. Both share pages, and the machine copies the pages that it changes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueCapture
 {
     private readonly LogIndex _applied;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -17,6 +18,7 @@ namespace Wetware.Queue;
 /// <see cref="Digest"/>. Every input has a reply, also malformed bytes. The machine's clock is the latest time of any command, which the
 /// leader stamps. Deadlines, delays and sessions depend on this clock. Not safe for concurrent use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueMachine : IDisposable
 {
     private readonly ReplyWriter _reply = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
@@ -10,6 +11,7 @@ namespace Wetware.Queue;
 /// <param name="MemoryBytes">Its index, its dedupe keys, and its payloads in the cache. These are estimated from a sample.</param>
 /// <param name="DiskBytes">Its part of the stored state, without the log.</param>
 /// <param name="ReaderLag">The offsets that its slowest group of readers has not committed; 0 without readers.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
 {
     /// <summary>Messages whose places are looked up, so that a queue of any size takes microseconds.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
 /// <summary>A chunk of payloads on a disk, which any thread can verify while the machine goes on.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredChunk
 {
     private readonly IStoredBytes _source;

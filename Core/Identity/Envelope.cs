@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Core.Multiformats;
@@ -10,6 +11,7 @@ namespace Wetware.Core.Identity;
 /// length, so a signature for one purpose is invalid for another.
 /// Invariant: the signature of an instance was verified.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Envelope
 {
     private const int KeyField = 1;

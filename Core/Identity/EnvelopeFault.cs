@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Core.Identity;
 
 /// <summary>Why an envelope was rejected.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EnvelopeFault
 {
     /// <summary>The envelope is valid.</summary>

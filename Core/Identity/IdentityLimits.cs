@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Core.Identity;
 
 /// <summary>The limits of signed envelopes and certificates.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IdentityLimits
 {
     /// <summary>

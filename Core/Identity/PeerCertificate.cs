@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
@@ -10,6 +11,7 @@ namespace Wetware.Core.Identity;
 /// A TLS certificate that names its peer, as libp2p specifies (specs/tls). It is self-signed with its own key. An extension contains the
 /// peer's public key, and that key's signature of the certificate's key. No authority is involved.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerCertificate
 {
     /// <summary>The libp2p public-key extension.</summary>

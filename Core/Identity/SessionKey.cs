@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Wetware.Core.Identity;
 
 /// <summary>
 /// A key pair on P-256 that exists in memory only and for a limited time. What is encrypted with the secrets that it agrees on cannot be
 /// read any more once it is disposed, even with the peer's identity. Not safe for concurrent use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionKey : IDisposable
 {
     /// <summary>The length of a public key in bytes: the two coordinates of its point.</summary>

@@ -7,8 +7,9 @@ using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Storage;
+using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host;
@@ -34,7 +35,9 @@ public sealed class ClusterRecovery : IDisposable
 
     private ClusterRecovery(DataFolder folder, PeerId peer, string ns)
     {
-        (_folder, Peer, _namespace) = (folder, peer, ns);
+        _folder = folder;
+        Peer = peer;
+        _namespace = ns;
         _log = ConsensusStore.Open(folder.LogFolder, peer, ns, NullLogger.Instance, allowsMissingTail: true);
     }
 
@@ -115,7 +118,10 @@ public sealed class ClusterRecovery : IDisposable
         _groups.TakeFrom(other._groups);
         if (_groups.First != first)
         {
-            (Last, Committed, Damaged, Voters) = (other.Last, other.Committed, other.Damaged, other.Voters);
+            Last = other.Last;
+            Committed = other.Committed;
+            Damaged = other.Damaged;
+            Voters = other.Voters;
         }
     }
 
@@ -164,7 +170,7 @@ public sealed class ClusterRecovery : IDisposable
 
     private void Read()
     {
-        var stored = _log.Group(ConsensusStack.QueueGroup);
+        var stored = _log.Group(GroupInfo.First);
         ConsensusStore.RequireSnapshot(stored, _folder.LogFolder);
         if (stored.LatestSnapshot is null)
         {
@@ -187,7 +193,8 @@ public sealed class ClusterRecovery : IDisposable
             }
         }
 
-        (Last, Voters) = (_groups.First.Last, _groups.First.Voters);
+        Last = _groups.First.Last;
+        Voters = _groups.First.Voters;
         Committed = stored.HardState.Commit < Last ? stored.HardState.Commit : Last;
         Damaged = stored.StoredLast > Last ? stored.StoredLast - Last : 0;
         Invariant.Check(Committed <= Last);

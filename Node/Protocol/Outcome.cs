@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol;
@@ -7,6 +8,7 @@ namespace Wetware.Protocol;
 /// <param name="Index">The index of the committed entry; otherwise zero.</param>
 /// <param name="Reply">The reply of the state machine if the entry is committed; otherwise empty. The receiver owns it.</param>
 /// <param name="Reason">Why the entry is not known to be committed; otherwise empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnlyMemory<byte> Reply, string Reason)
 {
     /// <summary>Whether the same proposal can be made again without harm: it was certainly not applied.</summary>

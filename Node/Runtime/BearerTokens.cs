@@ -20,7 +20,7 @@ public sealed class BearerTokens
     public async Task<TokenAccount> AuthorizeAsync(string authorization, string service, string action, string name)
     {
         var run = await _node.WhenRunningAsync().ConfigureAwait(false);
-        var token = LoginToken.Read(authorization, run.Options.Namespace);
+        var token = LoginToken.Read(authorization, run.Options.Namespace, run.Options.Time);
         var rights = await run.Services.AdmitAsync(token.Account, token.Certificate).ConfigureAwait(false);
         Invariant.Check(rights.Account == token.Account);
         rights.Require(service, action, name);

@@ -52,7 +52,8 @@ internal sealed class ClientGuide(
 
     private NodeDirections Look()
     {
-        var (status, own) = (group.Status, new Lineage(group.Directory.Histories, isWritten: false));
+        var status = group.Status;
+        var own = new Lineage(group.Directory.Histories, isWritten: false);
         var nodes = new List<(Multiaddr, PeerId)>();
         foreach (ref readonly var record in table.Snapshot.Select(Query.All.Take(NodeDirections.NodesMax)))
         {

@@ -1,8 +1,5 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
 using Wetware.Host.Sessions;
@@ -18,42 +15,48 @@ namespace Wetware.Host;
 internal sealed class ConnectionAcceptor
 {
     private readonly Lazy<Task> _running;
-    private volatile Func<PeerConnection, Action<bool>, Capability> _terminal;
+    private readonly StateRepair _repair;
+    private readonly Task<IConnectionServices> _services;
 
     public ConnectionAcceptor(
+        NodeEnvironment env,
+        AccessLayer access,
         IEnumerable<RpcListener> listeners,
-        IConnectionSecurity security,
         StateRepair repair,
-        PeerMemory peers,
-        Heap heap,
-        ILogger logger,
-        CancellationToken stop
+        Task<IConnectionServices> services
     )
     {
-        _terminal = (_, _) =>
-            SessionRights.Refuse<Terminal.Client>(new(FailureReason.Unavailable, $"{StateRepair.Refusal}: it is {repair.Work}")).Capability;
+        _repair = repair;
+        _services = services;
         Servers =
         [
             .. listeners.Select(listener => new ConnectionServer(
                 listener,
-                security,
-                (peer, loggedIn) => _terminal(peer, loggedIn),
-                peers,
-                heap,
-                logger
-            )),
+                access.Security,
+                NewTerminal,
+                access.PeerMemory,
+                env.Heap,
+                env.Logger,
+                env.Time
+            )
+            {
+                IsMember = IsMember,
+            }),
         ];
-        _running = new(() => Task.WhenAll(Servers.Select(server => server.RunAsync(stop))));
-        repair.Begun = () => _ = _running.Value;
+        _running = new(() => Task.WhenAll(Servers.Select(server => server.RunAsync(env.Stopping))));
+        repair.Begun += () => _ = RunAsync();
     }
 
     public ConnectionServer[] Servers { get; }
 
+    private IConnectionServices? Services => _services.IsCompletedSuccessfully ? _services.Result : null;
+
     /// <summary>Serves logins until the node stops.</summary>
-    public Task RunAsync(Func<PeerConnection, Action<bool>, Capability> terminal, MemberDirectory directory)
-    {
-        Array.ForEach(Servers, server => server.IsMember = peer => directory.Members.Any(member => member.Peer == peer));
-        _terminal = terminal;
-        return _running.Value;
-    }
+    public Task RunAsync() => _running.Value;
+
+    private bool IsMember(PeerId peer) => Services?.IsMember(peer) == true;
+
+    private Capability NewTerminal(PeerConnection connection, Action<bool> loggedIn) =>
+        Services?.NewTerminal(connection, loggedIn)
+        ?? SessionRights.Refuse<Terminal.Client>(new(FailureReason.Unavailable, $"{StateRepair.Refusal}: it is {_repair.Work}")).Capability;
 }

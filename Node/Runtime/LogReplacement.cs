@@ -29,7 +29,7 @@ internal sealed class LogReplacement(
     RuntimeOptions options,
     DataFolder folder,
     PeerId self,
-    MembershipStack membership,
+    MembershipLayer membership,
     PeerPool pool,
     ILogger logger
 )
@@ -51,7 +51,7 @@ internal sealed class LogReplacement(
 
     /// <summary>Starts the consensus, with a new log if necessary.</summary>
     /// <exception cref="StorageException">The log is damaged, and may be the only copy. It stays in its place.</exception>
-    public async Task<ConsensusStack> StartAsync(Func<Task<ConsensusStack>> start, CancellationToken cancellationToken)
+    public async Task<ConsensusLayer> StartAsync(Func<Task<ConsensusLayer>> start, CancellationToken cancellationToken)
     {
         try
         {
@@ -98,7 +98,7 @@ internal sealed class LogReplacement(
             }
         }
 
-        Log.LogSetAside(logger, folder.SetLogAside(TimeProvider.System.GetUtcNow()));
+        Log.LogSetAside(logger, folder.SetLogAside(pool.Time.GetUtcNow()));
         var consensus = await start().ConfigureAwait(false);
         Invariant.Check(consensus.IsFresh);
         return consensus;
@@ -114,7 +114,7 @@ internal sealed class LogReplacement(
         Log.LogDamaged(logger, damage, options.JoinTimeout.TotalSeconds);
 
         // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
-        var retry = new Retry(options.RaftTick * options.ElectionTicks * 4, options.Clock)
+        var retry = new Retry(options.RaftTick * options.ElectionTicks * 4, options.Clock ?? pool.Time)
         {
             Timeout = options.JoinTimeout,
             HasJitter = false,
@@ -138,7 +138,7 @@ internal sealed class LogReplacement(
     /// <summary>Asks a node whether each placement group of this one has a majority of other voters that are up.</summary>
     private async Task<bool> IsSpareAsync(Multiaddr node, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_listing);
+        using var limit = cancellationToken.WithTimeout(s_listing, pool.Time);
         try
         {
             var groups = await pool.AskAsync(node, remote => new WetwareSession(remote.Session).Groups.ListAsync(limit.Token), limit.Token)
@@ -160,7 +160,7 @@ internal sealed class LogReplacement(
     /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
     private async Task<(ulong Term, Multiaddr Node)> FindLedTermAsync(CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(options.DialTimeout);
+        using var limit = cancellationToken.WithTimeout(options.DialTimeout, pool.Time);
         var asked = membership.Known.Distinct().Shuffle().Take(AskedMax).Select(address => AskAsync(address, limit.Token));
         return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().MaxBy(static found => found.Term);
     }

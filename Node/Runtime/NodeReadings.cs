@@ -2,38 +2,45 @@ using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Host.Health;
 using Wetware.Host.Modules;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Net;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
-/// <summary>The values that metrics read from a node. All functions are safe for concurrent use.</summary>
-/// <param name="Peer">The node.</param>
-/// <param name="Members">Returns the number of known members.</param>
-/// <param name="Connections">Returns the number of open accepted connections.</param>
-/// <param name="ConnectionBytes">Returns the memory that the peers of its connections take.</param>
-/// <param name="Modules">Its modules.</param>
-/// <param name="Groups">Gives its Raft groups.</param>
-/// <param name="Health">Returns its conditions.</param>
-/// <param name="Queues">Returns the queues of the node's replica.</param>
-/// <param name="Keys">Returns the number of keys with values in the node's replica.</param>
-internal sealed record NodeReadings(
-    PeerId Peer,
-    Func<long> Members,
-    Func<long> Connections,
-    Func<long> ConnectionBytes,
-    IReadOnlyList<ModuleInstance> Modules,
-    Func<IEnumerable<GroupStatus>> Groups,
-    Func<HealthReport> Health,
-    Func<IReadOnlyList<QueueSum>> Queues,
-    Func<long> Keys
-)
+/// <summary>The values that metrics read from a node. Safe for concurrent use.</summary>
+internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, IReadOnlyList<ModuleInstance> modules)
 {
+    private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
+
+    public IReadOnlyList<ModuleInstance> Modules => modules;
+
+    public DateTimeOffset Now => node.Env.Time.GetUtcNow();
+
     /// <summary>The kinds of conditions that have been exported.</summary>
     public ImmutableHashSet<(ConditionKind Kind, ConditionSeverity Severity)> ConditionSeries { get; set; } =
     [(ConditionKind.NoLeader, ConditionSeverity.Critical)];
 
     /// <summary>The attribute that names the node.</summary>
-    public KeyValuePair<string, object?> Name { get; } = new("wetware.node.name", NodeName.Of(Peer));
+    public KeyValuePair<string, object?> Name { get; } = new("wetware.node.name", NodeName.Of(node.Access.Peer));
+
+    public long Members() => node.Membership.Gossip.Table.Snapshot.Count;
+
+    public long Connections() => servers.Sum(static server => server.Open);
+
+    public long ConnectionBytes() => node.Access.PeerMemory.All.Bytes;
+
+    public IEnumerable<GroupStatus> Groups() => node.Consensus.Loop.Status;
+
+    public HealthReport Health() => node.Groups.Readiness.Check();
+
+    public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
+
+    /// <summary>Blocks until the Raft loop has answered, so it must not be called on a loop. Empty if that takes over a second.</summary>
+    public IReadOnlyList<QueueSum> Queues()
+    {
+        var answer = node.Consensus.Loop.CallAsync(node.Consensus.Group.Id, node.Consensus.States.ListQueues);
+        return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : [];
+    }
 }

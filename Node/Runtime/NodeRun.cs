@@ -1,21 +1,14 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
-using Wetware.Client.Identity;
-using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Admission;
 using Wetware.Host.Founding;
-using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
-using Wetware.Host.Services.Digests;
-using Wetware.Host.Services.Members;
-using Wetware.Host.Storage;
 using Wetware.Protocol.Health;
 using Wetware.Raft.Log;
 
@@ -23,114 +16,78 @@ namespace Wetware.Host;
 
 /// <summary>One run of a node, from a start to the next stop. Safe for concurrent use.</summary>
 /// <remarks>
-/// The node owns its data folder, its key, its connections to peers, and three stacks. They start in this order, because each uses those
-/// before it, and stop in reverse: membership (listeners, gossip, search for peers), consensus (log, Raft groups, queue machine), services
-/// (sessions, programs, crawls). The node accepts connections after all three have started.
+/// <see cref="BuildAsync"/> creates its layers from the bottom up. Each gets those below it in its constructor, and is complete when that
+/// returns. The node accepts connections when all exist, and its <see cref="NodeEnvironment"/> releases them in reverse.
 /// </remarks>
 internal sealed class NodeRun : IAsyncDisposable
 {
     /// <summary>The interval at which a failed disk is tried.</summary>
     private static readonly TimeSpan s_diskPause = TimeSpan.FromSeconds(5);
 
-    private readonly RuntimeOptions _options;
     private readonly SessionSwitch _session;
-    private readonly ILogger _logger;
-    private readonly DataFolder _folder;
-    private readonly FolderHistory _history;
-    private readonly SecurityGuard _guard;
-    private readonly CertificateWatch _certificate;
-    private readonly PeerKey _key;
-    private readonly bool _hasNewKey;
-    private readonly ClusterAdmission _admission;
-    private readonly PolicyWatch _policy;
-    private readonly IConnectionSecurity _security;
-    private readonly PeerMemory _peerMemory;
-    private readonly Heap _heap;
-    private readonly Dialer _dialer;
-    private readonly PeerPool _pool;
-    private readonly MembershipStack _membership;
-    private readonly ServiceStack _services;
-    private readonly JobSupervisor _jobs;
-    private readonly List<Task> _tasks = [];
-    private readonly CancellationTokenSource _stop = new();
+    private readonly bool _isHosted;
+    private readonly DamageWatch _damage;
+    private readonly IDisposable _readings;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ConsensusStack? _consensus;
-    private IDisposable? _readings;
     private int _isStopping;
-    private bool _isHosted;
-
-    // Null until the start has succeeded.
-    private volatile Services.Groups.VoteHandover? _handover;
+    private volatile bool _hasEntered;
 
     // A fault that has ended consensus for good, and left the process up for an operator.
     private volatile Exception? _fatalAtStop;
 
-    private NodeRun(RuntimeOptions options, SessionSwitch session, DataFolder folder, PeerKey key, bool hasNewKey, ILogger logger)
+    private NodeRun(
+        NodeLayers layers,
+        ServiceLayer services,
+        ConnectionAcceptor acceptor,
+        DamageWatch damage,
+        SessionSwitch session,
+        bool isHosted
+    )
     {
-        _hasNewKey = hasNewKey;
-        _options = options;
+        Layers = layers;
+        Services = services;
+        _damage = damage;
         _session = session;
-        _logger = logger;
-        _jobs = new JobSupervisor(logger);
-        _folder = folder;
-        _key = key;
-        (_peerMemory, _heap) = (new PeerMemory(options.Budget), new Heap(options.TrimHeap));
-        _history = FolderHistory.Open(folder);
-        _guard = new SecurityGuard(options, folder, _history, key, logger);
-        _certificate = new CertificateWatch(
-            options.IdentityFile ?? folder.IdentityFile,
-            key,
-            options.Namespace,
-            TimeProvider.System,
-            logger
-        );
-        _admission = new ClusterAdmission(key.Peer, options, TimeProvider.System);
-        foreach (var statement in folder.LoadRevocations())
+        _isHosted = isHosted;
+        if (Exposure.FindPublic(Options) is { } open)
         {
-            _admission.Authorities.Accept(statement);
+            HealthCondition[] exposure =
+            [
+                new(ConditionKind.OpenAccess, default, Exposure.Describe(open)) { Replica = Consensus.Self.Node },
+            ];
+            Consensus.Health.Add(() => exposure);
         }
 
-        _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
-        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
-        {
-            IsPeer = true,
-            Network = options.Network,
-            NewQuota = _peerMemory.NewLink,
-            Gate = new(options.Release),
-        };
-        _pool = new PeerPool(_dialer, logger);
-        _membership = new MembershipStack(options, folder, key, _admission, _jobs, logger);
-        _policy = new PolicyWatch(options, folder, _admission.Rules, logger);
-        _services = new ServiceStack(options, _admission, _policy, _jobs, _peerMemory, _heap, logger);
-        Server = ServerId.Create(TimeProvider.System.GetUtcNow(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+        Log.Started(Env.Logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), Env.Folder.FullPath);
+        Env.Run("connections", _ => acceptor.RunAsync());
+        Env.Run("memory alarms", stop => Consensus.States.Memory.WatchAsync(Env.Time, Env.Logger, stop));
+        Env.Run("admission", NewAdmissionWatch(acceptor.Servers).RunAsync);
+        Env.Run("the heap", stop => Env.Heap.WatchAsync(Env.Time, stop));
+        _readings = Gauges.Add(new(layers, acceptor.Servers, services.Modules.Instances));
     }
 
-    public RuntimeOptions Options => _options;
+    public NodeLayers Layers { get; }
 
-    public PeerId Peer => _key.Peer;
+    public ServiceLayer Services { get; }
 
-    public ServerId Server { get; }
+    public ConsensusLayer Consensus => Layers.Consensus;
 
-    public IReadOnlyList<Multiaddr> Addresses => _membership.Addresses;
+    public RuntimeOptions Options => Env.Options;
 
-    public ServiceStack Services => _services;
+    public PeerId Peer => Layers.Access.Peer;
+
+    public ServerId Server => Env.Server;
+
+    public IReadOnlyList<Multiaddr> Addresses => Layers.Membership.Addresses;
 
     /// <inheritdoc cref="WetwareRuntime.Completion"/>
     public Task Completion => _completion.Task;
 
     public IReadOnlyList<Protocol.GroupStatus> Groups => [.. Consensus.Loop.Status];
 
-    public Task MembersChanged => _membership.Gossip.Table.Changed;
+    public Task MembersChanged => Layers.Membership.Gossip.Table.Changed;
 
-    /// <summary>The consensus. Available after the start.</summary>
-    public ConsensusStack Consensus
-    {
-        get
-        {
-            Invariant.Check(_consensus is not null);
-            return _consensus;
-        }
-    }
+    private NodeEnvironment Env => Layers.Env;
 
     /// <summary>Starts a run; see <see cref="WetwareRuntime.StartAsync"/>.</summary>
     /// <param name="options">The options of the node, which are valid.</param>
@@ -149,214 +106,121 @@ internal sealed class NodeRun : IAsyncDisposable
         // From here on, the node's own work is not part of the caller's trace.
         Activity.Current = null;
         options.MigrateFolder(logger, cancellationToken);
-        var folder = DataFolder.Open(options.DataFolder);
-        NodeRun? node = null;
+        var env = new NodeEnvironment(options, logger);
+        IAsyncDisposable started = env;
         try
         {
-            TellClosed(logger, folder);
-            var identity = options.IdentityFile ?? folder.IdentityFile;
-            var hasNewKey = !File.Exists(identity);
-            var key = IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto);
-            node = new NodeRun(options, session, folder, key, hasNewKey, logger);
-            await node.RunAsync(isHosted, cancellationToken).ConfigureAwait(false);
-            return node;
+            var run = await BuildAsync(env, session, isHosted, cancellationToken).ConfigureAwait(false);
+            started = run;
+            await run.EnterAsync(cancellationToken).ConfigureAwait(false);
+            return run;
         }
         catch (Exception failure)
         {
             if (failure is not OperationCanceledException)
             {
                 // A cancelled start may have announced the node already, so its identity must stay. A failed one has not.
-                folder.ForgetNew();
+                env.Folder.ForgetNew();
             }
 
-            if (node is null)
-            {
-                folder.Dispose();
-            }
-            else
-            {
-                await node.DisposeAsync().ConfigureAwait(false);
-            }
-
+            await started.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
 
     public void Reload()
     {
-        _policy.Reload();
-        _certificate.Reload();
+        Layers.Access.Policy.Reload();
+        Layers.Access.Certificate.Reload();
     }
 
     /// <summary>Starts the handover of votes, so that it runs while the application drains.</summary>
-    public void AnnounceStop() => _handover?.Begin();
+    public void AnnounceStop() => Layers.Groups.Handover.Begin();
 
     public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(_fatalAtStop, cancellationToken);
 
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
-    private static void TellClosed(ILogger logger, DataFolder folder)
+    private static async Task<NodeRun> BuildAsync(
+        NodeEnvironment env,
+        SessionSwitch session,
+        bool isHosted,
+        CancellationToken cancellationToken
+    )
     {
-        var (count, failure) = folder.Close();
-        if (failure is not null)
+        var access = new AccessLayer(env);
+        if (!access.HasNewKey)
         {
-            Log.FolderStaysOpen(logger, folder.FullPath, failure);
+            await MembershipLayer.RequireNoTwinAsync(env, access, cancellationToken).ConfigureAwait(false);
         }
-        else if (count > 0)
-        {
-            Log.FolderClosed(logger, folder.FullPath, count);
-        }
+
+        var membership = new MembershipLayer(env, access);
+
+        // Damaged data is repaired from peers before consensus starts, or else replaced. Meanwhile, logins are told the progress.
+        var serving = new TaskCompletionSource<IConnectionServices>();
+        var repair = new StateRepair(env.Folder.LogFolder, access.Peer, env.Options.Namespace, access.Pool, membership.Find, env.Logger);
+        var replacement = new LogReplacement(env.Options, env.Folder, access.Peer, membership, access.Pool, env.Logger);
+        var acceptor = new ConnectionAcceptor(env, access, membership.Listeners, repair, serving.Task);
+        var consensus = env.Own(await replacement.StartAsync(RepairAndOpenAsync, cancellationToken).ConfigureAwait(false));
+
+        var replication = new ReplicationLayer(env, access, consensus);
+        var groups = env.Own(new GroupLayer(env, access, membership, consensus, replication));
+        var layers = new NodeLayers(env, access, membership, consensus, replication, groups);
+        var services = new ServiceLayer(layers);
+        var damage = new DamageWatch(layers, services.Blobs, repair, replacement);
+        await access.Guard.CompleteAsync(consensus.IsFresh ? null : services.Security).ConfigureAwait(false);
+        serving.SetResult(services);
+        return new(layers, services, acceptor, damage, session, isHosted);
+
+        Task<ConsensusLayer> RepairAndOpenAsync() =>
+            repair.StartAsync(() => ConsensusLayer.Open(env, access, membership, repair, serving.Task), cancellationToken);
     }
 
-    private async Task RunAsync(bool isHosted, CancellationToken cancellationToken)
+    /// <summary>Joins or founds a cluster, lets the application in, and from then on watches all that can end the run.</summary>
+    private async Task EnterAsync(CancellationToken cancellationToken)
     {
-        if (_options.Insecure)
-        {
-            Log.PlainText(_logger);
-        }
-
-        if (Exposure.Find(_options) is { } address)
-        {
-            Admission.Log.Open(_logger, address);
-        }
-
-        if (!_hasNewKey)
-        {
-            await _membership.RequireNoTwinAsync(_pool, cancellationToken).ConfigureAwait(false);
-        }
-
-        _membership.Listen();
-        var relays = new Wetware.Host.Services.Relays.ReservationKeeper(Peer, _membership.Bound, _pool, _options.DialTimeout, _logger);
-        Supervise("relay reservations", relays.RunAsync(Addresses, _stop.Token));
-        _membership.Start(_key, Server, _pool);
-        var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
-        var acceptor = new ConnectionAcceptor(_membership.Listeners, _security, repair, _peerMemory, _heap, _logger, _stop.Token);
-        var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
-        _consensus = await replacement
-            .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
-        if (Exposure.FindPublic(_options) is { } open)
-        {
-            HealthCondition[] exposure =
-            [
-                new(ConditionKind.OpenAccess, default, Exposure.Describe(open)) { Replica = _consensus.Self.Node },
-            ];
-            _consensus.Health.Add(() => exposure);
-        }
-
-        _services.Open(_key, Server, _consensus, _membership, _pool);
-        var damage = WatchDamage(_consensus, repair);
-        await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
-        Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
-        var servers = acceptor.Servers;
-        Supervise("connections", acceptor.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
-        Supervise("memory alarms", _consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
-        Supervise("admission", WatchAdmission(servers).RunAsync(_stop.Token));
-        Supervise("the heap", _heap.WatchAsync(_stop.Token));
-        _readings = Gauges.Add(Readings(_consensus, servers));
-        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
-        {
-            JoinsInBackground = isHosted,
-        };
-        _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
-        Supervise("addresses", _membership.FollowAsync(_stop.Token));
-        _isHosted = isHosted;
-        _handover = _services.Handover;
+        var membership = Layers.Membership;
+        var entry = new ClusterEntry(Env, Layers.Access, membership, Consensus, Services.Copy) { JoinsInBackground = _isHosted };
+        await entry.StartAsync(cancellationToken).ConfigureAwait(false);
+        Env.Run("addresses", membership.FollowAsync);
+        _hasEntered = true;
         _session.Owner.IsRecovering = false;
-        _session.Attach(_services.OwnSession(_session.Current.Incarnation));
-        _services.Modules.Start(new WetwareSession(_services.OwnSession(_session.Current.Incarnation)));
+        _session.Attach(Services.OwnSession(_session.Current.Incarnation));
+        Services.Modules.Start(new WetwareSession(Services.OwnSession(_session.Current.Incarnation)));
         Task[] ends =
         [
-            WatchDiskAsync(_consensus.Loop.Ended, isHosted),
-            _consensus.Links.Refused,
-            _guard.Refused,
-            new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
-                replacement.Marker,
-                () => replacement.HasRoom,
-                _stop.Token
-            ),
-            damage.Ended,
-            repair.RestartAsync(_consensus.Group, _stop.Token),
-            _membership.Gossip.Ended,
-            _membership.Gossip.Yielded,
+            WatchDiskAsync(Consensus.Loop.Ended),
+            Consensus.Links.Refused,
+            Layers.Access.Guard.Refused,
+            .. _damage.WatchEnds(),
+            membership.Gossip.Ended,
+            membership.Gossip.Yielded,
         ];
         Array.ForEach(ends, end => _ = WatchAsync(end));
     }
 
-    private void Supervise(string name, Task job) => _tasks.Add(_jobs.WatchAsync(name, job, _stop.Token));
-
-    /// <summary>Starts the scrubber, and the repair of the damage that it or any other reader finds.</summary>
-    private DamageRepair WatchDamage(ConsensusStack consensus, StateRepair atStart)
+    private AdmissionWatch NewAdmissionWatch(ConnectionServer[] servers)
     {
-        var (loop, log, router) = (consensus.Loop, consensus.StoredLog, _services.Router);
-        var repair = new DamageRepair(loop, log, consensus.Backups, consensus.Queues, router, _logger)
-        {
-            StaysSuspect = atStart.Condition is not null,
-        };
-        consensus.Health.Add(() => [atStart.Condition is { } damage ? damage with { Replica = consensus.Self.Node } : repair.Condition]);
-        var scrubber = new Scrubber(loop, log, router, _services.FindBlocks, repair, _logger)
-        {
-            BytesPerSecond = _options.ScrubBytesPerSecond,
-            Folder = _folder.FullPath,
-            Level = consensus.Folder,
-            HasKeyInFolder = _options.IdentityFile is null,
-        };
-        Supervise("damaged entries", repair.RunAsync(_stop.Token));
-        Supervise("checksums", scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
-        return repair;
-    }
-
-    private ConsensusStack StartConsensus(StateRepair repair)
-    {
-        var hosts = new GossipedHosts(_membership.Gossip.Table);
-        return ConsensusStack.Start(
-            _options,
-            _folder,
-            Peer,
-            Addresses,
-            Server,
-            _pool,
-            _membership.Find,
-            hosts.ZoneOf,
-            repair,
-            _heap,
-            _jobs,
-            _logger
-        );
-    }
-
-    private NodeReadings Readings(ConsensusStack consensus, ConnectionServer[] servers) =>
-        new(
-            Peer,
-            () => _membership.Gossip.Table.Snapshot.Count,
-            () => servers.Sum(static server => server.Open),
-            () => _peerMemory.All.Bytes,
-            _services.Modules.Instances,
-            () => Groups,
-            _services.Readiness.Check,
-            _services.Queues,
-            () => consensus.Queues.Machines.Sum(static machine => machine.Keys)
+        var access = Layers.Access;
+        return new(
+            access.Admission,
+            Services.Revocations,
+            access.Policy,
+            Services.Policies,
+            Env.Folder.SaveRevocations,
+            CloseRefused,
+            access.Certificate,
+            Env.Logger,
+            Env.Time
         );
 
-    private AdmissionWatch WatchAdmission(ConnectionServer[] servers) =>
-        new(
-            _admission,
-            _services.Revocations,
-            _policy,
-            _services.Policies,
-            _folder.SaveRevocations,
-            admission => Close(servers, admission),
-            _certificate,
-            _logger
-        );
-
-    /// <summary>Closes the connections of the peers that an admission refuses.</summary>
-    private void Close(ConnectionServer[] servers, IAdmission admission)
-    {
-        _pool.CloseRefused(admission);
-        foreach (var server in servers)
+        void CloseRefused(IAdmission admission)
         {
-            server.CloseRefused(admission);
+            access.Pool.CloseRefused(admission);
+            foreach (var server in servers)
+            {
+                server.CloseRefused(admission);
+            }
         }
     }
 
@@ -365,7 +229,7 @@ internal sealed class NodeRun : IAsyncDisposable
     /// continue. Gossip, calls and programs continue on this node too, until the disk works again.
     /// </summary>
     /// <exception cref="RestartException">The disk works again, and only a new start can read the log.</exception>
-    private async Task WatchDiskAsync(Task loop, bool isHosted)
+    private async Task WatchDiskAsync(Task loop)
     {
         try
         {
@@ -376,19 +240,19 @@ internal sealed class NodeRun : IAsyncDisposable
             if (failure.InnerException is LogRemovedException)
             {
                 // A start could succeed with what is left, and hide the loss. An operator must decide.
-                Log.ConsensusEnded(_logger, failure.Message, "put the files back if you can, and restart the node");
-                _fatalAtStop = isHosted ? failure : null;
+                Log.ConsensusEnded(Env.Logger, failure.Message, "put the files back if you can, and restart the node");
+                _fatalAtStop = _isHosted ? failure : null;
                 return;
             }
 
-            Log.ConsensusEnded(_logger, failure.Message, "repair the disk, then the node restarts by itself");
-            _session.Owner.IsRecovering = isHosted;
-            var retry = new Retry(s_diskPause);
+            Log.ConsensusEnded(Env.Logger, failure.Message, "repair the disk, then the node restarts by itself");
+            _session.Owner.IsRecovering = _isHosted;
+            var retry = new Retry(s_diskPause, Env.Time);
             do
             {
-                await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
-            } while (!_folder.CanWrite(needsRoom: failure is DiskFullException));
-            throw new RestartException($"the disk of {_folder.FullPath} can be written again", failure);
+                await retry.DelayAsync(Env.Stopping).ConfigureAwait(false);
+            } while (!Env.Folder.CanWrite(needsRoom: failure is DiskFullException));
+            throw new RestartException($"the disk of {Env.Folder.FullPath} can be written again", failure);
         }
     }
 
@@ -410,12 +274,12 @@ internal sealed class NodeRun : IAsyncDisposable
         {
             if (failure is GaveWayException)
             {
-                _history.Reset();
-                _folder.ForgetLog();
+                Layers.Access.History.Reset();
+                Env.Folder.ForgetLog();
             }
 
             await ShutDownAsync(failure, cancellationToken).ConfigureAwait(false);
-            Log.Stopped(_logger);
+            Log.Stopped(Env.Logger);
             _ = failure is null ? _completion.TrySetResult() : _completion.TrySetException(failure);
         }
 
@@ -429,36 +293,29 @@ internal sealed class NodeRun : IAsyncDisposable
             AnnounceStop();
         }
 
-        await (_handover?.FinishAsync(limit) ?? Task.CompletedTask).ConfigureAwait(false);
+        await Layers.Groups.Handover.FinishAsync(limit).ConfigureAwait(false);
     }
 
     private async Task ShutDownAsync(Exception? failure, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(_options.StopTimeout);
-        _readings?.Dispose();
-        _jobs.Stop();
+        using var limit = cancellationToken.WithTimeout(Options.StopTimeout, Env.Time);
+        _readings.Dispose();
+        Env.Jobs.Stop();
         var patience = _isHosted && cancellationToken.CanBeCanceled ? cancellationToken : limit.Token;
-        var handover = failure is null ? _jobs.WatchAsync("the handover", HandOverAsync(patience), patience) : Task.CompletedTask;
-        await _services.Modules.DrainAsync(limit.Token).ConfigureAwait(false);
+        var handover =
+            failure is null && _hasEntered ? Env.Jobs.WatchAsync("the handover", HandOverAsync(patience), patience) : Task.CompletedTask;
+        await Services.Modules.DrainAsync(limit.Token).ConfigureAwait(false);
         await handover.ConfigureAwait(false);
-        if (_consensus is not null)
-        {
-            await _consensus.TransferLeadershipAsync().WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        await Consensus.TransferLeadershipAsync().WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // In this order, so that a call that is repeated after the loss of this run waits for the next one.
         var reason = failure is null ? "the node has stopped" : $"the node has stopped: {failure.Message}";
         _session.Detach(reason, failure is GaveWayException ? new Incarnation() : null);
-        _services.DisconnectOwn(reason);
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(_tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _membership.DisposeAsync().ConfigureAwait(false);
-        await _services.DisposeAsync().ConfigureAwait(false);
-        _consensus?.Dispose();
-        await _pool.DisposeAsync().ConfigureAwait(false);
-        _security.Dispose();
-        _key.Dispose();
-        _folder.Dispose();
-        _stop.Dispose();
+        Services.DisconnectOwn(reason);
+        await Env.StopJobsAsync().ConfigureAwait(false);
+
+        // The others learn at once that the node is gone, however long its log takes to close.
+        await Env.ReleaseAsync(Layers.Membership).ConfigureAwait(false);
+        await Env.DisposeAsync().ConfigureAwait(false);
     }
 }

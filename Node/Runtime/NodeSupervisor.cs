@@ -113,7 +113,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
 
     private async Task SuperviseAsync(RuntimeOptions options)
     {
-        var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax };
+        var retry = new Retry(s_pauseMin, options.Time) { DelayMax = s_pauseMax };
         for (var isFirst = true; ; isFirst = false)
         {
             try
@@ -132,7 +132,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
             {
                 break;
             }
-            catch (Exception failure) when (isHosted && IsTransient(failure))
+            catch (Exception failure) when (isHosted && IsTransient(failure, options))
             {
                 Log.Restarting(logger, failure.Message);
                 Session.Detach($"the node is restarting: {failure.Message}");
@@ -152,15 +152,15 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     }
 
     /// <summary>Whether a new run can continue. Its peers repair an entry of the log that this one could not read.</summary>
-    private bool IsTransient(Exception failure)
+    private bool IsTransient(Exception failure, RuntimeOptions options)
     {
         if (failure is not LogDamagedException)
         {
             return failure is RestartException;
         }
 
-        var isRare = _repairedAt is not { } last || TimeProvider.System.GetElapsedTime(last) > s_repairsApart;
-        _repairedAt = TimeProvider.System.GetTimestamp();
+        var isRare = _repairedAt is not { } last || options.Time.GetElapsedTime(last) > s_repairsApart;
+        _repairedAt = options.Time.GetTimestamp();
         return isRare;
     }
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Wetware.Core;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 
 namespace Wetware.Host;
@@ -52,7 +52,7 @@ internal static class QueueGauges
             ),
             meter.CreateObservableGauge(
                 "wetware.queue.oldest.age",
-                () => Read<double>(nodes, static sum => [("", sum.Age(DateTimeOffset.UtcNow))]),
+                () => nodes().SelectMany(static node => Read<double>(() => [node], sum => [("", sum.Age(node.Now))])),
                 "s",
                 "The time since the oldest message of a queue was published."
             ),
@@ -101,7 +101,8 @@ internal static class QueueGauges
 
     private static KeyValuePair<string, object?>[] Tags(NodeReadings node, string queue, string attribute, string kind)
     {
-        var (peer, name) = (node.Name, new KeyValuePair<string, object?>("messaging.destination.name", queue));
+        var peer = node.Name;
+        var name = new KeyValuePair<string, object?>("messaging.destination.name", queue);
         return kind.Length == 0 ? [peer, name] : [peer, name, new(attribute, kind)];
     }
 }

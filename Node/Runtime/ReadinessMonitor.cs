@@ -16,8 +16,9 @@ namespace Wetware.Host;
 internal sealed class ReadinessMonitor : IAsyncDisposable
 {
     private readonly IReadOnlyList<MachineRegistration> _registered;
-    private readonly ConsensusStack _consensus;
-    private readonly GroupStack _groups;
+    private readonly ConsensusLayer _consensus;
+    private readonly ReplicationLayer _replication;
+    private readonly GroupLayer _groups;
     private readonly ReadinessGate _gate;
     private readonly BackgroundJob _job;
     private volatile Plan _plan = new(0, 0, [], []);
@@ -25,9 +26,17 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
     // The revision of the directory in the first group: zero if there is none, and the highest number until that is known.
     private ulong _revision = ulong.MaxValue;
 
-    public ReadinessMonitor(IReadOnlyList<MachineRegistration> registered, ConsensusStack consensus, GroupStack groups)
+    public ReadinessMonitor(
+        IReadOnlyList<MachineRegistration> registered,
+        ConsensusLayer consensus,
+        ReplicationLayer replication,
+        GroupLayer groups
+    )
     {
-        (_registered, _consensus, _groups) = (registered, consensus, groups);
+        _registered = registered;
+        _consensus = consensus;
+        _groups = groups;
+        _replication = replication;
         _gate = new(consensus.Self.Node);
         _job = new("the readiness of the node", TimeSpan.FromMilliseconds(500), RunRoundAsync, consensus.Loop.Jobs);
     }
@@ -44,7 +53,8 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
     /// <summary>The conditions of this node's machines, and of the replicas that it lacks.</summary>
     public IEnumerable<HealthCondition?> ReadConditions()
     {
-        var (plan, first) = (_plan, _consensus.Group);
+        var plan = _plan;
+        var first = _consensus.Group;
         List<HealthCondition?> found = [];
         if (!_gate.HasOpened && plan.Revision != Volatile.Read(ref _revision))
         {
@@ -74,7 +84,8 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
 
     private HealthCondition? FindLack(MachineRegistration machine, Plan plan)
     {
-        var (name, self) = (machine.Name, _consensus.Self.Node);
+        var name = machine.Name;
+        var self = _consensus.Self.Node;
         var record = plan.Machines.Find(record => record.Has(name));
         var subject = new ConditionSubject(record?.Group ?? default, name);
         if (_consensus.Group.Topology is { IsReady: true, Level: < ClusterLevel.Second })
@@ -108,11 +119,12 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
 
     private async Task<bool> RunRoundAsync(CancellationToken stop)
     {
-        var (revision, level) = (Volatile.Read(ref _revision), _consensus.Group.Topology.Level);
+        var revision = Volatile.Read(ref _revision);
+        var level = _consensus.Group.Topology.Level;
         if (revision > 0 && (revision, level) != (_plan.Revision, _plan.Level) && _consensus.Group.Refusal is null)
         {
             var places = await _groups.Surveyor.ReadPlacesAsync(isLinear: false).ConfigureAwait(false);
-            var machines = await new MachineDirectory(_groups.KeysOf(ServiceNames.Machines, isLinear: false))
+            var machines = await new MachineDirectory(_replication.KeysOf(ServiceNames.Machines, isLinear: false))
                 .ListAsync()
                 .ConfigureAwait(false);
             _plan = new(revision, level, places, machines);
@@ -121,7 +133,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         var faults = Check().Conditions.Where(_gate.IsOwnMachineFault).ToList();
         _gate.Compare(
             faults,
-            faults.Count > 0 && _gate.HasOpened ? await _groups.Router.Peers.SurveyAsync([], stop).ConfigureAwait(false) : []
+            faults.Count > 0 && _gate.HasOpened ? await _replication.Peers.SurveyAsync([], stop).ConfigureAwait(false) : []
         );
         return !_gate.HasOpened || _registered.Count > 0;
     }

@@ -36,8 +36,11 @@ public record RuntimeOptions
     /// <inheritdoc cref="Client.Net.Dialer.Network"/>
     internal Client.Net.INetwork? Network { get; init; }
 
-    /// <summary>The system's clock, from which the time of the cluster starts. Tests play other dates with it.</summary>
-    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+    /// <summary>The clock for the node's timestamps, timers and timeouts.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The calendar from which the time of the cluster starts; null for <see cref="Time"/>. Tests play other dates with it.</summary>
+    internal TimeProvider? Clock { get; init; }
 
     /// <summary>False where a test moves the replicated clock, which then is the date.</summary>
     internal bool KeepsDates { get; init; } = true;
@@ -353,7 +356,15 @@ public record RuntimeOptions
     internal virtual IReadOnlyList<Setting> TextSettings => s_settings.Value;
 
     /// <summary>Converts a data folder of a format that only <c>Wetware.Host</c> reads, before the node opens it.</summary>
-    internal virtual void MigrateFolder(ILogger logger, CancellationToken cancellationToken) { }
+    internal virtual void MigrateFolder(ILogger logger, CancellationToken cancellationToken)
+    {
+        // The log refuses an old format by itself. But without one, the node would take the folder for empty.
+        var log = Path.Combine(DataFolder, "log");
+        if (!Directory.Exists(log) && Directory.Exists(log + ".migrated"))
+        {
+            throw new StorageException($"the migration of data folder {DataFolder} was interrupted; run 'ww start' with it once");
+        }
+    }
 
     /// <summary>Checks all values and their combinations.</summary>
     /// <exception cref="WetwareOptionsException">A value is invalid. The message names it and what to do.</exception>

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Queues;
 using Wetware.Raft;
 
@@ -53,7 +53,9 @@ internal static class WarmUp
 
     private static bool Commit()
     {
-        var (id, log, ready) = (new NodeId(1), new MemoryStorage(), new Ready());
+        var id = new NodeId(1);
+        var log = new MemoryStorage();
+        var ready = new Ready();
         log.Install(new Snapshot(new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters(id)), ReadOnlyMemory<byte>.Empty));
         var node = new RawNode(
             new RaftConfig

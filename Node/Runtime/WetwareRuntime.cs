@@ -73,7 +73,7 @@ public class WetwareRuntime : IAsyncDisposable
     public bool IsReady => CheckHealth().IsReady;
 
     /// <summary>The consensus of the current run.</summary>
-    internal ConsensusStack Consensus => _supervisor.Run.Consensus;
+    internal ConsensusLayer Consensus => _supervisor.Run.Consensus;
 
     /// <inheritdoc cref="NodeSupervisor.Running"/>
     internal NodeRun? Running => _supervisor.Running;
@@ -138,9 +138,9 @@ public class WetwareRuntime : IAsyncDisposable
     }
 
     internal HealthReport CheckHealth() =>
-        Running?.Services.Readiness.Check() ?? new([new(ConditionKind.NotRunning, default, _supervisor.Session.Reason)]);
+        Running?.Layers.Groups.Readiness.Check() ?? new([new(ConditionKind.NotRunning, default, _supervisor.Session.Reason)]);
 
-    /// <inheritdoc cref="ServiceStack.LogInAsync"/>
+    /// <inheritdoc cref="ServiceLayer.LogInAsync"/>
     internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
         _supervisor.Run.Services.LogInAsync(account, certificate);
 

@@ -36,19 +36,21 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         }
     }
 
-    /// <inheritdoc cref="MachineCore.Query"/>
-    public byte[] Query(ReadOnlySpan<byte> query)
+    /// <inheritdoc cref="MachineCore.Answer"/>
+    public ReadOnlySpan<byte> Query(ReadOnlySpan<byte> query)
     {
         try
         {
-            machine.Query(query, NewResult());
+            var answer = NewResult();
+            answer.Write([(byte)MachineStatus.Ok]);
+            machine.Query(query, answer);
             return effects.Version == 0 ? [(byte)MachineStatus.NotStarted]
-                : _result.WrittenCount > MachineLimits.AnswerBytesMax ? [(byte)MachineStatus.TooLarge]
-                : [(byte)MachineStatus.Ok, .. _result.WrittenSpan];
+                : _result.WrittenCount - 1 > MachineLimits.AnswerBytesMax ? [(byte)MachineStatus.TooLarge]
+                : _result.WrittenSpan;
         }
         catch (Exception failure)
         {
-            return [(byte)MachineStatus.Rejected, .. MachineText.Encode(MachineText.Describe(failure))];
+            return (byte[])[(byte)MachineStatus.Rejected, .. MachineText.Encode(MachineText.Describe(failure))];
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 using Wetware.Core;
 using Wetware.Protocol;
@@ -14,6 +15,7 @@ namespace Wetware.Queue.Applications;
 /// A replica of a state machine of the application, with what is replicated beside it: version, clock, command sessions, idempotency keys,
 /// timers and published messages. It does no I/O, so that nodes and simulators drive the same code. Not safe for concurrent use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MachineCore
 {
     /// <summary>The first byte of a snapshot below cluster level 4.</summary>
@@ -154,7 +156,10 @@ public sealed class MachineCore
 
     /// <summary>Answers a query of a client from the current state.</summary>
     /// <returns>A <see cref="MachineStatus"/>, and the answer.</returns>
-    public byte[] Query(ReadOnlySpan<byte> query) => _executor.Query(query);
+    public byte[] Query(ReadOnlySpan<byte> query) => Answer(query).ToArray();
+
+    /// <summary>Like <see cref="Query"/>. The result is valid until the next call of the core.</summary>
+    internal ReadOnlySpan<byte> Answer(ReadOnlySpan<byte> query) => _executor.Query(query);
 
     /// <summary>Captures the state for a snapshot.</summary>
     /// <param name="isCopy">Whether entries can be applied while it is written. Otherwise, no other member may be used until then.</param>

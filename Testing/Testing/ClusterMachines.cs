@@ -42,7 +42,7 @@ internal static class ClusterMachines
     /// <summary>Waits until the replicas on a node have fired their timers up to a time.</summary>
     public static async Task FireTimersAsync(WetwareNode node, ulong time, TimeSpan timeout, CancellationToken stop)
     {
-        if (node.Running?.Services.Router.Machines.Value is not MachineReplicas replicas)
+        if (node.Running?.Layers.Groups.Machines.Replicas is not { } replicas)
         {
             return;
         }

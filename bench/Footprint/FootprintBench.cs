@@ -24,13 +24,27 @@ internal sealed class FootprintBench(string program, TemporaryFolder folder, boo
             HelpName = "file",
             DefaultValueFactory = _ => WebApp.Built,
         };
-        var command = new Command("footprint", "What an idle embedded node costs a web application.") { program, smoke };
+        var native = new Option<string?>("--native")
+        {
+            Description =
+                "Measure bench/Footprint/QueueApp with Native AOT instead. Without a file, it is published first, which needs a C compiler.",
+            HelpName = "file",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("footprint", "What an idle embedded node costs a web application.") { program, native, smoke };
         command.SetAction(
             async (parsed, stop) =>
             {
                 using var folder = new TemporaryFolder();
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
                 limit.CancelAfter(TimeSpan.FromMinutes(10));
+                if (parsed.GetResult(native) is not null)
+                {
+                    var built = parsed.GetValue(native) ?? await NativeFootprint.PublishAsync(folder.Take(), limit.Token);
+                    await NativeFootprint.MeasureAsync(built, folder, parsed.GetValue(smoke), limit.Token);
+                    return 0;
+                }
+
                 await new FootprintBench(parsed.GetValue(program)!, folder, parsed.GetValue(smoke)).RunAsync(limit.Token);
                 return 0;
             }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Bench.Start;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
@@ -13,7 +14,7 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Queue;
 
 /// <summary>How long single commands stop a machine with a node's files, while it works off millions of items.</summary>
-internal sealed class DueBench : IGroupQueues, IDisposable
+internal sealed class DueBench : IGroupRouter, IDisposable
 {
     private const int Batch = 1024;
     private const uint Deadline = 100_000;
@@ -40,6 +41,8 @@ internal sealed class DueBench : IGroupQueues, IDisposable
         command.SetAction(parsed => Run(parsed.GetValue(items), parsed.GetValue(level)));
         return command;
     }
+
+    public TimeProvider Time => TimeProvider.System;
 
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ namespace Wetware.Bench.Raft;
 /// A node of a cluster in this process: the host's loop, connected to the others by memory. Its log is synced on disk, or not written at
 /// all.
 /// </summary>
-internal sealed class LoopMember : IMessageTransport, IDisposable
+internal sealed class LoopMember : IMessageTransport, IRaftOutputs, IDisposable
 {
     public static readonly GroupId Group = new(1);
     private readonly Func<NodeId, LoopMember> _find;
@@ -32,7 +32,14 @@ internal sealed class LoopMember : IMessageTransport, IDisposable
     public LoopMember(NodeId id, NodeId[] voters, string? folder, Func<NodeId, LoopMember> find)
     {
         (_find, _queues) = (find, new PeerQueues(this));
-        Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(50), TimeProvider.System, NullLogger.Instance);
+        Loop = new RaftLoop(
+            new ServerId(id.Value),
+            TimeSpan.FromMilliseconds(50),
+            this,
+            TimeProvider.System,
+            new(NullLogger.Instance, TimeProvider.System),
+            NullLogger.Instance
+        );
         var state = new ArrayBufferWriter<byte>();
         new MemberDirectory().Save(state);
         Machine.Capture().WriteTo(state);
@@ -88,11 +95,15 @@ internal sealed class LoopMember : IMessageTransport, IDisposable
 
     public RaftLoop Loop { get; }
 
+    ILogWriter IRaftOutputs.LogWriter => _writer;
+
+    PeerQueues IRaftOutputs.PeerQueues => _queues;
+
     public RaftGroup RaftGroup { get; }
 
     public CountMachine Machine { get; } = new();
 
-    public void Start() => Loop.Start(_writer, _queues);
+    public void Start() => Loop.Start();
 
     SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {

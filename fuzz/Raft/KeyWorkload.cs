@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Linearizability;
 using Wetware.Protocol.Queues;
 using Wetware.Testing.Simulations;

@@ -3,7 +3,7 @@ using System.Globalization;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Testing.Simulations;

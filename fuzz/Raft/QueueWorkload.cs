@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Linearizability;
 using Wetware.Protocol.Queues;
 using Wetware.Testing.Simulations;

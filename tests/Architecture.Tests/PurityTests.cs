@@ -46,7 +46,7 @@ public class PurityTests
     [Theory]
     [InlineData("Wetware.Host.Consensus.RaftGroups.")]
     [InlineData("Wetware.Host.Consensus.RaftGroup.")]
-    [InlineData("Wetware.Host.Services.Queues.Replication.DueTimer.Observe")]
+    [InlineData("Wetware.Host.Services.Queues.Local.DueTimer.Observe")]
     [InlineData("Wetware.Host.Services.Machines.MachineUpkeep.<TimeAsync>b")]
     public void Code_in_a_turn_of_the_Raft_loop_reads_no_other_clock(string prefix)
     {

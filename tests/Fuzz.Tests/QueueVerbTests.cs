@@ -3,7 +3,7 @@ using Wetware.Core;
 using Wetware.Fuzz.Programs;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Tests;
 using Wetware.Queue.Tests.Programs;

@@ -5,6 +5,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
@@ -93,12 +94,13 @@ internal sealed class OfflineCluster : IDisposable
             FolderLevel.Mark(log, group.Machine.Level);
         }
 
-        var (done, total) = (0L, _groups.Values.Sum(static group => group.Machine.Bytes));
+        var done = 0L;
+        var total = _groups.Values.Sum(static group => group.State.Bytes);
         // The first group comes last, so that an interrupted log is not that of a member.
         foreach (var (id, group) in _groups.Reverse())
         {
-            ConsensusStore.Continue(log, log.Group(id), self, group.Machine, group.Last, group.Term.Next, former);
-            progress?.Invoke(done = Math.Min(total, done + group.Machine.Bytes), total);
+            ConsensusStore.Continue(log, log.Group(id), self, group.State, group.Last, group.Term.Next, former);
+            progress?.Invoke(done = Math.Min(total, done + group.State.Bytes), total);
         }
     }
 
@@ -117,11 +119,9 @@ internal sealed class OfflineCluster : IDisposable
     /// <returns>The complete moves, the earliest first.</returns>
     private List<QueueMove> MendSplits()
     {
-        var (moves, keys, complete) = (
-            First.List(QueueMove.Prefix).ConvertAll(QueueMove.Decode),
-            First.List(SplitPlan.Key),
-            new List<QueueMove>()
-        );
+        var moves = First.List(QueueMove.Prefix).ConvertAll(QueueMove.Decode);
+        var keys = First.List(SplitPlan.Key);
+        var complete = new List<QueueMove>();
         foreach (var id in _groups.Keys)
         {
             Take(id, new(TransferStep.Revert));

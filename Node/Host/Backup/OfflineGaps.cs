@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Wetware.Client;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Crawling;
-using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 

@@ -5,7 +5,7 @@ using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Services.Members;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
 

@@ -7,7 +7,8 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Migration.Format2;
 using Wetware.Host.Services.Blobs;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.State;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -132,7 +133,8 @@ public sealed class Verifier
         foreach (var group in log.Groups)
         {
             var count = group.StoredLast - group.FirstIndex.Previous;
-            var (term, commit) = (group.HardState.Term, group.HardState.Commit);
+            var term = group.HardState.Term;
+            var commit = group.HardState.Commit;
             Say($"group {group.Id}   {count} entries to {group.StoredLast}, committed to {commit}, term {term}");
             VerifySnapshot(log, group);
             Judge(log, group, folder);
@@ -225,7 +227,7 @@ public sealed class Verifier
             _ = MemberDirectory.Cut(new StoredState(reader, NullLogger.Instance), out var state);
             if (state.Length == 0)
             {
-                Say($"{what, -9} at {index}: {total} bytes; no state: from a witness, a new group, or one that has moved away");
+                Say($"{what, -9} at {index}: {total} bytes; no state: from a new group, or one that has moved away");
                 return;
             }
 
@@ -244,10 +246,10 @@ public sealed class Verifier
         using var scratch = new ScratchFolder();
         try
         {
-            using var machine = new QueueStateMachine(scratch.Payloads);
+            using var machine = new GroupState(scratch.Payloads);
             machine.Load(state)();
-            _hasRevocations |= machine.Current.Stats(machine.Current.Find(RevocationBook.Queue))?.Accepted > 0;
-            var repair = machine.Current.Repair;
+            _hasRevocations |= machine.Queues.Current.Stats(machine.Queues.Current.Find(RevocationBook.Queue))?.Accepted > 0;
+            var repair = machine.Queues.Current.Repair;
             repair.SearchAll();
             _problems.AddRange(
                 repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is damaged; a node fetches it if another member has it")
@@ -257,7 +259,7 @@ public sealed class Verifier
                 _problems.Add($"at least {repair.Count - NamedMax} more messages and values are damaged");
             }
 
-            if (machine.Hosted is { State: not null } hosted)
+            if (machine.Application is { State: not null } hosted)
             {
                 Say($"machine   '{hosted.Name}'; its checksums are verified, and only the application can load it");
             }

@@ -45,7 +45,8 @@ internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term,
     /// <summary>Performs any number of operations, in transactions of limited size.</summary>
     public void Perform(IEnumerable<QueueOperation> operations)
     {
-        var (batch, bytes) = (new List<QueueOperation>(), 0);
+        var batch = new List<QueueOperation>();
+        var bytes = 0;
         foreach (var operation in operations)
         {
             batch.Add(operation);
@@ -53,7 +54,8 @@ internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term,
             if (bytes >= BatchBytes || batch.Count == QueueLimits.OperationsMax)
             {
                 Execute(QueueCommand.Transact(batch));
-                (batch, bytes) = ([], 0);
+                batch = [];
+                bytes = 0;
             }
         }
 

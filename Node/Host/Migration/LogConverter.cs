@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Migration.Format2;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -45,7 +45,9 @@ internal sealed class LogConverter
 
     private bool Write(SnapshotMetadata start, List<MemberInfo> members)
     {
-        var (stored, config, term) = (_old.Group, MemberDirectory.TrackChanges(start), start.Term);
+        var stored = _old.Group;
+        var config = MemberDirectory.TrackChanges(start);
+        var term = start.Term;
         var self = _old.Self;
         var isAlone =
             members is [var only] && only.Node == self && stored.FindConfChange(start.Index.Next, stored.LastIndex.Next) > stored.LastIndex;
@@ -82,7 +84,8 @@ internal sealed class LogConverter
 
     private void WriteState(LogIndex last, Term term)
     {
-        var (state, payloads) = (_old.State, PayloadFiles.Beside(_log, WetwareOptions.Default.PayloadCacheBytes, _logger));
+        var state = _old.State;
+        var payloads = PayloadFiles.Beside(_log, WetwareOptions.Default.PayloadCacheBytes, _logger);
         using var commands = new CommandLog(Append, last, term, state.Clock, payloads);
 
         // Even an empty state needs an entry, because its term is what elections compare.

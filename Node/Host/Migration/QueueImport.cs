@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Wetware.Core;
 using Wetware.Host.Migration.Format2;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -27,11 +27,13 @@ internal static class QueueImport
             var from = 0UL;
             do
             {
-                var (part, output) = (new Transfer(step, queue.Number) { From = from, Copied = copied }, new ArrayBufferWriter<byte>());
+                var part = new Transfer(step, queue.Number) { From = from, Copied = copied };
+                var output = new ArrayBufferWriter<byte>();
                 source.Query(part.Encode(RequestKind.Query), output);
                 var answer = QueueCodec.DecodeAnswer(output.WrittenMemory);
                 part = part with { Fields = answer.Entries[0].Headers, Payloads = answer.Entries[0].Payload };
-                (from, copied) = (answer.Next, log.Execute(part.Encode(RequestKind.Command)).Outcomes[0].Offset);
+                from = answer.Next;
+                copied = log.Execute(part.Encode(RequestKind.Command)).Outcomes[0].Offset;
             } while (from > 0);
         }
 

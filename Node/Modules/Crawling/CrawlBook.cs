@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -46,7 +47,7 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>Why the workers of this node wait, for each crawl whose workers do.</summary>
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
 
-    public CrawlLayouts Layouts { get; } = new(TimeProvider.System);
+    public CrawlLayouts Layouts { get; } = new(store.Time);
 
     /// <summary>What the workers of this node share.</summary>
     public Crawler.Fetch.CrawlBudget Budget => LazyInitializer.EnsureInitialized(ref _budget, static () => new());
@@ -56,7 +57,7 @@ internal sealed class CrawlBook(CrawlStore store)
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _exclusive);
 
     /// <summary>Says that a new request waits for a file descriptor.</summary>
-    public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
+    public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, store.Time.GetTimestamp());
 
     /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>
     public void Announce() => _announced.Raise();
@@ -77,7 +78,7 @@ internal sealed class CrawlBook(CrawlStore store)
         {
             return counted.State != CrawlState.Running ? counted
                 : Stalls.TryGetValue(id, out var why) ? counted with { Reason = why }
-                : Volatile.Read(ref _scarceAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) < s_scarceFor
+                : Volatile.Read(ref _scarceAt) is not 0 and var at && store.Time.GetElapsedTime(at) < s_scarceFor
                     ? counted with
                     {
                         Reason = "it waits for file descriptors; raise the limit of this node (ulimit -n)",
@@ -97,7 +98,7 @@ internal sealed class CrawlBook(CrawlStore store)
             return status;
         }
 
-        var now = (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        var now = (ulong)store.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var waits = await store
             .ListAsync(CrawlNames.Keys(status.Id) + WaitNote.Folder, isLinear: false)
             .Where(key => key.Expires > now)
@@ -310,7 +311,7 @@ internal sealed class CrawlBook(CrawlStore store)
     {
         try
         {
-            return await CountAsync(status, 0).WaitAsync(Groups.GroupPeers.Patience).ConfigureAwait(false) ?? status;
+            return await CountAsync(status, 0).WaitAsync(GroupPeers.Patience, store.Time).ConfigureAwait(false) ?? status;
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
         {
@@ -337,7 +338,7 @@ internal sealed class CrawlBook(CrawlStore store)
             .ConfigureAwait(false);
         return
             answers.Count(static answer => answer.Lanes is not null) == status.Partitions
-            && Frontier.Count(status, answers, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()) is var counted
+            && Frontier.Count(status, answers, (ulong)store.Time.GetUtcNow().ToUnixTimeMilliseconds()) is var counted
             ? counted with
             {
                 Hosts = [.. counted.Hosts.Take(hosts)],

@@ -27,7 +27,8 @@ internal sealed class CrawlLayouts(TimeProvider time)
     /// <summary>The milliseconds since a crawl with other lanes has stopped: 0 while one runs, and infinite if none has.</summary>
     public double SinceOther(CrawlRequest request)
     {
-        var (own, least) = (new Layout(request.ByDomain, request.Partitions), double.PositiveInfinity);
+        var own = new Layout(request.ByDomain, request.Partitions);
+        var least = double.PositiveInfinity;
         foreach (var (_, layout) in _running)
         {
             least = layout == own ? least : 0;

@@ -57,7 +57,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
 
     private static Network NewNetwork(CrawlBook book, ILogger logger)
     {
-        var throttle = new LogThrottle(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        var throttle = new LogThrottle(linesAtOnce: 1, secondsEach: 60, book.Store.Time);
         return Network.Within(new(Descriptors.Max / 8 * DescriptorEighthsMax, Tell));
 
         void Tell()
@@ -73,10 +73,12 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
 
     private async Task RunAsync()
     {
-        var (vain, seen) = (0L, ulong.MaxValue);
+        var vain = 0L;
+        var seen = ulong.MaxValue;
         while (!_stop.IsCancellationRequested)
         {
-            var (next, announced) = (changed(), book.Announced);
+            var next = changed();
+            var announced = book.Announced;
             try
             {
                 if (version() is var current && (current != seen || _works.Count > 0))
@@ -91,10 +93,10 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
             }
 
             var interval = _works.Count == 0 && vain >= VainChecksMax ? s_intervalMax : s_interval;
-            await announced.WaitAsync(interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await announced.WaitAsync(interval, book.Store.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             vain = _works.Count == 0 && next.IsCompleted && !announced.IsCompleted ? vain + 1 : 0;
             var patience = _works.Count == 0 ? Timeout.InfiniteTimeSpan : s_intervalMax;
-            await next.WaitAsync(patience, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await next.WaitAsync(patience, book.Store.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -25,14 +25,12 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         {
             _ = FetchWarmUp.BeginAsync();
             using var order = rights.Life.Limiter.ForOrder();
-            var (request, isLoading) = (
-                CrawlSpecCodec.Read(call.Params.Spec) with
-                {
-                    Account = rights.Number,
-                    ProgramLimits = [.. rights.Programs.Describe()],
-                },
-                call.Params.IsLoading
-            );
+            var request = CrawlSpecCodec.Read(call.Params.Spec) with
+            {
+                Account = rights.Number,
+                ProgramLimits = [.. rights.Programs.Describe()],
+            };
+            var isLoading = call.Params.IsLoading;
             RequireBatch(request.Seeds.Count, isLoading ? 0 : 1);
             request = AtLevel(request with { Fetch = request.Fetch.WithCredentialsOf(request.Seeds) });
             var roms = ReadRoms(call.Params);
@@ -52,7 +50,8 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask AddAsync(CallContext<CrawlService.AddParams.Reader, CrawlService.AddResults.Builder> call) =>
         Guarded(() =>
         {
-            var (list, seeds) = (call.Params.Seeds, new List<CrawlSeed>());
+            var list = call.Params.Seeds;
+            var seeds = new List<CrawlSeed>();
             RequireBatch(list.Count, 1);
             foreach (var seed in list)
             {
@@ -136,7 +135,9 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
 
     private async Task StreamAsync(CallContext<CrawlService.ResultsParams.Reader, CrawlService.ResultsResults.Builder> call)
     {
-        var (id, next, isArchive) = (call.Params.Id, call.Params.From, call.Params.Archive);
+        var id = call.Params.Id;
+        var next = call.Params.From;
+        var isArchive = call.Params.Archive;
         using var handler = call.Params.Handler.AddRef();
         RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
         while (!call.Untyped.IsCanceled)
@@ -223,7 +224,8 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     private static List<byte[]> ReadRoms(CrawlService.StartParams.Reader wire)
     {
         // Read once: each time counts against the limit of what may be read of a message.
-        var (first, filters) = (wire.Rom.ToArray(), wire.Filters);
+        var first = wire.Rom.ToArray();
+        var filters = wire.Filters;
         Refuse(filters.Count >= Limits.CrawlRomsMax ? $"a crawl has at most {Limits.CrawlRomsMax} programs" : null);
         List<byte[]> roms = first.Length + filters.Count == 0 ? [] : [first];
         foreach (var filter in filters)

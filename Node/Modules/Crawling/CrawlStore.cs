@@ -1,8 +1,11 @@
 using System.Text;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Crawling;
@@ -10,7 +13,7 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>The replicated queues and keys, as crawls use them. Safe for concurrent use.</summary>
 /// <param name="queues">The groups. A crawl has its keys and results in the first one.</param>
 /// <param name="outboxes">Carry links and results between the groups.</param>
-internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICrawlStore
+internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICrawlStore
 {
     /// <summary>After this time, a worker asks the leader, although this replica has nothing for it.</summary>
     private const uint WaitMillisecondsMax = 30_000;
@@ -33,8 +36,8 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
     {
         var wait = new GroupRequest(queue.Group, RequestKind.AwaitReady)
         {
-            Queue = new(queue.Value),
-            Offset = isIdleOnly ? GroupRequest.IdleLane : 0,
+            Subject = queue.Value,
+            Offset = isIdleOnly ? ReplicaQueues.IdleLane : 0,
             WaitMilliseconds = WaitMillisecondsMax,
         };
         try
@@ -47,8 +50,10 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
         }
     }
 
+    public TimeProvider Time => queues.Time;
+
     public Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken) =>
-        queues.WhenChangedAsync(keys, cancellationToken);
+        queues.FindQueues(GroupInfo.First)?.WhenChangedAsync(keys, cancellationToken) ?? Task.Delay(Timeout.Infinite, cancellationToken);
 
     public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) =>
         queues.AskAsync(query with { IsStale = !isLinear }, CancellationToken.None);
@@ -99,7 +104,8 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
     /// <summary>The keys with a prefix, in their order.</summary>
     public async IAsyncEnumerable<KeyValue> ListAsync(string prefix, bool isLinear)
     {
-        var (start, after) = (Encoding.UTF8.GetBytes(prefix), ReadOnlyMemory<byte>.Empty);
+        var start = Encoding.UTF8.GetBytes(prefix);
+        var after = ReadOnlyMemory<byte>.Empty;
         while (true)
         {
             var page = await AskAsync(QueueQuery.List(start, after, isReserved: true), isLinear).ConfigureAwait(false);

@@ -70,7 +70,8 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
             if (status.State == CrawlState.Running && _fetching.IsCompleted && !_abort.IsCancellationRequested)
             {
                 _drain.Dispose();
-                (_drain, _hasFailed) = (new CancellationTokenSource(), false);
+                _drain = new CancellationTokenSource();
+                _hasFailed = false;
                 _fetching = WatchAsync(FetchAsync(_drain.Token));
             }
         }
@@ -138,7 +139,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
         var processor = await roms.LoadAsync(id, plan.Request, book.Handlers).ConfigureAwait(false);
         using var owned = processor as IDisposable;
         var options = new FetcherOptions { Settings = plan.Request.Fetch };
-        using var fetcher = new HttpFetcher(options, TimeProvider.System, network);
+        using var fetcher = new HttpFetcher(options, book.Store.Time, network);
         Log.CrawlStarted(logger, id, (int)plan.Request.WorkersPerNode);
         book.Layouts.Begin(id, plan.Request);
         var visitor = new Visitor(plan, book.Store, fetcher, options, processor)

@@ -59,7 +59,9 @@ internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher,
         var location =
             visit.Status is >= 300 and < 400 && visit.Headers["Location"] is { } raw ? Crawler.Urls.Percent.EncodeOctets(raw) : null;
         var links = CanonicalUrl.TryResolve(visit.FinalUrl, location, out var target) ? [target] : page.Links;
-        (wire.Status, wire.IsCut, wire.IsTemporary) = ((ushort)visit.Status, visit.IsCut || page.LinksCut > 0, RetryPolicy.MayPass(visit));
+        wire.Status = (ushort)visit.Status;
+        wire.IsCut = visit.IsCut || page.LinksCut > 0;
+        wire.IsTemporary = RetryPolicy.MayPass(visit);
         wire.SetUrl(visit.FinalUrl.Text);
         wire.SetError(PageReport.Explain(visit.Problem) + (visit.Cause.Length > 0 ? $": {visit.Cause}" : ""));
         wire.SetMediaType(visit.MediaType);

@@ -35,12 +35,7 @@ internal sealed class FetchService(CrawlBook book, Network network) : IDisposabl
 
     private static Lazy<PoliteFetcher> NewFetcher(CrawlBook book, Network network, string[] addresses) =>
         new(() =>
-            new PoliteFetcher(
-                new FetchSettings { MediaTypes = ["*/*"], AllowedNetworks = addresses },
-                book.Store,
-                network,
-                TimeProvider.System
-            )
+            new PoliteFetcher(new FetchSettings { MediaTypes = ["*/*"], AllowedNetworks = addresses }, book.Store, network, book.Store.Time)
         );
 
     /// <summary>The addresses that an operator has named in the grants of a session. The session can have fewer rights.</summary>

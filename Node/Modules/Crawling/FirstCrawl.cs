@@ -1,5 +1,5 @@
 using System.Text;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Crawling;
@@ -33,7 +33,8 @@ internal sealed class FirstCrawl(QueueStateMachine replica)
             _seen.SetResult();
         }
 
-        (_revision, _lastQueue) = (state.Revision, state.LastQueue.Value);
+        _revision = state.Revision;
+        _lastQueue = state.LastQueue.Value;
     }
 
     private bool MayHaveKey(QueueMachine state)

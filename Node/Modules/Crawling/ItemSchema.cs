@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -44,7 +45,7 @@ internal sealed class ItemSchema
         try
         {
             var json = JsonNode.Parse(item);
-            Rehearse(json, TimeProvider.System.GetTimestamp());
+            Rehearse(json, Stopwatch.GetTimestamp());
             lock (_gate)
             {
                 var result = _schema.Evaluate(json, _options);
@@ -108,7 +109,7 @@ internal sealed class ItemSchema
         foreach (var pattern in _patterns.Values)
         {
             _ = (pattern.IsMatch(name), pattern.IsMatch(Text(node) ?? ""));
-            if (TimeProvider.System.GetElapsedTime(started) > s_matchingMax)
+            if (Stopwatch.GetElapsedTime(started) > s_matchingMax)
             {
                 throw new TimeoutException("the patterns of the schema take too long");
             }

@@ -36,7 +36,7 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, N
         if (await Task.WhenAny(stopped, first.Seen).ConfigureAwait(false) == first.Seen)
         {
             var runner = _parts.Value.Runner;
-            runner.Start(node.Groups.Jobs);
+            runner.Start(node.Jobs);
             await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await runner.DisposeAsync().ConfigureAwait(false);
         }
@@ -55,7 +55,7 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, N
     private static Parts Assemble(CrawlingModule module, NodePrograms programs, NodeParts node)
     {
         var first = node.Consensus.Group;
-        var router = node.Groups.Router;
+        var router = node.Replication.Router;
         var book = new CrawlBook(new CrawlStore(router, new Outboxes(router, node.Logger)))
         {
             Level = () => first.Status.Level,

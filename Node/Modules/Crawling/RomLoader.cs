@@ -17,13 +17,13 @@ internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, Proces
     {
         if (CrawlRequests.HasSelectors(request))
         {
-            return new SelectorProcessor(new Scraper(request.Extract), timeMax, TimeProvider.System);
+            return new SelectorProcessor(new Scraper(request.Extract), timeMax, store.Time);
         }
 
         if (request.Extract.Handler is { Length: > 0 } name)
         {
             return handlers.TryGetValue(name, out var handler)
-                ? new HandlerProcessor(handler, timeMax, TimeProvider.System)
+                ? new HandlerProcessor(handler, timeMax, store.Time)
                 : new NoProcessor($"the node that fetched the page has no page handler '{name}'");
         }
 

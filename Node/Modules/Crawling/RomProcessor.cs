@@ -46,7 +46,8 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
 
     private async Task<ItemExtract> PipeAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
-        var (extract, links) = (ItemExtract.None, new List<ScoredLink>());
+        var extract = ItemExtract.None;
+        var links = new List<ScoredLink>();
         for (var i = 0; i < stages.Count && (i == 0 || extract.Item.Length > 0); i++)
         {
             var input = i == 0 ? visit : visit with { Body = Encoding.UTF8.GetBytes(extract.Item) };

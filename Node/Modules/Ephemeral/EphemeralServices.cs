@@ -40,8 +40,8 @@ internal sealed class EphemeralServices : ModuleInstance
             ),
             LazyService.Of(
                 ServiceNames.Registry,
-                static () => new ProviderHub(TimeProvider.System),
-                (hub, session) => new RegistryServer(hub, _node.Hosts, session.Rights)
+                () => new ProviderHub(_node.Time),
+                (hub, session) => new RegistryServer(hub, _node.Hosts, session.Rights, _node.Time)
             ),
             new AnchorsService(_node.Hosts, _node.Options.Budget),
         ];
@@ -49,9 +49,7 @@ internal sealed class EphemeralServices : ModuleInstance
     /// <summary>In a closed cluster, the sessions of an account share its life, and so one limit. In an open one, accounts cost nothing.</summary>
     private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, TokenBucketLimiter> limiters, SessionContext session)
     {
-        var limiter = limiters.GetValue(session.Rights.Life, _ =>
-            new(_publishesPerSecond, burst: _publishesPerSecond, TimeProvider.System)
-        );
+        var limiter = limiters.GetValue(session.Rights.Life, _ => new(_publishesPerSecond, burst: _publishesPerSecond, _node.Time));
         return new(_topics.Value, limiter, session.Rights);
     }
 }

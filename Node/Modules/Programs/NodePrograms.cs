@@ -30,9 +30,9 @@ internal sealed class NodePrograms : ModuleInstance
     {
         Invariant.Check(s_running.IsObservable);
         Options = options.Within(node.Options.Budget);
-        _table = new(() => new(Options, node.Logger, node.Groups.Jobs) { PeerMemory = node.PeerMemory, Server = node.Server });
+        _table = new(() => new(Options, node.Logger, node.Jobs) { PeerMemory = node.PeerMemory, Server = node.Server });
         _bytecode = new(() => new(Options, node.Logger, Table.Shares) { ReadBlob = node.Blobs.Exchange.ReadAllAsync });
-        _names = new(() => new(node.Groups.KeysOf(ServiceNames.Names)));
+        _names = new(() => new(node.Replication.KeysOf(ServiceNames.Names)));
         _keeper = new(() => new(_names.Value, Table, node.Hosts));
         _detached = new(AssembleDetached);
         _node = node;
@@ -62,7 +62,7 @@ internal sealed class NodePrograms : ModuleInstance
     public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
     {
         var watching = new VersionWatch(_node).RunAsync(() => _detached.Value.Supervisor.Wake(), stopping);
-        await _node.Groups.Jobs.WatchAsync("detached programs", watching, stopping).ConfigureAwait(false);
+        await _node.Jobs.WatchAsync("detached programs", watching, stopping).ConfigureAwait(false);
         await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_detached.IsValueCreated)
         {
@@ -82,7 +82,7 @@ internal sealed class NodePrograms : ModuleInstance
 
     private DetachedPrograms AssembleDetached()
     {
-        var store = new ProgramStore(_node.Groups.KeysOf(ProgramStore.Service));
+        var store = new ProgramStore(_node.Replication.KeysOf(ProgramStore.Service));
         var folders = new PrivateFolders(
             Path.GetFullPath(Path.Combine(_node.Options.DataFolder, ProgramStore.Service)),
             Options.FolderBytesMax

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Capnp;
 
 namespace Wetware.Protocol.Crawls;
 
 /// <summary>Encodes and decodes the messages of the results queue: <c>crawl.capnp</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageItemCodec
 {
     /// <summary>The counts that every release writes. That of sign-out links follows them.</summary>

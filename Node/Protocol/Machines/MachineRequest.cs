@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Wetware.Protocol.Machines;
 
@@ -11,6 +12,7 @@ namespace Wetware.Protocol.Machines;
 /// <param name="Session">A command session; 0 for none.</param>
 /// <param name="Number">The number of the request in its session.</param>
 /// <param name="Account">The account that opens a session; 0 for the cluster itself.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Session = 0, ulong Number = 0, uint Account = 0)
 {
     /// <summary>Bytes of the header.</summary>

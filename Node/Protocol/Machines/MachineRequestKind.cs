@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Machines;
 
 /// <summary>The kinds of <see cref="MachineRequest"/>, and what their fields mean.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MachineRequestKind
 {
     /// <summary>Advances the clock, which fires timers.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Machines;
 
 /// <summary>The first byte of the reply to a <see cref="MachineRequest"/>, and of the result of each command in it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MachineStatus
 {
     /// <summary>It was carried out.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Members;
 
 /// <summary>Advice for an operator about missing voters. Every text is valid for any number of voters.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuorumAdvice
 {
     /// <summary>Why a node with the log of another history is not admitted.</summary>

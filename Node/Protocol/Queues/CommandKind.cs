@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of a command.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CommandKind
 {
     /// <summary>Advances the clock and changes nothing else.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
 /// <summary>Executes commands on the replicated queues, each exactly once. Safe for concurrent use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IQueueCommands
 {
     /// <summary>

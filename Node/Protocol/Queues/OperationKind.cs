@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of an operation in a transaction.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum OperationKind
 {
     /// <summary>Adds a message.</summary>

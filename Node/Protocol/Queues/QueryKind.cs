@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of a query.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum QueryKind
 {
     /// <summary>Finds a queue by its name.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The answer to a query.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueAnswer
 {
     /// <summary>Ok, Malformed or QueueUnknown.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Wetware.Capnp;
 using Wetware.Core;
 
@@ -7,6 +8,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>
 /// Encodes commands and queries, and decodes replies and answers: the client's part of <c>queue.capnp</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QueueCodec
 {
     /// <summary>Names the account for which an encoded command is carried out.</summary>

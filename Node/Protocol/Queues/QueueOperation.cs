@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
 /// <summary>An operation of a transaction. Payloads and keys must not change until the command is encoded.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QueueOperation
 {
     /// <summary>The kind of the operation.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The reply to a command.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueReply
 {
     /// <summary>The value of <see cref="Failed"/> for <see cref="NeedsIdleConsumer"/>. Level 1 fixes the size of replies.</summary>

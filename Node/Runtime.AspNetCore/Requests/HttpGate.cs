@@ -83,7 +83,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
 
         return run.Services.IsOpen
             ? throw Unauthorized("an open cluster accepts every key, so a token proves nothing; close the cluster, or set AllowAnonymous")
-            : (served, run, ReadToken(header, run.Options.Namespace));
+            : (served, run, ReadToken(header, run.Options.Namespace, run.Options.Time));
     }
 
     /// <summary>A plain proxy adds no header that would reveal it, so a request from this machine can be anybody's.</summary>
@@ -91,11 +91,11 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         (options.AllowAnonymousDashboard && kind != RouteKind.Api)
         || (options.AllowAnonymous && (run.Services.IsOpen || kind is RouteKind.Status or RouteKind.Metrics));
 
-    private LoginToken ReadToken(string header, string ns)
+    private LoginToken ReadToken(string header, string ns, TimeProvider time)
     {
         lock (_lock)
         {
-            if (_verified.TryGet(header, out var known) && known.End > DateTimeOffset.UtcNow)
+            if (_verified.TryGet(header, out var known) && known.End > time.GetUtcNow())
             {
                 return known;
             }
@@ -103,7 +103,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
 
         try
         {
-            var token = LoginToken.Read(header, ns);
+            var token = LoginToken.Read(header, ns, time);
             lock (_lock)
             {
                 _verified.Set(header, token, header.Length);

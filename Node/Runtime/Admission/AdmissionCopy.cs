@@ -49,8 +49,10 @@ internal sealed class AdmissionCopy(
         }
 
         results.SetPolicy(text ?? "");
-        (results.PolicyVersion, results.KnowsPolicy) = (version, knowsPolicy);
-        (results.IsClosed, results.KnowsAccess) = (!IsOpen, true);
+        results.PolicyVersion = version;
+        results.KnowsPolicy = knowsPolicy;
+        results.IsClosed = !IsOpen;
+        results.KnowsAccess = true;
     }
 
     /// <summary>Asks another node. It need not be admitted: its certificate may be from a successor that this node has missed.</summary>

@@ -18,6 +18,7 @@ namespace Wetware.Host.Admission;
 /// <param name="close">Closes the connections of the peers that are refused.</param>
 /// <param name="own">Reads the certificate of this node.</param>
 /// <param name="logger">Logs revocations.</param>
+/// <param name="time">The clock of the node.</param>
 internal sealed class AdmissionWatch(
     ClusterAdmission admission,
     RevocationBook book,
@@ -26,7 +27,8 @@ internal sealed class AdmissionWatch(
     Action<IEnumerable<ReadOnlyMemory<byte>>> save,
     Action<IAdmission> close,
     CertificateWatch own,
-    ILogger logger
+    ILogger logger,
+    TimeProvider time
 )
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -34,14 +36,14 @@ internal sealed class AdmissionWatch(
     /// <summary>The pause while clients of a new node wait for the policy.</summary>
     private static readonly TimeSpan s_pauseAtFirst = TimeSpan.FromMilliseconds(50);
 
-    private readonly LogThrottle _failures = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _failures = new(linesAtOnce: 1, secondsEach: 60, time);
     private int _saved = admission.Authorities.Statements.Count;
     private Task _reading = Task.CompletedTask;
 
     /// <summary>Runs until it is canceled. Does nothing in an open cluster.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = Pulse.Every(s_pauseAtFirst);
+        using var timer = Pulse.Every(s_pauseAtFirst, time);
         try
         {
             while (!admission.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
@@ -73,7 +75,7 @@ internal sealed class AdmissionWatch(
         try
         {
             _reading = _reading.IsCompleted ? ReadAsync() : _reading;
-            await _reading.WaitAsync(s_pause, stop).ConfigureAwait(false);
+            await _reading.WaitAsync(s_pause, time, stop).ConfigureAwait(false);
             Save();
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })

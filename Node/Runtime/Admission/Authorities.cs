@@ -41,7 +41,8 @@ internal sealed class Authorities(string ns, PeerId first)
     /// <exception cref="WetwareException">It would have no effect on some node.</exception>
     public Statement Check(ReadOnlySpan<byte> bytes)
     {
-        var (keys, statement) = (_keys, Statement.Open(bytes, ns));
+        var keys = _keys;
+        var statement = Statement.Open(bytes, ns);
         var refusal = statement switch
         {
             _ when IsNone =>
@@ -84,7 +85,8 @@ internal sealed class Authorities(string ns, PeerId first)
 
     private bool TryApply(Statement statement)
     {
-        var (signer, peer) = (statement.Signer, statement.Peer);
+        var signer = statement.Signer;
+        var peer = statement.Peer;
         Invariant.Check(_gate.IsHeldByCurrentThread && _keys.Contains(signer));
         var applies = statement.IsRevocation
             ? _keys.IndexOf(peer) < _keys.IndexOf(signer) && _revoked.TryAdd(peer, 0)
@@ -112,7 +114,8 @@ internal sealed class Authorities(string ns, PeerId first)
             return [];
         }
 
-        var (inherited, key) = (new List<Statement>(), first);
+        var inherited = new List<Statement>();
+        var key = first;
         foreach (var earlier in Enumerable.Reverse(_unproven))
         {
             if (earlier.IsRevocation ? earlier.Signer == key && _revoked.TryAdd(earlier.Peer, 0) : earlier.IsMutual && earlier.Peer == key)

@@ -40,7 +40,9 @@ internal sealed class ClusterAdmission : IAdmission
     /// <param name="clock">The clock for the validity of certificates.</param>
     public ClusterAdmission(in PeerId self, RuntimeOptions options, TimeProvider clock)
     {
-        (_self, _ns, _clock) = (self, options.Namespace, clock);
+        _self = self;
+        _ns = options.Namespace;
+        _clock = clock;
         Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
         foreach (var peer in options.Allow)
         {
@@ -89,7 +91,7 @@ internal sealed class ClusterAdmission : IAdmission
         {
             try
             {
-                await Rules.WhenKnown.WaitAsync(s_policyTimeout).ConfigureAwait(false);
+                await Rules.WhenKnown.WaitAsync(s_policyTimeout, _clock).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {

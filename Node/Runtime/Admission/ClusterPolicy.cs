@@ -23,8 +23,12 @@ internal sealed class ClusterPolicy
     /// <param name="source">The name of the policy, for people.</param>
     /// <param name="text">The content.</param>
     /// <param name="sections">The rights by section.</param>
-    public ClusterPolicy(string source, string text, IReadOnlyDictionary<string, SessionGrant> sections) =>
-        (Source, Text, _sections) = (source, text, sections);
+    public ClusterPolicy(string source, string text, IReadOnlyDictionary<string, SessionGrant> sections)
+    {
+        Source = source;
+        Text = text;
+        _sections = sections;
+    }
 
     /// <summary>The name of the policy, for people.</summary>
     public string Source { get; }

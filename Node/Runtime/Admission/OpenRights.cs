@@ -64,7 +64,8 @@ internal sealed class OpenRights(GrantRules rules, AccountLimiter.Shared permits
             return known;
         }
 
-        var (grant, rule) = (rules.Decide(peer, certificate), rules.Explain(peer, certificate));
+        var grant = rules.Decide(peer, certificate);
+        var rule = rules.Explain(peer, certificate);
         if (isKnown && known!.Grant.IsSame(grant))
         {
             return _entries[peer] = new Entry(known.Rights.Explained(rule, certificate), grant, policy);

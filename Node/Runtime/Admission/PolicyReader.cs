@@ -24,8 +24,12 @@ internal sealed class PolicyReader
     private readonly Dictionary<string, List<string>> _sections = new(StringComparer.Ordinal);
     private readonly bool _isStored;
 
-    private PolicyReader(string source, IReadOnlyCollection<string> services, bool isStored) =>
-        (_source, _services, _isStored) = (source, services, isStored);
+    private PolicyReader(string source, IReadOnlyCollection<string> services, bool isStored)
+    {
+        _source = source;
+        _services = services;
+        _isStored = isStored;
+    }
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="WetwareOptionsException">It cannot be read or is invalid. The message contains the line.</exception>
@@ -85,7 +89,8 @@ internal sealed class PolicyReader
     private void ReadSections(TomlReader reader)
     {
         string[] known = [ClusterPolicy.Anyone, ClusterPolicy.Role, ClusterPolicy.Peer];
-        var (kind, line) = (reader.PropertyName!, reader.Line);
+        var kind = reader.PropertyName!;
+        var line = reader.Line;
         Require(known.Contains(kind), line, $"unknown section '{kind}'{NearestName.Advice(kind, known)}");
         reader.Read();
         Require(
@@ -101,7 +106,8 @@ internal sealed class PolicyReader
 
         while (reader.Read() && reader.TokenType != TomlTokenType.EndTable)
         {
-            var (name, at) = (reader.PropertyName!, reader.Line);
+            var name = reader.PropertyName!;
+            var at = reader.Line;
             Require(kind != ClusterPolicy.Peer || PeerId.TryParse(name, out _), at, $"'{name}' is not a peer id; 'ww auth id' prints it");
             Require(
                 kind != ClusterPolicy.Role || !GrantRules.HasAll([name]),
@@ -119,7 +125,8 @@ internal sealed class PolicyReader
         _sections.TryAdd(section, []);
         while (reader.Read() && reader.TokenType != TomlTokenType.EndTable)
         {
-            var (service, line) = (reader.PropertyName!, reader.Line);
+            var service = reader.PropertyName!;
+            var line = reader.Line;
             string[] known = [.. _services, GrantText.All];
             Require(known.Contains(service), line, $"unknown service '{service}'{NearestName.Advice(service, known)}");
             reader.Read();
@@ -131,7 +138,8 @@ internal sealed class PolicyReader
 
             while (reader.Read() && reader.TokenType != TomlTokenType.EndTable)
             {
-                var (action, at) = ($"{service}.{reader.PropertyName}", reader.Line);
+                var action = $"{service}.{reader.PropertyName}";
+                var at = reader.Line;
                 reader.Read();
                 ReadNames(reader, section, action, at);
             }

@@ -17,11 +17,13 @@ namespace Wetware.Host.Admission;
 /// <param name="commands">Carries out commands, exactly once each.</param>
 /// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
 /// <param name="logger">Logs a record that was not stored.</param>
+/// <param name="time">The clock of the node.</param>
 internal sealed class SecurityBook(
     SecurityRecord own,
     IQueueCommands commands,
     Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read,
-    ILogger logger
+    ILogger logger,
+    TimeProvider time
 )
 {
     private static readonly byte[] s_key = "ww/security"u8.ToArray();
@@ -68,7 +70,7 @@ internal sealed class SecurityBook(
             return;
         }
 
-        using var limit = cancellationToken.WithTimeout(s_timeout);
+        using var limit = cancellationToken.WithTimeout(s_timeout, time);
         try
         {
             var put = QueueCommand.Transact(QueueOperation.Put(s_key, Encoding.UTF8.GetBytes(own.ToText())));

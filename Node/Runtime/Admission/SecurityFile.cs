@@ -19,10 +19,8 @@ internal sealed record SecurityFile(SecurityRecord Record, string Namespace)
     public static SecurityFile? Parse(ReadOnlySpan<byte> bytes)
     {
         var text = Encoding.UTF8.GetString(bytes);
-        var (name, end) = (
-            text.IndexOf('\n' + NamespacePrefix, StringComparison.Ordinal),
-            text.LastIndexOf('\n' + ChecksumPrefix, StringComparison.Ordinal)
-        );
+        var name = text.IndexOf('\n' + NamespacePrefix, StringComparison.Ordinal);
+        var end = text.LastIndexOf('\n' + ChecksumPrefix, StringComparison.Ordinal);
         return name >= 0 && end > name && text == Seal(text[..(end + 1)])
             ? new(SecurityRecord.Parse(text[..name]), text[(name + 1 + NamespacePrefix.Length)..end])
             : null;

@@ -33,7 +33,10 @@ internal sealed class SecurityGuard
     /// <exception cref="StorageException">The record cannot be read, or is damaged.</exception>
     public SecurityGuard(RuntimeOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
     {
-        (_options, _folder, _key, _logger) = (options, folder, key, logger);
+        _options = options;
+        _folder = folder;
+        _key = key;
+        _logger = logger;
         (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
 
         // Only the nodes of a closed cluster save these files. Release 0.1.0 may have done so after the record was written.

@@ -1,7 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
-using Wetware.Protocol.Machines;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -20,7 +20,11 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
     public static EntryDamage? Locate(in DamagedEntry damaged)
     {
         var data = damaged.Remains.Data;
-        if (damaged.Remains.IsConfChange || data.Length <= EntryHeader.Bytes || MachineRequest.IsIn(data.Span[EntryHeader.Bytes..]))
+        if (
+            damaged.Remains.IsConfChange
+            || data.Length <= EntryHeader.Bytes
+            || MachineKinds.Of(data.Span[EntryHeader.Bytes..]) != MachineKind.BuiltIn
+        )
         {
             return null;
         }

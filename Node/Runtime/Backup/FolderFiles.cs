@@ -87,7 +87,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     public void VerifyBlobs(string folder)
     {
         var blocks = BlockFile.List(folder).ToDictionary(static block => block.Cid);
-        var (done, total, damaged) = (0L, blocks.Values.Sum(static block => block.Bytes), new HashSet<Cid>());
+        var done = 0L;
+        var total = blocks.Values.Sum(static block => block.Bytes);
+        var damaged = new HashSet<Cid>();
         foreach (var block in blocks.Values)
         {
             if (IsDamaged(block) && damaged.Add(block.Cid) && damaged.Count <= NamedMax)
@@ -235,7 +237,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
 
     private static int CountLacking(Cid root, Dictionary<Cid, BlockFile> blocks, HashSet<Cid> damaged)
     {
-        var (seen, open, lacking) = (new HashSet<Cid> { root }, new Stack<Cid>([root]), 0);
+        var seen = new HashSet<Cid> { root };
+        var open = new Stack<Cid>([root]);
+        var lacking = 0;
         while (open.TryPop(out var cid))
         {
             if (!blocks.TryGetValue(cid, out var block) || damaged.Contains(cid))

@@ -5,7 +5,8 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.State;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;
@@ -21,7 +22,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>The values that damaged entries have set.</summary>
     private readonly List<(byte[] Key, ulong Revision)> _doubted = [];
 
-    public QueueStateMachine Machine { get; } = new(payloads);
+    public GroupState State { get; } = new(payloads);
+
+    /// <summary>Its queues and keys.</summary>
+    public QueueStateMachine Machine => State.Queues;
 
     public MemberDirectory Members { get; } = new();
 
@@ -55,7 +59,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         var members = MemberDirectory.Cut(payloads.IsLastCopy ? new Queue.Storage.UnverifiedBytes(bytes) : bytes, out _);
         group.Members.Load(members);
         var state = new StoredTail(bytes, members.Length);
-        var place = state.Length == 0 ? state.Dispose : group.Machine.Load(state);
+        var place = state.Length == 0 ? state.Dispose : group.State.Load(state);
         place();
         return group;
     }
@@ -89,7 +93,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         Invariant.Check(stored.LatestSnapshot is not null);
         for (var stuck = LogIndex.Zero; ; )
         {
-            var (group, members) = (LoadLastCopy(log, stored, payloads), MemberDirectory.TrackChanges(stored.LatestSnapshot.Metadata));
+            var group = LoadLastCopy(log, stored, payloads);
+            var members = MemberDirectory.TrackChanges(stored.LatestSnapshot.Metadata);
             try
             {
                 if (stuck != LogIndex.Zero)
@@ -130,7 +135,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     {
         var reply = new ArrayBufferWriter<byte>();
         Last = Last.Next;
-        Machine.Apply(Last, Machine.Clock, command, reply);
+        State.Apply(Last, State.Clock, command, reply);
         return reply.WrittenMemory;
     }
 
@@ -146,7 +151,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         return all;
     }
 
-    public void Dispose() => Machine.Dispose();
+    public void Dispose() => State.Dispose();
 
     /// <summary>A chunk of a snapshot can have payloads beside its first or last fields. Their damage must not cost the state.</summary>
     private static OfflineGroup LoadLastCopy(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
@@ -188,7 +193,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <returns>False if the entry after <see cref="Last"/> has spoilt the state.</returns>
     private bool ApplyThrough(LogIndex end, GroupLog stored, RawNode members, DamageTolerance tolerance)
     {
-        var (entries, reply) = (new EntryBuffer(), new ArrayBufferWriter<byte>());
+        var entries = new EntryBuffer();
+        var reply = new ArrayBufferWriter<byte>();
         while (Last < end)
         {
             if (
@@ -208,8 +214,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                 else if (EntryHeader.TryRead(entry.Data.Span, out _))
                 {
                     reply.ResetWrittenCount();
-                    var time = damage is { IsProven: false } ? Machine.Clock : EntryHeader.TimeOf(entry.Data.Span);
-                    Machine.Apply(entry.Index, time, entry.Data.Span[EntryHeader.Bytes..], reply);
+                    var time = damage is { IsProven: false } ? State.Clock : EntryHeader.TimeOf(entry.Data.Span);
+                    State.Apply(entry.Index, time, entry.Data.Span[EntryHeader.Bytes..], reply);
                 }
 
                 if (damage is not null && !TryCondemn(damage, QueueCodec.DecodeReply(reply.WrittenMemory)))
@@ -218,7 +224,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                 }
 
                 Members.Terms = entry.Term == Term ? Members.Terms : Members.Terms.With(entry.Index, entry.Term);
-                (Last, Term) = (entry.Index, entry.Term);
+                Last = entry.Index;
+                Term = entry.Term;
             }
         }
 

@@ -89,7 +89,8 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
             );
         }
 
-        (_avoided[leader], _commit) = (_ticks + _pause, node.HardState.Commit);
+        _avoided[leader] = _ticks + _pause;
+        _commit = node.HardState.Commit;
         _pause = Math.Min(2 * _pause, int.MaxValue);
         _refusal = Forked(node.Id, $"this node has diverged: leader {leader} lacks entries that it has committed, so it serves no data");
         node.ForgetLeader();

@@ -91,7 +91,8 @@ internal sealed class Heartbeats(
     public void Hear(in Message message, long now)
     {
         _heardAt = now;
-        var (trouble, alarms) = ((DiskFault)(message.Trouble & ~AlarmBits), (MemoryAlarms)(message.Trouble & AlarmBits));
+        var trouble = (DiskFault)(message.Trouble & ~AlarmBits);
+        var alarms = (MemoryAlarms)(message.Trouble & AlarmBits);
         if (alarms != MemoryAlarms.None)
         {
             _heardUntil.Data = alarms.HasFlag(MemoryAlarms.Data) ? now + AlarmMilliseconds : _heardUntil.Data;

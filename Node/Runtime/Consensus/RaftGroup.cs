@@ -71,7 +71,8 @@ internal sealed class RaftGroup
         _machine = machine;
         _links = links;
         _log = log;
-        (_settings, _logger) = (settings, logger);
+        _settings = settings;
+        _logger = logger;
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, machine, log, _members);
@@ -151,9 +152,6 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
-    /// <summary>Whether this member votes and keeps terms, but stores no state.</summary>
-    public bool IsWitness => _node.ConfState.Witnesses.Contains(_node.Id);
-
     /// <summary>Whether the loop must run again without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
@@ -167,7 +165,8 @@ internal sealed class RaftGroup
     public void Start(Snapshot snapshot, IStoredBytes state)
     {
         _snapshots.Load(snapshot, state);
-        (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
+        _applied = snapshot.Metadata.Index;
+        _appliedTerm = snapshot.Metadata.Term;
         Invariant.Check(_node.Applied == _applied);
         RecordDigest();
         Publish();
@@ -184,8 +183,8 @@ internal sealed class RaftGroup
                 _idleTicks = 0;
                 _arrived.Add((Proposal)happened.Subject!);
                 break;
-            case RaftEventKind.Read when IsWitness || Refusal is not null:
-                ((PendingRead)happened.Subject!).Fail(Refuse(Refusal?.Message ?? "this member is a witness and holds no state"));
+            case RaftEventKind.Read when Refusal is { } refusal:
+                ((PendingRead)happened.Subject!).Fail(Refuse(refusal.Message));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
@@ -308,8 +307,8 @@ internal sealed class RaftGroup
     public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted, params IReadOnlyList<MemberInfo> spares) =>
         _members.Steering.Step(wanted, spares);
 
-    /// <summary>Sets <see cref="Members.Unsettled"/>. Must be called on the loop.</summary>
-    public void WatchMembers(Action unsettled) => _members.Unsettled = unsettled;
+    /// <summary>Subscribes to <see cref="Members.Unsettled"/>. Must be called on the loop.</summary>
+    public void WatchMembers(Action unsettled) => _members.Unsettled += unsettled;
 
     /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
     /// <param name="tick">How long a tick is.</param>
@@ -374,11 +373,9 @@ internal sealed class RaftGroup
         }
 
         _memory.Keep(envelope.Entries);
-        if (envelope.Message is { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true })
-        {
-            _snapshots.StoreBare(envelope.Message);
-        }
-        else if (Fork.Step(envelope.Message))
+
+        // A snapshot counts only after its transfer, which gives it its data.
+        if (envelope.Message is not { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true } && Fork.Step(envelope.Message))
         {
             _heartbeats.Hear(envelope.Message, now);
             if (IsAnswer(envelope.Message))
@@ -451,7 +448,8 @@ internal sealed class RaftGroup
                 Directory.Terms = Directory.Terms.With(entry.Index, entry.Term);
             }
 
-            (_applied, _appliedTerm) = (entry.Index, entry.Term);
+            _applied = entry.Index;
+            _appliedTerm = entry.Term;
             RecordDigest();
         }
 
@@ -521,7 +519,8 @@ internal sealed class RaftGroup
     private void Installed(AppendJob job, Snapshot snapshot)
     {
         _isInstalling = false;
-        (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
+        _applied = snapshot.Metadata.Index;
+        _appliedTerm = snapshot.Metadata.Term;
         RecordDigest();
         _pending.Skipped(_applied);
         Deliver(job);

@@ -7,8 +7,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
-using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -33,23 +31,25 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private readonly ILogger _logger;
     private readonly ClockMonitor _clock;
     private readonly TickPace _pace;
-    private ILogWriter _log = null!;
-    private PeerQueues _queues = null!;
+    private readonly IRaftOutputs _outputs;
 
-    public RaftLoop(ServerId process, TimeSpan tick, TimeProvider clock, ILogger logger)
+    public RaftLoop(ServerId process, TimeSpan tick, IRaftOutputs outputs, TimeProvider calendar, JobSupervisor jobs, ILogger logger)
     {
-        (_process, _tick) = (process, tick);
-        (_logger, _pace) = (logger, new TickPace(tick));
-        _loop = new EventLoop<RaftEvent>("raft", this, tick, callerTurnsMax: Turns.Max);
-        _clock = new ClockMonitor(clock, logger);
+        _process = process;
+        _tick = tick;
+        _outputs = outputs;
+        _logger = logger;
+        _pace = new TickPace(tick);
+        Jobs = jobs;
+        _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
+        _clock = new ClockMonitor(calendar, logger);
     }
 
     /// <summary>Watches the background jobs of the node.</summary>
-    public JobSupervisor Jobs
-    {
-        get => field ??= new(_logger);
-        init;
-    }
+    public JobSupervisor Jobs { get; }
+
+    /// <summary>The clock of the node.</summary>
+    public TimeProvider Time => Jobs.Time;
 
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
     public Task Ended => _loop.Ended;
@@ -70,10 +70,10 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public ulong SystemZero => _clock.Zero;
 
     /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
-    public DiskFault DiskFault => _log.Trouble;
+    public DiskFault DiskFault => _outputs.LogWriter.Trouble;
 
     /// <summary>The room on the disk. Safe for concurrent use.</summary>
-    public long FreeBytes => _log.FreeBytes;
+    public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
     /// <summary>The status of the first group, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>
@@ -94,14 +94,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _groups.Add(group);
     }
 
-    /// <summary>Starts the loop.</summary>
-    /// <param name="log">Where the groups' jobs go.</param>
-    /// <param name="queues">Where their messages go.</param>
-    public void Start(ILogWriter log, PeerQueues queues)
-    {
-        (_log, _queues) = (log, queues);
-        _loop.Start();
-    }
+    public void Start() => _loop.Start();
 
     public RaftGroup? Find(GroupId group) => _groups.Find(group);
 
@@ -166,7 +159,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     {
         ValueTask<Outcome> outcome;
         // The loop itself may be waiting for a disk that hangs.
-        if (_log.Trouble == DiskFault.Stalled)
+        if (_outputs.LogWriter.Trouble == DiskFault.Stalled)
         {
             var trouble = DiskMonitor.Describe(DiskFault.Stalled);
             arrived = null;
@@ -255,7 +248,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// </summary>
     public async Task TransferLeadershipAsync(TimeSpan patience)
     {
-        using var limit = new CancellationTokenSource(patience);
+        using var limit = new CancellationTokenSource(patience, Time);
         var asked = _groups.All.Where(group =>
             group.Status is { IsLeader: true, Voters.Length: > 1 }
             && Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.TransferLeadership })
@@ -312,11 +305,11 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
             _groups.ReportStarvation(_pool.Tick() * _tick);
             for (var skipped = _pace.Span(Now, _groups.All.AsSpan()) - 1; skipped > 0; skipped--)
             {
-                _ = _groups.Turn(_log, _queues, arrived, isTick, Now);
+                _ = _groups.Turn(_outputs.LogWriter, _outputs.PeerQueues, arrived, isTick, Now);
             }
         }
 
-        if (_groups.Turn(_log, _queues, arrived, isTick, Now))
+        if (_groups.Turn(_outputs.LogWriter, _outputs.PeerQueues, arrived, isTick, Now))
         {
             _ = Post(new RaftEvent(RaftEventKind.Continue, default));
         }

@@ -134,7 +134,9 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     {
         lock (_gate)
         {
-            (Topology, _progress, _status) = (topology, progress, null);
+            Topology = topology;
+            _progress = progress;
+            _status = null;
         }
     }
 

@@ -18,7 +18,7 @@ namespace Wetware.Host.Founding;
 /// <param name="table">The announcements.</param>
 /// <param name="folder">The data folder of this node.</param>
 /// <param name="logger">The log.</param>
-internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, string folder, ILogger logger)
+internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, string folder, ILogger logger)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -51,7 +51,8 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
         Lineage? announced = null;
         while (true)
         {
-            var (changed, news) = (_group.Changed, table.Changed);
+            var changed = _group.Changed;
+            var news = table.Changed;
             var own = Own;
             if (!own.Equals(announced))
             {
@@ -78,7 +79,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             }
 
             // A new member announces its data at once. If it died as a voter with an empty record, the others would think its data lost.
-            var pulse = Pulse.NextAsync(s_interval, stop);
+            var pulse = Pulse.NextAsync(s_interval, consensus.Loop.Time, stop);
             await (own.Id == 0 ? Task.WhenAny(changed, pulse).Unwrap() : pulse).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
         }
@@ -88,7 +89,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     /// <returns>False if none has done so in this time.</returns>
     public async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
     {
-        using var limit = stop.WithTimeout(listening);
+        using var limit = stop.WithTimeout(listening, consensus.Loop.Time);
         while (true)
         {
             var changed = table.Changed;
@@ -129,9 +130,10 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
             return;
         }
 
-        if (_saidAt is not { } at || _saidOf != evidence.Kinship || TimeProvider.System.GetElapsedTime(at) >= s_repeat)
+        if (_saidAt is not { } at || _saidOf != evidence.Kinship || consensus.Loop.Time.GetElapsedTime(at) >= s_repeat)
         {
-            (_saidOf, _saidAt) = (evidence.Kinship, TimeProvider.System.GetTimestamp());
+            _saidOf = evidence.Kinship;
+            _saidAt = consensus.Loop.Time.GetTimestamp();
             if (evidence.Kinship != Kinship.Same)
             {
                 Metrics.OtherClusters.Add(1);

@@ -28,7 +28,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
         {
             var changed = group.Changed;
             await (group.Directory.Places.Count == 0 ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
-            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            await Pulse.NextAsync(s_interval, pool.Time, stop).ConfigureAwait(false);
             var status = group.Status;
             if (
                 group.Directory.Places.Count > 0

@@ -9,6 +9,7 @@ namespace Wetware.Host.Health;
 internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, bool leavesOnStop)
 {
     private ImmutableArray<Func<IEnumerable<HealthCondition?>>> _sources = [consensus.Read];
+    private ImmutableArray<Func<IEnumerable<HealthCondition>>> _reports = [];
 
     /// <inheritdoc cref="ConditionText.Note"/>
     public string? Note => ConditionText.Note(Read());
@@ -17,8 +18,9 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     public void Add(Func<IEnumerable<HealthCondition?>> source) =>
         ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
 
-    /// <summary>Returns what other members have reported. It is left out where the node knows the same by itself.</summary>
-    public Func<IEnumerable<HealthCondition>> Reported { get; set; } = static () => [];
+    /// <summary>Adds a source of what other members have reported. That is left out where the node knows the same by itself.</summary>
+    public void AddReports(Func<IEnumerable<HealthCondition>> source) =>
+        ImmutableInterlocked.Update(ref _reports, sources => sources.Add(source));
 
     public List<HealthCondition> Read()
     {
@@ -26,7 +28,8 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
         return
         [
             .. own,
-            .. Reported()
+            .. _reports
+                .SelectMany(static source => source())
                 .Where(other =>
                     !own.Exists(one =>
                         (one.Kind, one.Subject) == (other.Kind, other.Subject) && (one.Replica == other.Replica || one.Replica == default)
@@ -41,7 +44,9 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     {
         // The status is read first. So a replica that is reported as ready has its machine's conditions from no earlier moment.
         var groups = consensus.Groups.Take(all ? int.MaxValue : 1).Select(static group => (Group: group, group.Status)).ToArray();
-        var (first, conditions, free) = (groups[0].Group, Read(), loop.FreeBytes);
+        var first = groups[0].Group;
+        var conditions = Read();
+        var free = loop.FreeBytes;
         var listed = groups.Select(static one => one.Group.Id).ToHashSet();
         var byGroup = conditions.ToLookup(one => listed.Contains(one.Subject.Group) ? one.Subject.Group : first.Id);
         return Array.ConvertAll(groups, one =>

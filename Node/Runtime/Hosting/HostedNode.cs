@@ -30,7 +30,9 @@ internal sealed class HostedNode : HostedConnection
     )
         : base(lifetime)
     {
-        (_options, _logger, _lifetime) = (options, logger, lifetime);
+        _options = options;
+        _logger = logger;
+        _lifetime = lifetime;
         _supervisor = new NodeSupervisor(isHosted: true, logger);
         Node = create(_supervisor);
     }

@@ -39,12 +39,12 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
     {
         // The rounds do not belong to the trace of the call that caused the first one.
         System.Diagnostics.Activity.Current = null;
-        using var timer = new Timer(_ => Wake());
+        using var timer = jobs.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var failures = 0L;
         while (true)
         {
             await _wakes.WaitAsync(_stop.Token).ConfigureAwait(false);
-            await Task.Delay(interval / 10, _stop.Token).ConfigureAwait(false);
+            await Task.Delay(interval / 10, jobs.Time, _stop.Token).ConfigureAwait(false);
             try
             {
                 timer.Change(

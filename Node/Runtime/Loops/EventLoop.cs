@@ -35,17 +35,17 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <param name="callerTurnsMax">
     /// The number of turns that a posting thread can run; 0 leaves all of them to the loop's own thread.
     /// </param>
-    /// <param name="clock">The source of <see cref="Now"/>; null for that of the system.</param>
+    /// <param name="clock">The source of <see cref="Now"/>.</param>
     public EventLoop(
         string name,
         ILoopBody<T> body,
         TimeSpan tick,
+        TimeProvider clock,
         int offersMax = int.MaxValue,
-        int callerTurnsMax = 0,
-        TimeProvider? clock = null
+        int callerTurnsMax = 0
     )
     {
-        _clock = clock ?? TimeProvider.System;
+        _clock = clock;
         _created = _clock.GetTimestamp();
         _body = body;
         _mailbox = new Mailbox<T>(offersMax);

@@ -50,7 +50,7 @@ internal sealed class Heap(bool isTrimmed)
     }
 
     /// <summary>Looks after the heap until it is cancelled.</summary>
-    public async Task WatchAsync(CancellationToken stop)
+    public async Task WatchAsync(TimeProvider time, CancellationToken stop)
     {
         if (!isTrimmed)
         {
@@ -58,7 +58,7 @@ internal sealed class Heap(bool isTrimmed)
         }
 
         var rule = new HeapRule();
-        using var timer = new PeriodicTimer(s_pause);
+        using var timer = new PeriodicTimer(s_pause, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
@@ -87,7 +87,8 @@ internal sealed class Heap(bool isTrimmed)
 
     private HeapFigures Read()
     {
-        var (last, other) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
+        var last = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+        var other = GC.GetGCMemoryInfo(GCKind.Background);
         last = last.Index > other.Index ? last : other;
         return new HeapFigures
         {

@@ -67,7 +67,8 @@ internal sealed class HeapRule
         var allowed = GarbageBytesMax + (now.Live / LiveShare);
         if (now.Allocated + now.Released - _changedAt > allowed)
         {
-            (_changedAt, _looksSinceChange) = (now.Allocated + now.Released, 0);
+            _changedAt = now.Allocated + now.Released;
+            _looksSinceChange = 0;
         }
 
         var isRecheck = s_rechecks.Contains(++_looksSinceChange) && now.Live > GarbageBytesMax;
@@ -76,7 +77,8 @@ internal sealed class HeapRule
         var largest = _quiet >= QuietLooks && spare > now.Used / 2 ? CompactedQuietBytesMax : CompactedBytesMax;
         if (now.Used <= largest && HasMuchToSpare(now, spare))
         {
-            (_compactedAt, _looksSince) = (now.Allocated + now.Released, 0);
+            _compactedAt = now.Allocated + now.Released;
+            _looksSince = 0;
             return HeapWork.Compact;
         }
 

@@ -6,13 +6,16 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Loops;
 
 /// <summary>Watches the background jobs of a node. It logs each failure, and keeps a condition for it. Safe for concurrent use.</summary>
-internal sealed class JobSupervisor(ILogger logger)
+internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
 {
     /// <summary>Rounds in a row that may fail for an expected reason, such as an election, before that is a condition.</summary>
     private const int FailedRoundsMax = 10;
 
     private readonly ConcurrentDictionary<string, HealthCondition> _failed = new(StringComparer.Ordinal);
     private volatile bool _isStopping;
+
+    /// <summary>The clock by which the jobs run.</summary>
+    public TimeProvider Time => time;
 
     /// <summary>The jobs that have died, or keep failing.</summary>
     public IEnumerable<HealthCondition> Conditions => _failed.Values;

@@ -31,7 +31,9 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
         lock (_gate)
         {
             var waiters = _keys.GetValueOrDefault(key) ?? [];
-            (_keys[key], waiters.Available, _hasWaiters) = (waiters, 0, true);
+            _keys[key] = waiters;
+            waiters.Available = 0;
+            _hasWaiters = true;
             return waiters.AddLast(new Waiter(key, condition));
         }
     }

@@ -48,7 +48,8 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
     public void Dispose()
     {
         _stored?.Bytes.Dispose();
-        (_stored, _entries) = (null, null);
+        _stored = null;
+        _entries = null;
     }
 
     private sealed class Copy(StoredMachine? stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture

@@ -12,4 +12,7 @@ internal interface IMachineJob
 
     /// <summary>Called when the machine has stopped, or does not get to it. It has no effect on a job that has run.</summary>
     void Fail(string reason);
+
+    /// <summary>Called when its batch has ended, and the mailbox no longer uses it.</summary>
+    void Release() { }
 }

@@ -5,8 +5,9 @@ namespace Wetware.Host.Machines;
 
 /// <summary>The state machines that a running node has registered.</summary>
 /// <param name="Machines">The machines.</param>
+/// <param name="Time">The clock of the node.</param>
 /// <param name="Logger">The logger of the node.</param>
-internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, ILogger Logger)
+internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, TimeProvider Time, ILogger Logger)
 {
     public MachineRegistration? Find(MachineNames names) => Find(names.Current) ?? Find(names.Former);
 

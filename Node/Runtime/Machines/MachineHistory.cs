@@ -6,7 +6,7 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Protocol.Machines;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Queue.Applications;
 using Wetware.Raft;
@@ -74,7 +74,9 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
 
     private (List<(LogIndex, ulong, byte[])> Entries, LogIndex Next) ReadSome(LogIndex from, LogIndex last)
     {
-        var (stored, read, own) = (log.Group(group), new EntryBuffer(), new List<(LogIndex, ulong, byte[])>());
+        var stored = log.Group(group);
+        var read = new EntryBuffer();
+        var own = new List<(LogIndex, ulong, byte[])>();
         if (last > stored.LastIndex || stored.Entries(from, last.Next, ReadBytesMax, read) != LogRead.Ok)
         {
             throw new IOException($"the log of group {group} cannot provide entry {from}");
@@ -89,7 +91,7 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
             }
 
             var command = data[EntryHeader.Bytes..];
-            if ((MachineRequest.IsIn(command) ? command.ToArray() : DateEntry.From(command)) is { } request)
+            if ((MachineKinds.Of(command) == MachineKind.Application ? command.ToArray() : DateEntry.From(command)) is { } request)
             {
                 own.Add((entry.Index, EntryHeader.TimeOf(data), request));
             }

@@ -37,6 +37,7 @@ internal sealed class MachineInbox
         // The memory for a backlog is released when the backlog is gone.
         _entries = _entries.Capacity > Math.Max(1 << 20, 8 * _entries.WrittenCount) ? new() : _entries;
         _entries.ResetWrittenCount();
+        Items.ForEach(static item => item.Job?.Release());
         Items.Clear();
         Bytes = 0;
     }

@@ -17,6 +17,9 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     private MachineNames? _names;
     private bool _hasDate;
 
+    // Makes the snapshots that do not save the state of the machine. Null for a group that does not run.
+    private MachineHistory? _history;
+
     // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded.
     private LogIndex _first;
     private LogIndex _last;
@@ -33,12 +36,10 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>The latest time of the machine's entries.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>Makes the snapshots that do not save the machine's state; null for a group that does not run.</summary>
-    public MachineHistory? History { get; set; }
-
     /// <summary>Reports the state on any thread: at once, after its work, and when a fault begins.</summary>
-    public void Watch(Action<IMachineState> observed)
+    public void Watch(MachineHistory history, Action<IMachineState> observed)
     {
+        _history = history;
         _observed = observed;
         Interlocked.MemoryBarrier();
         Report(_state);
@@ -66,7 +67,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 
         if (_state is { } state)
         {
-            (Clock, _last) = (Math.Max(Clock, time), index);
+            Clock = Math.Max(Clock, time);
+            _last = index;
             state.Append(index, time, entry);
         }
     }
@@ -83,7 +85,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         // A build that starts from the state alone has no command with which to prove itself.
         var keepsEntries = !state.CanCapture || (isEarly && runner is { CarriedBytes: <= Limits.CarriedBytesMax, NeedsSave: false });
         var machine =
-            keepsEntries && History is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
+            keepsEntries && _history is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
         return new Joined(_names!, Clock, machine, queues);
     }
 
@@ -140,7 +142,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     }
 
     private MachineRunner NewRunner(MachineRegistration registration, StoredMachine? stored) =>
-        new(registration, stored, Report, TimeProvider.System, catalog!.Logger);
+        new(registration, stored, Report, catalog!.Time, catalog.Logger);
 
     private void Run(MachineRunner runner)
     {

@@ -24,7 +24,10 @@ internal sealed class ReplyWaiter : Completion<Outcome>
     public static ReplyWaiter Rent(ReplyWaiters table, (ulong, ulong) key, Recipient recipient)
     {
         var waiter = Pool<ReplyWaiter>.Rent();
-        (waiter._table, waiter.Key, waiter._recipient, waiter._events) = (table, key, recipient, 2);
+        waiter._table = table;
+        waiter.Key = key;
+        waiter._recipient = recipient;
+        waiter._events = 2;
         return waiter;
     }
 
@@ -48,7 +51,9 @@ internal sealed class ReplyWaiter : Completion<Outcome>
     public void Return()
     {
         Invariant.Check(_events == 0);
-        (_table, _recipient, Reply) = (null, default, default);
+        _table = null;
+        _recipient = default;
+        Reply = default;
         Pool<ReplyWaiter>.Return(this);
     }
 

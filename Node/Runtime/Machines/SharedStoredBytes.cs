@@ -13,7 +13,11 @@ internal sealed class SharedStoredBytes : IStoredBytes
     public SharedStoredBytes(IStoredBytes bytes)
         : this(bytes, new(1)) { }
 
-    private SharedStoredBytes(IStoredBytes bytes, StrongBox<int> references) => (_bytes, _references) = (bytes, references);
+    private SharedStoredBytes(IStoredBytes bytes, StrongBox<int> references)
+    {
+        _bytes = bytes;
+        _references = references;
+    }
 
     public long Length => _bytes.Length;
 

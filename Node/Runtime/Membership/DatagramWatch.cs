@@ -35,7 +35,8 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
     {
         lock (_gate)
         {
-            (_waitsSince, _frames) = (null, 0);
+            _waitsSince = null;
+            _frames = 0;
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
     /// <exception cref="WetwareException">There is such a process.</exception>
     public async Task RequireNoneAsync(IEnumerable<Multiaddr> known, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience, pool.Time);
         var members = known.ToLookup(static address => address.Peer);
         var places = new HashSet<Multiaddr>(members[self]);
         var asked = members
@@ -48,7 +48,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
         }
 
         // On a busy machine, the first handshakes of a process can use up the time of the first step.
-        using var second = cancellationToken.WithTimeout(s_patience);
+        using var second = cancellationToken.WithTimeout(s_patience, pool.Time);
         foreach (var address in places)
         {
             await RequireNobodyAsync(address, second.Token).ConfigureAwait(false);

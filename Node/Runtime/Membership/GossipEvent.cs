@@ -6,8 +6,13 @@ namespace Wetware.Host.Membership;
 /// <summary>An event for the membership loop. Invariant: exactly one of the fields is set.</summary>
 internal readonly record struct GossipEvent
 {
-    private GossipEvent(byte[]? frame, Multiaddr? seed, Profile? profile, Publication? publication) =>
-        (Frame, Seed, Profile, Publication) = (frame, seed, profile, publication);
+    private GossipEvent(byte[]? frame, Multiaddr? seed, Profile? profile, Publication? publication)
+    {
+        Frame = frame;
+        Seed = seed;
+        Profile = profile;
+        Publication = publication;
+    }
 
     /// <summary>A frame from another node.</summary>
     public byte[]? Frame { get; }

@@ -53,15 +53,17 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     public GossipLoop(GossipIdentity identity, GossipOptions options, ulong seed, PeerPool pool, ILogger logger)
     {
         _pool = pool;
-        _sockets = new(pool.Network);
+        _sockets = new(pool.Network, pool.Time);
         _logger = logger;
         _datagrams = new DatagramWatch(logger, [.. identity.Profile.Addresses]);
         identity.Validate();
-        (_identity, _options, _seed) = (identity, options, seed);
+        _identity = identity;
+        _options = options;
+        _seed = seed;
         Table = new TableView(OwnTable());
     }
 
-    /// <summary>Called on the loop with each message of a topic. It must return quickly. Set it before <see cref="Start"/>.</summary>
+    /// <summary>Called on the loop with each message of a topic. It must return quickly.</summary>
     public event Action<TopicMessage>? Delivered;
 
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
@@ -81,7 +83,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     private GossipEndpoint Endpoint => field ??= new(_identity, _options, _seed, now: 0);
 
-    private MemberNews News => field ??= new(Endpoint, _logger);
+    private MemberNews News => field ??= new(Endpoint, _logger, _pool.Time);
 
     /// <summary>Adds a bound datagram socket, and takes ownership. Must be called before <see cref="Start"/>.</summary>
     public void Add(Socket datagrams) => _sockets.Add(datagrams);
@@ -213,7 +215,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         {
             if (_loop is null)
             {
-                _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(_options.TickMs), FramesMax);
+                _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(_options.TickMs), _pool.Time, FramesMax);
                 _loop.Start();
                 _started.SetResult(_loop.Ended);
             }

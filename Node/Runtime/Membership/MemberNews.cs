@@ -6,14 +6,14 @@ using Wetware.Membership.Gossip;
 namespace Wetware.Host.Membership;
 
 /// <summary>Logs and counts the joins, leaves, suspicions and deaths that gossip has seen. Runs on the gossip's loop.</summary>
-internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
+internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger, TimeProvider time)
 {
     public static readonly string[] Kinds = ["joined", "left", "suspected", "died"];
 
     /// <summary>A node that enters a large cluster sees thousands of joins at once. They must not use up the lines for deaths.</summary>
     private readonly Dictionary<string, LogThrottle> _throttles = Kinds.ToDictionary(
         static kind => kind,
-        static _ => new LogThrottle(linesAtOnce: 50, secondsEach: 2, TimeProvider.System),
+        _ => new LogThrottle(linesAtOnce: 50, secondsEach: 2, time),
         StringComparer.Ordinal
     );
     private readonly HashSet<PeerId> _suspected = [];
@@ -59,7 +59,8 @@ internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
         Count(kind, 1);
         if (_throttles[kind].TryTake(out var omitted))
         {
-            var (name, news) = (NodeName.Of(peer), omitted > 0 ? $"{text} ({omitted} such lines were omitted)" : text);
+            var name = NodeName.Of(peer);
+            var news = omitted > 0 ? $"{text} ({omitted} such lines were omitted)" : text;
             Log.News(logger, level, name, news);
         }
     }

@@ -23,6 +23,9 @@ public sealed class ModuleContext
     /// <inheritdoc cref="WetwareRuntime.Server"/>
     public ServerId Server => Parts.Server;
 
+    /// <summary>The clock of the node.</summary>
+    public TimeProvider Time => Parts.Time;
+
     /// <summary>The logger of the node.</summary>
     public ILogger Logger => Parts.Logger;
 

@@ -20,23 +20,25 @@ namespace Wetware.Host.Net;
 /// <param name="peers">Is charged for what connections hold.</param>
 /// <param name="heap">Learns of garbage.</param>
 /// <param name="logger">Logs why connections end.</param>
+/// <param name="time">The clock of the node.</param>
 internal sealed class ConnectionServer(
     RpcListener listener,
     IConnectionSecurity security,
     Func<PeerConnection, Action<bool>, Capability> terminal,
     PeerMemory peers,
     Heap heap,
-    ILogger logger
+    ILogger logger,
+    TimeProvider time
 )
 {
     private readonly Retry _retry = Descriptors.NewRetry();
     private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
     private readonly UnauthenticatedConnections _unauthenticated = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
-    private readonly Tarpit _tarpit = new(TimeProvider.System);
-    private readonly LogThrottle _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
-    private readonly LogThrottle _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
-    private readonly LogThrottle _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
-    private readonly LogThrottle _pauses = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly Tarpit _tarpit = new(time);
+    private readonly LogThrottle _offences = new(linesAtOnce: 1, secondsEach: 60, time);
+    private readonly LogThrottle _refusals = new(linesAtOnce: 20, secondsEach: 10, time);
+    private readonly LogThrottle _shortages = new(linesAtOnce: 1, secondsEach: 60, time);
+    private readonly LogThrottle _pauses = new(linesAtOnce: 1, secondsEach: 60, time);
     private int _open;
     private int _clients;
 
@@ -44,7 +46,7 @@ internal sealed class ConnectionServer(
     public int Open => Volatile.Read(ref _open);
 
     /// <summary>Returns whether a peer is a member of the consensus.</summary>
-    public Func<PeerId, bool> IsMember { get; set; } = static _ => false;
+    public required Func<PeerId, bool> IsMember { get; init; }
 
     /// <summary>Runs until it is cancelled, and then closes all connections.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -120,11 +122,7 @@ internal sealed class ConnectionServer(
 
     private async Task ServeAsync(Socket socket, string remote, CancellationToken stop)
     {
-        using var pending = new UnauthenticatedConnection(
-            (socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None,
-            TimeProvider.System,
-            stop
-        );
+        using var pending = new UnauthenticatedConnection((socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None, time, stop);
         _unauthenticated.Add(pending);
         try
         {
@@ -238,7 +236,7 @@ internal sealed class ConnectionServer(
     private CallPace NewPace(PeerId peer, Func<bool> mayPause) =>
         !peer.IsNone && _connections.Values.FirstOrDefault(other => other.Peer == peer).Pace is { } earlier
             ? new CallPace(earlier) { MayPause = mayPause }
-            : new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System) { MayPause = mayPause };
+            : new CallPace(Limits.WastedCallsPerSecondMax, time) { MayPause = mayPause };
 
     /// <summary>Counts a connection that was of no use. Those that this node has dismissed do not count: they may be honest.</summary>
     private void Blame(IPAddress address)

@@ -24,11 +24,18 @@ internal sealed class PeerPool : IAsyncDisposable
     private readonly Dialer _dialer;
     private readonly ILogger _logger;
 
-    public PeerPool(Dialer dialer, ILogger logger) =>
-        (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.OpenAsync }, logger);
+    public PeerPool(Dialer dialer, TimeProvider time, ILogger logger)
+    {
+        _dialer = dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.OpenAsync };
+        _logger = logger;
+        Time = time;
+    }
 
     /// <inheritdoc cref="Dialer.Network"/>
     public INetwork? Network => _dialer.Network;
+
+    /// <summary>The clock of the node.</summary>
+    public TimeProvider Time { get; }
 
     /// <inheritdoc cref="Dialer.Gate"/>
     public LevelGate Gate => _dialer.Gate;
@@ -39,7 +46,7 @@ internal sealed class PeerPool : IAsyncDisposable
     /// <summary>
     /// Receives the address of a node that answers in the place of another one. It may have lost its disk, and not know its cluster.
     /// </summary>
-    public Action<Multiaddr> WhenOther { get; set; } = static _ => { };
+    public event Action<Multiaddr>? WhenOther;
 
     /// <summary>Returns the open connection to a peer; null if there is none.</summary>
     public RemoteNode? Find(in PeerId peer) => _slots.TryGetValue(peer, out var slot) ? slot.Living : null;
@@ -139,7 +146,7 @@ internal sealed class PeerPool : IAsyncDisposable
                 last = failure;
                 if (failure is OtherPeerException { Peer: var other } && !address.TrySplitCircuit(out _))
                 {
-                    WhenOther(Endpoints.ToPeer(Endpoints.WithoutPeer(address), other));
+                    WhenOther?.Invoke(Endpoints.ToPeer(Endpoints.WithoutPeer(address), other));
                 }
             }
         }
@@ -185,7 +192,7 @@ internal sealed class PeerPool : IAsyncDisposable
                     return _current!;
                 }
 
-                if (_current is { IsFaulted: true } && TimeProvider.System.GetElapsedTime(_failedAt) < _pause)
+                if (_current is { IsFaulted: true } && pool.Time.GetElapsedTime(_failedAt) < _pause)
                 {
                     return _current;
                 }
@@ -237,7 +244,7 @@ internal sealed class PeerPool : IAsyncDisposable
             catch (WetwareException failure)
             {
                 Log.DialFailed(pool._logger, peer.ToString(), failure.Message);
-                _failedAt = TimeProvider.System.GetTimestamp();
+                _failedAt = pool.Time.GetTimestamp();
                 _pause = _pause * 2 < s_pauseMax ? _pause * 2 : s_pauseMax;
                 throw;
             }

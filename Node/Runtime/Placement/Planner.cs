@@ -72,7 +72,8 @@ internal sealed class Planner
     /// <summary>The entries that change in this round. Nothing moves for balance while a lost replica waits for its turn.</summary>
     public List<GroupPlace> Plan()
     {
-        var (changes, isWhole) = (new List<GroupPlace>(), true);
+        var changes = new List<GroupPlace>();
+        var isWhole = true;
         foreach (var place in _places)
         {
             if (place.IsFounded && (Repair(place) ?? Relieve(place) ?? Evacuate(place)) is { } wanted)
@@ -257,17 +258,22 @@ internal sealed class Planner
 
     private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members, Needs needs)
     {
-        var (from, to, most) = (NodeId.None, NodeId.None, (Zones: 0, Replicas: 1));
+        var from = NodeId.None;
+        var to = NodeId.None;
+        var most = (Zones: 0, Replicas: 1);
         foreach (var member in members)
         {
-            var (node, others) = (_nodes[member], members.Remove(member));
+            var node = _nodes[member];
+            var others = members.Remove(member);
             var next = Best(others, needs) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
             // A node below the mean would get a replica back later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
             if (gain.CompareTo(most) > 0 && (gain.Zones > 0 || isLoaded))
             {
-                (from, to, most) = (member, next.Site.Node, gain);
+                from = member;
+                to = next.Site.Node;
+                most = gain;
             }
         }
 
@@ -283,7 +289,8 @@ internal sealed class Planner
     /// <summary>The best node for a replica beside some others; null if there is none.</summary>
     private Load? Best(ImmutableArray<NodeId> others, Needs needs)
     {
-        var (best, fewest) = ((Load?)null, int.MaxValue);
+        var best = (Load?)null;
+        var fewest = int.MaxValue;
         foreach (var zone in _zones.Values)
         {
             var neighbours = Neighbours(zone, others);
@@ -293,7 +300,8 @@ internal sealed class Planner
                 && (neighbours < fewest || node.Rank.CompareTo(best!.Rank) < 0)
             )
             {
-                (best, fewest) = (node, neighbours);
+                best = node;
+                fewest = neighbours;
             }
         }
 

@@ -115,7 +115,8 @@ internal sealed class Replicas(
 
     private RawNode Start(GroupLog stored)
     {
-        var (config, isVacant) = (host.Configure(ConsensusStore.Configure(stored, self, seed: 0)), VacantStorage.IsVacant(stored));
+        var config = host.Configure(ConsensusStore.Configure(stored, self, seed: 0));
+        var isVacant = VacantStorage.IsVacant(stored);
         var core = new RawNode(
             isVacant ? config with { Storage = new VacantStorage(stored), Applied = LogIndex.Zero } : config with { WaitsAlone = true }
         );
@@ -172,7 +173,8 @@ internal sealed class Replicas(
             return null;
         }
 
-        var (group, stored) = (groups.Find(place.Id), log.Group(place.Id));
+        var group = groups.Find(place.Id);
+        var stored = log.Group(place.Id);
         if (GroupEpoch.Of(stored.StoredLast) >= place.Epoch || (!isFounder && VacantStorage.IsVacant(stored) && !stored.LacksSnapshot))
         {
             return null;
@@ -276,7 +278,8 @@ internal sealed class Replicas(
 
     private bool Delete(GroupPlace place, RawNode core)
     {
-        var (group, stored) = (groups.Find(place.Id)!, log.Group(place.Id));
+        var group = groups.Find(place.Id)!;
+        var stored = log.Group(place.Id);
         if (VacantStorage.IsVacant(stored))
         {
             return TryStop(group);

@@ -26,7 +26,8 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
             return StopStep.Stop;
         }
 
-        var (first, planner) = (survey.LatestOf(GroupInfo.First)!, new Planner(survey.Sites, survey.Places));
+        var first = survey.LatestOf(GroupInfo.First)!;
+        var planner = new Planner(survey.Sites, survey.Places);
         if (AwaitsFirst(first) || survey.Places.Exists(place => Awaits(place, planner)))
         {
             return StopStep.Wait;

@@ -4,10 +4,10 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Loops;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Relay;
-using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -45,13 +45,19 @@ internal sealed class DamageRepair : IAsyncDisposable
     private HashSet<string> _loggedPayloads = [];
     private volatile HealthCondition? _condition;
 
-    public DamageRepair(RaftLoop loop, WriteAheadLog log, Backups backups, QueueReplicas machines, GroupRouter router, ILogger logger)
+    public DamageRepair(ConsensusLayer consensus, GroupRouter router, PayloadFetcher fetcher, ILogger logger)
     {
-        (_loop, _log, _backups, _router, _logger) = (loop, log, backups, router, logger);
-        _fetcher = new PayloadFetcher(router.Peers);
-        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, loop.Jobs);
-        (Parts.Damaged, machines.Damaged, router.Repair) = (_ => _job.Wake(), _job.Wake, RepairForQueryAsync);
-        if (Parts.DamagedFiles.Count > 0 || machines.HasFoundDamage)
+        _loop = consensus.Loop;
+        _log = consensus.StoredLog;
+        _backups = consensus.Backups;
+        _router = router;
+        _fetcher = fetcher;
+        _logger = logger;
+        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, _loop.Jobs);
+        Parts.Damaged = _ => _job.Wake();
+        consensus.States.Damaged += _job.Wake;
+        fetcher.RepairedForQuery += RepairedForQuery;
+        if (Parts.DamagedFiles.Count > 0 || consensus.States.HasFoundDamage)
         {
             _job.Wake();
         }
@@ -112,17 +118,10 @@ internal sealed class DamageRepair : IAsyncDisposable
 
     private HealthCondition Damaged(string message) => new(ConditionKind.StateDamaged, default, message) { Replica = _router.Peers.Self };
 
-    /// <summary>A query waits for the repair of the payload that it needs.</summary>
-    private async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
+    private void RepairedForQuery(ReplicaQueues replica, DamagedPayload damaged)
     {
-        if (!await _fetcher.RepairForQueryAsync(replica, damaged).ConfigureAwait(false))
-        {
-            return false;
-        }
-
         Repaired(replica, [damaged]);
         _job.Wake();
-        return true;
     }
 
     private async Task<bool> RoundAsync(CancellationToken stop)
@@ -135,8 +134,9 @@ internal sealed class DamageRepair : IAsyncDisposable
             return rebuilt is not null && Restart(rebuilt);
         }
 
-        var (left, held) = (new List<DamagedPayload>(), new HashSet<GroupId>());
-        foreach (var replica in _router.Replicas)
+        var left = new List<DamagedPayload>();
+        var held = new HashSet<GroupId>();
+        foreach (var replica in _router.ListQueues())
         {
             var before = left.Count;
             await RepairAsync(replica, left, marksLost: rebuilt is null, stop).ConfigureAwait(false);
@@ -215,7 +215,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         if (await replica.CallAsync(machine => Outbox.From(queue, machine.NameOf(queue))).ConfigureAwait(false) is not null)
         {
             await replica
-                .SendAsync(new(queue.Group, RequestKind.Command, GroupCalls.Encode(QueueCommand.Discard(queue, lost.Offset))), stop)
+                .Replica.ProposeAsync(GroupCalls.Encode(QueueCommand.Discard(queue, lost.Offset)), default, stop)
                 .ConfigureAwait(false);
         }
     }
@@ -236,7 +236,7 @@ internal sealed class DamageRepair : IAsyncDisposable
             _outdated.TryRemove(group, out var entry);
             try
             {
-                if (_router.FindLocal(group) is { } replica)
+                if (_router.FindQueues(group) is { } replica)
                 {
                     await RenewSnapshotAsync(replica, entry, stop).ConfigureAwait(false);
                 }
@@ -253,8 +253,8 @@ internal sealed class DamageRepair : IAsyncDisposable
     {
         // A snapshot is named by its index, so a new one needs a new entry.
         var id = replica.Group.Id;
-        var tick = new GroupRequest(id, RequestKind.Command, GroupCalls.Encode(QueueCommand.Tick));
-        _ = GroupCalls.ReplyOf(id, await replica.SendAsync(tick, stop).ConfigureAwait(false));
+        var tick = GroupCalls.Encode(QueueCommand.Tick);
+        _ = GroupCalls.ReplyOf(id, await replica.Replica.ProposeAsync(tick, default, stop).ConfigureAwait(false));
         _backups.Return(await _backups.OpenAsync(id).ConfigureAwait(false), id);
         if (damagedEntry != LogIndex.Zero && await _loop.CallAsync(GroupInfo.First, Compact).ConfigureAwait(false))
         {

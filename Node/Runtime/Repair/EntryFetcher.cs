@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
@@ -24,7 +24,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     /// <returns>Whether a group's entries were repaired on the disk, so that the log must be opened again.</returns>
     public async Task<bool> RunAsync(CancellationToken stop)
     {
-        var retry = new Retry(s_interval) { HasJitter = false };
+        var retry = new Retry(s_interval, loop.Time) { HasJitter = false };
         while (
             await OnLoopAsync(() => log.Groups.Where(static group => group.HasUnknown).ToArray()).ConfigureAwait(false) is [_, ..] groups
         )

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Queues;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -38,7 +38,7 @@ internal static class LastCopySalvage
             var metadata = new SnapshotMetadata(group.Last, group.Term, group.Configuration);
             // An interrupted attempt may have left a part of that snapshot.
             log.Snapshots.Begin(stored.Id, metadata).Discard();
-            stored.Install(ConsensusStore.WriteSnapshot(log, stored.Id, metadata, group.Members, group.Machine));
+            stored.Install(ConsensusStore.WriteSnapshot(log, stored.Id, metadata, group.Members, group.State));
             stored.SetHardState(stored.HardState with { Commit = group.Last });
             log.Commit();
             Log.Salvaged(logger, stored.Id.Value);

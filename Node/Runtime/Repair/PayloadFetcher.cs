@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Queue;
 
 namespace Wetware.Host.Repair;
@@ -12,7 +11,7 @@ namespace Wetware.Host.Repair;
 /// Replaces one damaged payload by the copy of any member. The replicated hash decides whether a copy is sound, so this needs no leader,
 /// and the member may have damage of its own. Safe for concurrent use.
 /// </summary>
-internal sealed class PayloadFetcher(GroupPeers peers)
+internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 {
     /// <summary>Members that are asked for one payload, the voters first.</summary>
     private const int AskedMax = 9;
@@ -28,6 +27,9 @@ internal sealed class PayloadFetcher(GroupPeers peers)
 
     /// <summary>When a query last waited in vain. Those that follow within the backoff do not wait.</summary>
     private long _timedOutAt;
+
+    /// <summary>Raised when a query has had a payload replaced.</summary>
+    public event Action<ReplicaQueues, DamagedPayload>? RepairedForQuery;
 
     public enum Result
     {
@@ -47,22 +49,27 @@ internal sealed class PayloadFetcher(GroupPeers peers)
     /// <inheritdoc cref="RepairAsync" path="/exception"/>
     public async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
     {
-        var retry = new Retry(s_retryDelay) { Timeout = s_queryTimeout };
+        var retry = new Retry(s_retryDelay, peers.Time) { Timeout = s_queryTimeout };
         Result result;
         while ((result = await RepairAsync(replica, damaged, CancellationToken.None).ConfigureAwait(false)) == Result.Unanswered)
         {
-            if (Volatile.Read(ref _timedOutAt) is not 0 and var last && Stopwatch.GetElapsedTime(last) < s_backoff)
+            if (Volatile.Read(ref _timedOutAt) is not 0 and var last && peers.Time.GetElapsedTime(last) < s_backoff)
             {
                 break;
             }
 
             if (!await retry.TryAgainAsync(CancellationToken.None).ConfigureAwait(false))
             {
-                Volatile.Write(ref _timedOutAt, Stopwatch.GetTimestamp());
+                Volatile.Write(ref _timedOutAt, peers.Time.GetTimestamp());
                 break;
             }
 
             _silent.Clear();
+        }
+
+        if (result == Result.Repaired)
+        {
+            RepairedForQuery?.Invoke(replica, damaged);
         }
 
         return result == Result.Repaired;
@@ -81,7 +88,8 @@ internal sealed class PayloadFetcher(GroupPeers peers)
             return Result.Repaired;
         }
 
-        var (status, result) = (replica.Group.Status, Result.NoCopy);
+        var status = replica.Group.Status;
+        var result = Result.NoCopy;
         foreach (var member in status.Voters.Shuffle().Concat(status.Learners.Shuffle()).Except([peers.Self]).Take(AskedMax))
         {
             var copy = await AskAsync(member, replica.Group.Id, damaged, stop).ConfigureAwait(false);
@@ -101,7 +109,7 @@ internal sealed class PayloadFetcher(GroupPeers peers)
     /// <returns>The member's copy; empty if it has none; null if it does not answer, or its release has no such call.</returns>
     private async Task<byte[]?> AskAsync(NodeId member, GroupId group, DamagedPayload damaged, CancellationToken stop)
     {
-        if (_silent.TryGetValue(member, out var since) && Stopwatch.GetElapsedTime(since) < s_backoff)
+        if (_silent.TryGetValue(member, out var since) && peers.Time.GetElapsedTime(since) < s_backoff)
         {
             return null;
         }
@@ -124,7 +132,7 @@ internal sealed class PayloadFetcher(GroupPeers peers)
         }
         catch (WetwareException)
         {
-            _silent[member] = Stopwatch.GetTimestamp();
+            _silent[member] = peers.Time.GetTimestamp();
             return null;
         }
     }

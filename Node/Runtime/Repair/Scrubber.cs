@@ -1,13 +1,12 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
-using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
@@ -71,13 +70,13 @@ internal sealed class Scrubber(
             wait = interval
         )
         {
-            await Task.Delay(wait, stop).ConfigureAwait(false);
-            var started = Stopwatch.GetTimestamp();
+            await Task.Delay(wait, loop.Time, stop).ConfigureAwait(false);
+            var started = loop.Time.GetTimestamp();
             try
             {
                 await PassAsync(stop).ConfigureAwait(false);
                 Metrics.Passes.Add(1);
-                Log.Scrubbed(logger, _bytes >> 20, (long)Stopwatch.GetElapsedTime(started).TotalSeconds);
+                Log.Scrubbed(logger, _bytes >> 20, (long)loop.Time.GetElapsedTime(started).TotalSeconds);
             }
             catch (Exception failure) when (failure is WetwareException or IOException or LogException or UnauthorizedAccessException)
             {
@@ -85,7 +84,8 @@ internal sealed class Scrubber(
                 Log.ScrubFailed(logger, failure.Message);
             }
 
-            (_buffer, _bytes) = ([], 0);
+            _buffer = [];
+            _bytes = 0;
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class Scrubber(
     {
         await Task.Run(EvictFiles, stop).WaitAsync(stop).ConfigureAwait(false);
         log.Snapshots.Parts.BeginScrub();
-        foreach (var replica in router.Replicas)
+        foreach (var replica in router.ListQueues())
         {
             await ScrubPayloadsAsync(replica, stop).ConfigureAwait(false);
         }
@@ -198,7 +198,8 @@ internal sealed class Scrubber(
     private async Task ScrubEntriesAsync(GroupLog group, CancellationToken stop)
     {
         // Entries that arrive during the pass have just been written, and must not keep it from ending.
-        var (next, last) = (LogIndex.Zero, await OnLoopAsync(() => group.LastIndex).ConfigureAwait(false));
+        var next = LogIndex.Zero;
+        var last = await OnLoopAsync(() => group.LastIndex).ConfigureAwait(false);
         while (next <= last && await OnLoopAsync(() => group.Locate(next, EntryBytesMax)).ConfigureAwait(false) is { } entries)
         {
             if (
@@ -234,7 +235,7 @@ internal sealed class Scrubber(
         }
 
         (var pause, _pause) = (_pause, TimeSpan.Zero);
-        return Task.Delay(pause, stop);
+        return Task.Delay(pause, loop.Time, stop);
     }
 
     private Span<byte> Buffer(int bytes) =>

@@ -58,7 +58,7 @@ internal sealed class StateRepair(
     private volatile HealthCondition? _condition;
 
     /// <summary>Called when a repair begins. It can take long.</summary>
-    public Action? Begun { get; set; }
+    public event Action? Begun;
 
     /// <summary>What the repair does at the moment. Safe for concurrent use.</summary>
     public string Work => _work;
@@ -76,14 +76,17 @@ internal sealed class StateRepair(
     {
         // An earlier call may have failed with a log that was replaced since.
         _unrepaired.Clear();
-        (_isTried, _condition, _damage) = (false, null, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        _isTried = false;
+        _condition = null;
+        _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
             return start();
         }
         catch (StorageException) when (_damage.Task.IsCompleted)
         {
-            (_isTried, _damage) = (true, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _isTried = true;
+            _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
         _work = "reading its log";
@@ -97,7 +100,8 @@ internal sealed class StateRepair(
                     group,
                     MemberInfo.NodeOf(peer, log.Identity.Incarnation),
                     work => _work = work,
-                    logger
+                    logger,
+                    pool.Time
                 );
                 if (
                     !snapshot.IsUsable(cancellationToken)
@@ -152,10 +156,10 @@ internal sealed class StateRepair(
         }
 
         // If members have sent something unusable, another attempt will probably fail too.
-        await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, stop).ConfigureAwait(false);
+        await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, pool.Time, stop).ConfigureAwait(false);
 
         // With jitter, members with damage in other groups do not restart at the same time again.
-        var retry = new Retry(1.5 * s_ledFirst);
+        var retry = new Retry(1.5 * s_ledFirst, pool.Time);
         do
         {
             await retry.DelayAsync(stop).ConfigureAwait(false);
@@ -166,9 +170,9 @@ internal sealed class StateRepair(
     /// <summary>Whether an entry is damaged that no other member may have.</summary>
     private static bool HasDamagedEntry(GroupLog group) => group.HasUnknown && LastCopySalvage.IsAlone(group.ConfState);
 
-    private static async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
+    private async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_ledFirst);
+        using var limit = cancellationToken.WithTimeout(s_ledFirst, pool.Time);
         if (await PeerStatus.AskAsync(member, limit.Token).ConfigureAwait(false) is not [{ IsReady: true }, ..])
         {
             throw new IOException("it has no leader");
@@ -196,7 +200,7 @@ internal sealed class StateRepair(
 
     private async Task<bool> CanHelpAsync(RemoteNode member, NodeId self, CancellationToken stop)
     {
-        using var limit = stop.WithTimeout(s_ledFirst);
+        using var limit = stop.WithTimeout(s_ledFirst, pool.Time);
         using var answer = member.Consensus.Status(all: true, limit.Token);
         var groups = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
         return groups is [{ IsReady: true }, ..]
@@ -219,8 +223,9 @@ internal sealed class StateRepair(
     private async Task<string?> ReplaceAsync(SuspectSnapshot snapshot, TimeSpan patience, CancellationToken cancellationToken)
     {
         var directory = new MemberDirectory();
-        var (members, reasons) = (snapshot.FindOthers(directory), new Dictionary<NodeId, string>());
-        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst); members.Count > 0 && retry.Elapsed < patience; )
+        var members = snapshot.FindOthers(directory);
+        var reasons = new Dictionary<NodeId, string>();
+        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst, pool.Time); members.Count > 0 && retry.Elapsed < patience; )
         {
             foreach (var member in members)
             {

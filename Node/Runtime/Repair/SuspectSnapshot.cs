@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
@@ -7,7 +6,8 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.State;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -20,7 +20,15 @@ namespace Wetware.Host.Repair;
 /// <param name="self">This member.</param>
 /// <param name="progress">Learns what is being done, for people.</param>
 /// <param name="logger">Learns of damage and of the progress.</param>
-internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId self, Action<string> progress, ILogger logger)
+/// <param name="time">The clock of the node.</param>
+internal sealed class SuspectSnapshot(
+    WriteAheadLog log,
+    GroupLog group,
+    NodeId self,
+    Action<string> progress,
+    ILogger logger,
+    TimeProvider time
+)
 {
     private const int PieceBytes = Consensus.Limits.BackupPieceBytesMax;
 
@@ -32,7 +40,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(5);
 
     private readonly Snapshot _own = group.LacksSnapshot ? Lost(group) : group.LatestSnapshot!;
-    private long _told = Stopwatch.GetTimestamp();
+    private long _told = time.GetTimestamp();
 
     /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
     public bool IsUsable(CancellationToken cancellationToken)
@@ -83,7 +91,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     /// <inheritdoc cref="LastCopySalvage.TryRun"/>
     public bool TrySalvage() =>
         !group.LacksSnapshot
-        && _own.Metadata.ConfState is { VotersOutgoing.IsEmpty: true, Witnesses.IsEmpty: true }
+        && _own.Metadata.ConfState.VotersOutgoing.IsEmpty
         && FindOthers(new()).Count == 0
         && LastCopySalvage.TryRun(log, group, logger);
 
@@ -95,7 +103,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         {
             // Every member of the cluster is in the first group.
             Invariant.Check(group.Id != GroupInfo.First);
-            return new SuspectSnapshot(log, log.Group(GroupInfo.First), self, progress, logger).FindOthers(directory);
+            return new SuspectSnapshot(log, log.Group(GroupInfo.First), self, progress, logger, time).FindOthers(directory);
         }
 
         try
@@ -108,7 +116,8 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
             // Gossip knows the addresses too.
         }
 
-        var (conf, entries) = (_own.Metadata.ConfState, new EntryBuffer());
+        var conf = _own.Metadata.ConfState;
+        var entries = new EntryBuffer();
         List<NodeId> members = [.. conf.Voters, .. conf.Learners];
         for (var next = _own.Metadata.Index.Next; next <= group.LastIndex; next = entries.Span[^1].Index.Next)
         {
@@ -132,7 +141,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
             }
         }
 
-        return [.. members.Except([self, .. conf.Witnesses])];
+        return [.. members.Except([self])];
     }
 
     /// <summary>Fetches a member's snapshot that is at least as new, and puts it in use.</summary>
@@ -140,7 +149,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     /// <exception cref="InvalidDataException">It cannot be used.</exception>
     public async Task<LogIndex> ReplaceAsync(RemoteNode member, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience, time);
         using var answer = member.Consensus.Fetch(
             group.Id.Value,
             self.Value,
@@ -149,7 +158,8 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
             limit.Token
         );
         var results = await answer.ConfigureAwait(false);
-        var (size, data) = ((long)results.Size, results.Data);
+        var size = (long)results.Size;
+        var data = results.Data;
         if (MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata } || metadata.Index < _own.Metadata.Index)
         {
             throw new InvalidDataException("its snapshot is too old");
@@ -192,11 +202,11 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
-            using var machine = new QueueStateMachine(PayloadFiles.Beside(log, cacheBytes: 0, logger));
+            using var machine = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             _ = MemberDirectory.Cut(state, out var rest);
             machine.Load(rest)();
-            machine.Current.Repair.SearchAll();
-            return machine.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };
+            machine.Queues.Current.Repair.SearchAll();
+            return machine.Queues.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };
         }
         catch (Exception damage) when (damage is LogFormatException or IOException or InvalidDataException)
         {
@@ -210,7 +220,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, fetched), logger);
-            using var machine = new QueueStateMachine(PayloadFiles.Beside(log, cacheBytes: 0, logger));
+            using var machine = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             var directory = new MemberDirectory();
             directory.Load(MemberDirectory.Cut(state, out var rest));
             RequireSameHistory(fetched.Metadata.Index, directory.Terms);
@@ -264,9 +274,9 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     private void Tell(string work, long done, long total)
     {
         progress($"{work} its state, {done >> 20} of {total >> 20} MiB");
-        if (Stopwatch.GetElapsedTime(_told) > s_progressEvery)
+        if (time.GetElapsedTime(_told) > s_progressEvery)
         {
-            _told = Stopwatch.GetTimestamp();
+            _told = time.GetTimestamp();
             Log.Progress(logger, work, done >> 20, total >> 20);
         }
     }

@@ -62,7 +62,8 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
 
     private async ValueTask<Permit> WaitAsync(FairSemaphore<AccountLimiter> permits, CancellationToken stop)
     {
-        var (mine, total) = (Interlocked.Increment(ref _waiting), _shared.AddWaiting(1));
+        var mine = Interlocked.Increment(ref _waiting);
+        var total = _shared.AddWaiting(1);
         try
         {
             if (total > _shared.WaitingMax && mine > ItemsMax)

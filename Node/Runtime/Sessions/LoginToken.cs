@@ -28,13 +28,13 @@ internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMe
 
     /// <summary>Reads the header <c>Authorization</c> of a request.</summary>
     /// <exception cref="WetwareException">It has no valid token.</exception>
-    public static LoginToken Read(string header, string ns)
+    public static LoginToken Read(string header, string ns, TimeProvider time)
     {
         const string Bearer = "Bearer ";
         var token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
             ? Open(header[Bearer.Length..], ns) ?? throw Invalid("the token is damaged, or belongs to another namespace")
             : throw Invalid("this node asks for a bearer token; 'ww auth token --identity FILE' prints one");
-        return token.End > DateTimeOffset.UtcNow ? token : throw Invalid($"the token expired at {token.End:u}");
+        return token.End > time.GetUtcNow() ? token : throw Invalid($"the token expired at {token.End:u}");
 
         static WetwareException Invalid(string why) => new(FailureReason.Invalid, why);
     }

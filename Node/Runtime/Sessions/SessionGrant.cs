@@ -135,7 +135,8 @@ public sealed class SessionGrant
         var scopes = ImmutableSortedDictionary.CreateBuilder<string, NameScope>(StringComparer.Ordinal);
         foreach (var service in _scopes.Keys.Union(other._scopes.Keys))
         {
-            var (own, more) = (_scopes.GetValueOrDefault(service), other._scopes.GetValueOrDefault(service));
+            var own = _scopes.GetValueOrDefault(service);
+            var more = other._scopes.GetValueOrDefault(service);
             if ((own is not null || !Includes(service)) && (more is not null || !other.Includes(service)))
             {
                 scopes[service] =

@@ -40,8 +40,13 @@ internal sealed class SessionRights
         RightsLife life
     )
     {
-        (Account, _grant, _part, PartTexts) = (account, grant, part, texts);
-        (Rule, Certificate, Life) = (rule, certificate, life);
+        Account = account;
+        _grant = grant;
+        _part = part;
+        PartTexts = texts;
+        Rule = rule;
+        Certificate = certificate;
+        Life = life;
         Programs = grant.Programs.And(part.Programs);
     }
 

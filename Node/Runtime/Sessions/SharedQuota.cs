@@ -29,7 +29,8 @@ internal sealed class SharedQuota(ExceededLimit limit, string units)
             var fits = _total + amount <= limit.Value && (account.IsNone || own <= limit.Value / 4 * 3);
             if (fits && amount > 0)
             {
-                (_taken[account], _total) = (own, _total + amount);
+                _taken[account] = own;
+                _total += amount;
             }
 
             Invariant.Check(_total <= limit.Value);

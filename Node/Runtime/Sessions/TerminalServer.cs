@@ -18,7 +18,8 @@ internal sealed class TerminalServer(
     Func<PeerId, ValueTask<SessionRights>> rightsOf,
     ChannelBinding binding,
     Action<bool> loggedIn,
-    ILogger logger
+    ILogger logger,
+    TimeProvider time
 ) : Terminal.IServer
 {
     /// <summary>The size of the grants of a login, in bytes. The session repeats them.</summary>
@@ -70,9 +71,9 @@ internal sealed class TerminalServer(
         : PeerId.TryFromBytes(client, out var peer) ? peer
         : throw new RpcException("the peer id of the client is malformed");
 
-    private static async Task<PeerId> AskAsync(Signer.Client signer, byte[] challenge, CancellationToken cancellationToken)
+    private async Task<PeerId> AskAsync(Signer.Client signer, byte[] challenge, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_signTimeout);
+        using var limit = cancellationToken.WithTimeout(s_signTimeout, time);
         using var answer = signer.Sign(challenge, limit.Token);
         var results = await answer.ConfigureAwait(false);
         return AuthEnvelope.TryVerify(results.Envelope.Span, challenge, out var account, out var fault)

@@ -13,9 +13,11 @@ internal static class NearestName
     /// <summary>The number of letters to add, remove, change or swap (optimal string alignment distance), ignoring case.</summary>
     private static int Edits(string one, string other)
     {
-        (one, other) = (one.ToUpperInvariant(), other.ToUpperInvariant());
+        one = one.ToUpperInvariant();
+        other = other.ToUpperInvariant();
         var row = Enumerable.Range(0, other.Length + 1).ToArray();
-        var (last, older) = (new int[row.Length], new int[row.Length]);
+        var last = new int[row.Length];
+        var older = new int[row.Length];
         for (var i = 1; i <= one.Length; i++)
         {
             (older, last, row) = (last, row, older);

@@ -17,7 +17,9 @@ internal sealed class Setting
 
     private Setting(PropertyInfo[] path, SettingAttribute attribute)
     {
-        (_path, _attribute, _type) = (path, attribute, path[^1].PropertyType);
+        _path = path;
+        _attribute = attribute;
+        _type = path[^1].PropertyType;
         Property = string.Join('.', path.Select(static step => step.Name));
         Name = Dashed(path);
         Kind =
@@ -194,7 +196,8 @@ internal sealed class Setting
                 return $"requires key=value, not '{text}'";
             }
 
-            var (key, entry) = (text[..equals], text[(equals + 1)..]);
+            var key = text[..equals];
+            var entry = text[(equals + 1)..];
             if (!map.TryAdd(key, entry) && map[key] != entry)
             {
                 return $"gives '{key}' two values: '{map[key]}' and '{entry}'";
@@ -210,7 +213,8 @@ internal sealed class Setting
 
     private string Expected()
     {
-        var (type, range) = (Nullable.GetUnderlyingType(_type) ?? _type, Range.Length > 0 ? $" ({Range})" : "");
+        var type = Nullable.GetUnderlyingType(_type) ?? _type;
+        var range = Range.Length > 0 ? $" ({Range})" : "";
         return type == typeof(bool) ? "true or false"
             : type == typeof(TimeSpan) ? $"a duration such as 500ms, 30s or 1h30m{range}"
             : type.IsEnum ? string.Join(", ", Enum.GetNames(type)).ToLowerInvariant()

@@ -122,7 +122,14 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
             {
                 OnLoop = () => (_answer, _answeredAt) = (member.Query(_request.Payload), member.Applied),
             };
-            node.Turn(new RaftEvent(RaftEventKind.Read, groupId) { Subject = _read });
+            if (member.IsWitness)
+            {
+                _read.Fail(new WetwareException(FailureReason.Unavailable, "a witness holds no state"));
+            }
+
+            node.Turn(
+                member.IsWitness ? new RaftEvent(RaftEventKind.Continue, default) : new(RaftEventKind.Read, groupId) { Subject = _read }
+            );
         }
         else
         {

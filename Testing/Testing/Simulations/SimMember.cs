@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Raft;
 using Wetware.Raft.Consensus;
 using Wetware.Raft.Log;

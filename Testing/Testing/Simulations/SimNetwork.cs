@@ -109,7 +109,14 @@ internal sealed class SimNetwork(Simulation world)
     public void SendSnapshot(SimNode from, GroupId group, in Message message)
     {
         var (to, sent) = (world.Nodes[message.To.Value - 1], message);
-        var transfer = IsLost(from.Id, sent.To) ? null : SimTransfer.Begin(world, from, group, message);
+        if (message.Snapshot is { Data.IsEmpty: true, Metadata.Index: var index })
+        {
+            // Only the Raft core knows witnesses, and sends them no state. The code of a node always transfers one.
+            var stored = world.Members((int)group.Value - 1)[from.Index].Stored.LatestSnapshot;
+            sent.Snapshot = stored?.Metadata.Index == index ? stored : null;
+        }
+
+        var transfer = IsLost(from.Id, sent.To) || sent.Snapshot is null ? null : SimTransfer.Begin(world, from, group, sent);
         var life = from.Life;
         if (transfer is null)
         {

@@ -8,7 +8,18 @@ internal sealed record MutationScope(string Project, params string[] Paths)
     public static MutationScope Raft { get; } = new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/");
 
     public static MutationScope ControlPlane { get; } =
-        new("Node/Runtime", "Founding/", "Placement/", "Consensus/Membership/", "Services/Groups/", "Services/Upgrades/");
+        new(
+            "Node/Runtime",
+            "Founding/",
+            "Placement/",
+            "Consensus/Membership/",
+            "Replication/GroupPeers",
+            "Replication/GroupRelay",
+            "Replication/GroupRouter",
+            "Replication/MemberPulse",
+            "Services/Groups/",
+            "Services/Upgrades/"
+        );
 
     public static MutationScope ClientRetries { get; } =
         new(

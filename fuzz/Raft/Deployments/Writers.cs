@@ -32,7 +32,7 @@ internal sealed class Writers
             {
                 _world
                     .FindLeader(group)
-                    ?.Node.Read(group, machine => lost = expected.Count(write => machine.Current.RevisionOf(write.Key) == 0));
+                    ?.Node.Read(group, machine => lost = expected.Count(write => machine.Queues.Current.RevisionOf(write.Key) == 0));
                 return lost is not null;
             });
             _world.Require(lost == 0, $"group {group} has lost {lost} acknowledged writes");

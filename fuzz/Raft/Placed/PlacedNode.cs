@@ -8,7 +8,8 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.State;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Queue;
@@ -30,8 +31,8 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
     private readonly WriteAheadLog _log;
     private readonly LogWriter _writer;
     private readonly PeerQueues _links;
-    private readonly QueueReplicas _host;
-    private readonly Dictionary<GroupId, QueueStateMachine?> _machines = [];
+    private readonly GroupStates _host;
+    private readonly Dictionary<GroupId, GroupState?> _machines = [];
     private readonly List<(Proposal Proposal, Action<Outcome> Then)> _proposals = [];
 
     public PlacedNode(INodeWorld world, NodeId id, SimulatedDisk disk)
@@ -104,12 +105,12 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
 
     public LogIndex DurableIndex(GroupId group) => _log.Group(group).DurableIndex;
 
-    public uint? LastQueue(GroupId group) => _machines.GetValueOrDefault(group)?.Current.LastQueue.Value;
+    public uint? LastQueue(GroupId group) => _machines.GetValueOrDefault(group)?.Queues.Current.LastQueue.Value;
 
     public void Call(GroupId group, Action call) => Turn([new(RaftEventKind.Call, group) { Subject = call }]);
 
     /// <summary>Runs an action after a linearizable read, if that succeeds.</summary>
-    public void Read(GroupId group, Action<QueueStateMachine> then) =>
+    public void Read(GroupId group, Action<GroupState> then) =>
         Turn([
             new(RaftEventKind.Read, group)
             {

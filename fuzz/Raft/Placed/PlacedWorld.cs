@@ -4,9 +4,11 @@ using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Splits;
+using Wetware.Host.State;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -20,7 +22,7 @@ namespace Wetware.Fuzz.Raft.Placed;
 /// Placement groups that move and split while clients publish across them, power fails and the network is cut, in virtual time. The
 /// places are a table here, which nodes read late. Throws <see cref="SimulationFailure"/> at the first forbidden event.
 /// </summary>
-internal sealed class PlacedWorld : IGroupQueues, INodeWorld
+internal sealed class PlacedWorld : IGroupRouter, INodeWorld
 {
     private const int NodeCount = 6;
     private const long Second = 1_000_000;
@@ -187,6 +189,8 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
             }
         });
 
+    public TimeProvider Time => TimeProvider.System;
+
     /// <summary>Asks any node that believes that it leads. Requests can be late, and answers lost.</summary>
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
     {
@@ -198,7 +202,7 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
                 !IsHealing && Agenda.Random.Chance(0.02) ? 2 * Second : Slowness,
                 request.Kind == RequestKind.Command
                     ? () => Answer(Outcome.Committed(default, Directory.Apply(request.Bytes.Span)))
-                    : () => Query(Directory.Machine)
+                    : () => Query(Directory.State)
             );
         }
         else if (_places[request.Group].IsFounded && DrawLeader(request.Group) is { } leader)
@@ -217,7 +221,7 @@ internal sealed class PlacedWorld : IGroupQueues, INodeWorld
         void Answer(Outcome outcome) =>
             Agenda.After(!IsHealing && Agenda.Random.Chance(0.02) ? 2 * Second : Slowness, () => done.TrySetResult(outcome));
 
-        void Query(QueueStateMachine machine)
+        void Query(GroupState machine)
         {
             var answer = new ArrayBufferWriter<byte>();
             machine.Query(request.Bytes.Span, answer);

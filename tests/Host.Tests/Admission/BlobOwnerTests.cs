@@ -49,12 +49,12 @@ public sealed class BlobOwnerTests
         var (folder, cid) = (new BlockFolder(cluster.Folder, 1 << 20), Cid.Of([1]));
         var silent = new SilentHosts(cluster.Authority.Peer);
         var rights = new SessionRights(cluster.Authority.Peer, SessionGrant.All, "the test");
-        var exchange = new BlockExchange(folder, silent);
+        var exchange = new BlockExchange(folder, silent, TimeProvider.System);
         using var greedy = BlobStore.Client.Serve(new BlobsServer(folder, exchange, null!, null!, rights));
         using var stop = new CancellationTokenSource();
         var searches = Enumerable.Range(0, 200).Select(_ => BlobClient.BlockAsync(greedy, cid, cid, stop.Token)).ToArray();
 
-        var other = new BlockExchange(folder, new SilentHosts()) { Searches = exchange.Searches };
+        var other = new BlockExchange(folder, new SilentHosts(), TimeProvider.System) { Searches = exchange.Searches };
         await Assert.ThrowsAnyAsync<WetwareException>(() => other.GetAsync(cid, cid, TestContext.Current.CancellationToken));
         Assert.InRange(silent.Asked, 0, searches.Length / 2);
         await stop.CancelAsync();

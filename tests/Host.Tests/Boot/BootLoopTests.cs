@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
 using Wetware.Host.Membership.Boot;
 using Wetware.Membership.Boot;
 
@@ -164,7 +165,14 @@ public sealed class BootLoopTests : IDisposable
 
     private static BootLoop Start(PeerKey key, string ns, bool answers, string target)
     {
-        var loop = new BootLoop(key, ns, seed: 1, IAdmission.Open, NullLogger.Instance);
+        var loop = new BootLoop(
+            key,
+            ns,
+            seed: 1,
+            IAdmission.Open,
+            new JobSupervisor(NullLogger.Instance, TimeProvider.System),
+            NullLogger.Instance
+        );
         loop.Add(Parse(target), answers);
         loop.Start(static () => true);
         return loop;

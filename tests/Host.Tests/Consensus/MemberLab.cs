@@ -78,16 +78,6 @@ internal sealed class MemberLab
         return info.Node;
     }
 
-    /// <summary>Starts a machine as a witness, and waits until it has the log and has answered heartbeats.</summary>
-    public void StartWitness()
-    {
-        var witness = Find(Start());
-        var change = MembershipPlanner.Change(ConfChangeType.AddWitnessNode, witness.Id, witness.Info);
-        Assert.Equal(StepResult.Ok, Leader.Raft.ProposeConfChange(change));
-        var settled = Now + (ElectionTicks * TickMilliseconds);
-        Until(() => Now > settled && witness.Group.IsWitness && witness.Raft.LastIndex == Leader.Raft.LastIndex, "a witness");
-    }
-
     /// <summary>Stops a machine, with or without its disk.</summary>
     public void Stop(NodeId node) => Find(node).IsUp = false;
 

@@ -59,24 +59,10 @@ public class MembersTests
     }
 
     [Fact]
-    public void A_leader_that_is_to_be_removed_passes_over_a_healthier_witness()
-    {
-        var lab = MemberLab.Grown(2);
-        var leader = lab.Leader;
-        var other = lab.Voters.Single(voter => voter != leader.Id);
-        lab.SetDisk(other, DiskFault.Full);
-        lab.StartWitness();
-
-        leader.Group.Order(new MemberOrder(new GroupId(1), MemberOrderKind.Remove, leader.Id, default));
-        Assert.Equal(other, leader.Raft.Transferee);
-    }
-
-    [Fact]
-    public void The_only_voter_with_data_cannot_be_removed()
+    public void The_only_voter_cannot_be_removed()
     {
         var lab = MemberLab.Grown(1);
-        lab.StartWitness();
-        Assert.Contains("no other voter with data", lab.Order(MemberOrderKind.Remove, lab.Leader.Id), StringComparison.Ordinal);
+        Assert.Contains("is the only voter", lab.Order(MemberOrderKind.Remove, lab.Leader.Id), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Raft;
@@ -34,7 +35,7 @@ internal sealed class MemoryCluster : IDisposable
 
         foreach (var member in _members.Values)
         {
-            member.Loop.Start(member.Logs, member.Queues);
+            member.Loop.Start();
         }
 
         _members[voters[0]].Campaign();
@@ -88,7 +89,7 @@ internal sealed class MemoryCluster : IDisposable
     private Member? Reach(NodeId from, NodeId to) =>
         !_cut.ContainsKey(from) && !_cut.ContainsKey(to) ? _members.GetValueOrDefault(to) : null;
 
-    internal sealed class Member : IMessageTransport
+    internal sealed class Member : IMessageTransport, IRaftOutputs
     {
         private readonly MemoryCluster _cluster;
 
@@ -115,7 +116,14 @@ internal sealed class MemoryCluster : IDisposable
                 }
             );
             Campaign = () => Loop!.Post(new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = (Action)node.Campaign });
-            Loop = new RaftLoop(new ServerId(id.Value), TimeSpan.FromMilliseconds(10), TimeProvider.System, NullLogger.Instance);
+            Loop = new RaftLoop(
+                new ServerId(id.Value),
+                TimeSpan.FromMilliseconds(10),
+                this,
+                TimeProvider.System,
+                new(NullLogger.Instance, TimeProvider.System),
+                NullLogger.Instance
+            );
             Group = new RaftGroup(
                 MemoryCluster.Group,
                 node,
@@ -135,6 +143,10 @@ internal sealed class MemoryCluster : IDisposable
         public SumMachine Machine { get; } = new();
 
         public RaftLoop Loop { get; }
+
+        ILogWriter IRaftOutputs.LogWriter => Logs;
+
+        PeerQueues IRaftOutputs.PeerQueues => Queues;
 
         public RaftGroup Group { get; }
 

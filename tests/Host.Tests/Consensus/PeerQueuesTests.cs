@@ -70,29 +70,6 @@ public sealed class PeerQueuesTests
         );
     }
 
-    [Fact]
-    public void The_leader_learns_whether_a_witness_received_its_snapshot()
-    {
-        foreach (var (fate, hasFailed) in new[] { (SendOutcome.Gone, false), (SendOutcome.Lost, true) })
-        {
-            var queues = new PeerQueues(new Carrier(_ => fate));
-            var metadata = new SnapshotMetadata(new LogIndex(5), new Term(1), ConfState.OfVoters(new NodeId(1)));
-            queues.Send(
-                new GroupId(7),
-                Heartbeat(to: 2, number: 0) with
-                {
-                    Type = MessageType.MsgSnap,
-                    Snapshot = new Snapshot(metadata, default),
-                }
-            );
-            queues.Flush();
-            Assert.Contains(
-                new RaftEvent(RaftEventKind.SnapshotSent, new GroupId(7)) { Node = new NodeId(2), HasFailed = hasFailed },
-                queues.TakeNotices().ToArray()
-            );
-        }
-    }
-
     private static Message Heartbeat(ulong to, ulong number) =>
         new()
         {

@@ -7,7 +7,7 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Transport;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;

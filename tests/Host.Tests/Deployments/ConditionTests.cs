@@ -75,7 +75,7 @@ public sealed class ConditionTests
     public async Task A_job_that_dies_is_logged_and_is_a_condition_unless_it_was_told_to_stop()
     {
         var log = new LogLines();
-        var (jobs, stop) = (new JobSupervisor(log), new CancellationToken(canceled: true));
+        var (jobs, stop) = (new JobSupervisor(log, TimeProvider.System), new CancellationToken(canceled: true));
         await jobs.WatchAsync("stopped", Task.FromCanceled(stop), stop);
         await jobs.WatchAsync("bug", Task.FromException(new InvalidOperationException("a test")), CancellationToken.None);
         await jobs.WatchAsync("timeout", Task.FromCanceled(stop), CancellationToken.None);
@@ -89,7 +89,11 @@ public sealed class ConditionTests
     [Fact]
     public async Task A_failed_round_is_a_warning_until_one_succeeds()
     {
-        var (jobs, seen, done) = (new JobSupervisor(new LogLines()), new List<ConditionSeverity?>(), new TaskCompletionSource());
+        var (jobs, seen, done) = (
+            new JobSupervisor(new LogLines(), TimeProvider.System),
+            new List<ConditionSeverity?>(),
+            new TaskCompletionSource()
+        );
         await using var job = new BackgroundJob("a test", TimeSpan.FromMilliseconds(1), RunRoundAsync, jobs);
         job.Wake();
         await done.Task.WaitAsync(TestContext.Current.CancellationToken);

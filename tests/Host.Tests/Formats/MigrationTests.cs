@@ -141,6 +141,8 @@ public sealed class MigrationTests : IDisposable
         }
 
         Assert.False(Directory.Exists(log));
+        var lean = new RuntimeOptions { DataFolder = fixture.Folder };
+        Assert.Throws<StorageException>(() => lean.MigrateFolder(NullLogger.Instance, Limit));
         FolderMigration.Run(fixture.Folder, NullLogger.Instance, Limit);
 
         Assert.Equal(

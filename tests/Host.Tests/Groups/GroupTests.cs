@@ -203,7 +203,7 @@ public sealed class GroupTests
         Assert.Equal((5UL, dead.Id), (dead.Group.Value, (await OpenAsync(session, "dead", 1)).Id));
         Assert.Equal(1UL, (await queues.OpenReaderAsync(jobs, "audit", default, Limit)).Position);
         Assert.Equal(7, (await queues.ListAsync(Limit)).Count);
-        var sums = await cluster.Nodes[0].Consensus.Loop.CallAsync(new(1), cluster.Nodes[0].Consensus.Queues.ListQueues);
+        var sums = await cluster.Nodes[0].Consensus.Loop.CallAsync(new(1), cluster.Nodes[0].Consensus.States.ListQueues);
         Assert.Equal(3, sums.Single(static sum => sum.Queue == "jobs").Usage.ReaderLag);
         Assert.True(
             sums.Single(static sum => sum.Queue == "parts#1of4").Usage

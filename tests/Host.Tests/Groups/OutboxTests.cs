@@ -4,6 +4,7 @@ using Wetware.Core.Identity;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol;
@@ -90,7 +91,7 @@ public sealed class OutboxTests
     }
 
     /// <summary>A queue for three messages in group 2, and its outbox in group 1. Every request is answered at once.</summary>
-    private sealed class World : IGroupQueues, IDisposable
+    private sealed class World : IGroupRouter, IDisposable
     {
         public static readonly Outbox Outbox = new(new QueueId(1), new QueueId(1) { Group = new(2) });
         private int _published;
@@ -134,6 +135,8 @@ public sealed class OutboxTests
                 Consume();
             }
         }
+
+        public TimeProvider Time => TimeProvider.System;
 
         public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Crawls;
 
@@ -61,7 +61,7 @@ public sealed class PartitionedCrawlTests
     }
 
     private static async Task<IReadOnlyList<QueueSum>> QueuesAsync(WetwareNode node) =>
-        await node.Consensus.Loop.CallAsync(node.Consensus.Group.Id, node.Consensus.Queues.ListQueues);
+        await node.Consensus.Loop.CallAsync(node.Consensus.Group.Id, node.Consensus.States.ListQueues);
 
     private static async Task<CrawlStatus> EndAsync(WetwareNode node, ulong id)
     {

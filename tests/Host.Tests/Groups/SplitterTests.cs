@@ -6,6 +6,7 @@ using Wetware.Fuzz.Raft;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
@@ -201,7 +202,7 @@ public sealed class SplitterTests
     }
 
     /// <summary>The source with the directory, the new group, and the twin. Every request is answered at once.</summary>
-    private sealed class World : IGroupQueues, IDisposable
+    private sealed class World : IGroupRouter, IDisposable
     {
         public static readonly QueueId Queue = new(1);
         private readonly List<LeaseToken> _leases = [new(0, 1)];
@@ -284,6 +285,8 @@ public sealed class SplitterTests
                 return (Convert.ToHexString(reply.WrittenSpan), machine.Stats(Queue));
             }
         }
+
+        public TimeProvider Time => TimeProvider.System;
 
         public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {

@@ -1,10 +1,11 @@
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Groups;
 
 /// <summary>Does some work again and again, one request at each step.</summary>
-internal sealed class SteppedNode(IGroupQueues world, Func<IGroupQueues, Task> work) : IGroupQueues
+internal sealed class SteppedNode(IGroupRouter world, Func<IGroupRouter, Task> work) : IGroupRouter
 {
     private readonly Queue<(GroupRequest Request, TaskCompletionSource<Outcome> Done)> _asked = new();
 
@@ -21,6 +22,8 @@ internal sealed class SteppedNode(IGroupQueues world, Func<IGroupQueues, Task> w
         var outcome = world.SendAsync(request, default).Result;
         done.SetResult(isLost ? Outcome.Unknown("lost") : outcome);
     }
+
+    public TimeProvider Time => TimeProvider.System;
 
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
     {

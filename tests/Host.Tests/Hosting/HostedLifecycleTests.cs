@@ -8,6 +8,7 @@ using Wetware.Fuzz.Processes;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Hosting;
+using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Tests.Hosting;
@@ -242,9 +243,7 @@ public sealed class HostedLifecycleTests : IDisposable
     }
 
     private static void Fail(WetwareNode node, Exception fault) =>
-        Assert.True(
-            node.Consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, ConsensusStack.QueueGroup) { Subject = (Action)(() => throw fault) })
-        );
+        Assert.True(node.Consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = (Action)(() => throw fault) }));
 
     private static async Task<HealthStatus> StatusAsync(IHost host, string tag)
     {

@@ -51,7 +51,7 @@ public sealed class MemoryBudgetTests : IDisposable
         await unaffected.SendAsync(value, Limit);
 
         await full.Session.Keys.PutAsync("before", new byte[1], cancellationToken: Limit);
-        full.Consensus.Queues.Memory.Change(default, new MemoryUse(Needed: full.Options.Budget.ClientIndex + 1, 0, 0, 0));
+        full.Consensus.States.Memory.Change(default, new MemoryUse(Needed: full.Options.Budget.ClientIndex + 1, 0, 0, 0));
         refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             full.Session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit)
         );

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Fuzz.Processes;
 using Wetware.Host.Founding;
 using Wetware.Host.Net;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Routing;
 
@@ -94,12 +94,12 @@ public sealed class StartTests : IDisposable
         await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
         {
             await node.Session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit);
-            Assert.Null(node.Running!.Services.FindBlocks());
+            Assert.Null(node.Running!.Services.Blobs.FindBlocks());
             await node.Session.Blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit);
         }
 
         await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-        Assert.NotNull(again.Running!.Services.FindBlocks());
+        Assert.NotNull(again.Running!.Services.Blobs.FindBlocks());
     }
 
     [Fact]

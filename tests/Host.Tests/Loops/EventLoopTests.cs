@@ -9,7 +9,7 @@ public class EventLoopTests
     [InlineData(1)]
     public async Task A_turn_has_one_time_on_whichever_thread_it_runs(int callerTurnsMax)
     {
-        using var loop = new EventLoop<Action>("test", new Calls(), TimeSpan.FromMilliseconds(10), 1, callerTurnsMax, new RacingClock());
+        using var loop = new EventLoop<Action>("test", new Calls(), TimeSpan.FromMilliseconds(10), new RacingClock(), 1, callerTurnsMax);
         loop.Start();
 
         var first = await ReadTwiceAsync();

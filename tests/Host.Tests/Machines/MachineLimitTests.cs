@@ -28,7 +28,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
 
     private WetwareOptions Options => _cluster.Options(0);
 
-    private MachineSlot Slot => _cluster[0].Consensus.Queues.Machines.Single(static one => one.Hosted.Name == "sum").Hosted;
+    private MachineSlot Slot => _cluster[0].Consensus.States.Machines.Single(static one => one.Application.Name == "sum").Application;
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
@@ -86,7 +86,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
     {
         await StartAsync(Options.Hosting());
         await Session.DoAsync("add 1");
-        var memory = _cluster[0].Consensus.Queues.Memory;
+        var memory = _cluster[0].Consensus.States.Memory;
 
         // Its session keeps this reply.
         await Session.DoAsync($"reply {MachineLimits.ReplyBytesMax}");
@@ -103,7 +103,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
 
         bool IsShortWith(long room)
         {
-            var queues = _cluster[0].Consensus.Queues.Machines.Sum(static machine => machine.BytesHeld);
+            var queues = _cluster[0].Consensus.States.Machines.Sum(static machine => machine.BytesHeld);
             var rest = new MemoryUse(0, 0, Held: _cluster[0].Options.Budget.State - queues - room, 0);
             memory.Change(default, rest);
             var isShort = memory.IsShort;

@@ -14,7 +14,7 @@ public sealed class WatchdogTests
         var clock = new FakeTimeProvider();
         var ticks = 0U;
         using var mailbox = new MachineMailbox(() => (++ticks * commands, ticks * savedBytes), static _ => { }, clock);
-        var query = new CallJob<bool>(static _ => true) { FailsAt = MachineLiveness.Stalled };
+        var query = QueryJob.Rent([], default);
         mailbox.Add(new(1), 1, []);
         mailbox.Add(query, 0);
         Assert.NotNull(mailbox.Take());
@@ -24,7 +24,7 @@ public sealed class WatchdogTests
             clock.Advance(MachineWatchdog.Interval);
         }
 
-        Assert.Equal(((MachineLiveness)expected, commands == 0), (mailbox.Liveness, query.Task.IsFaulted));
+        Assert.Equal(((MachineLiveness)expected, commands == 0), (mailbox.Liveness, query.Task.IsCompleted));
         mailbox.Add(new(2), 1, []);
         Assert.NotNull(mailbox.Take());
         Assert.Equal(MachineLiveness.Current, mailbox.Liveness);

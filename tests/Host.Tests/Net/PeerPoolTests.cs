@@ -59,6 +59,10 @@ public sealed class PeerPoolTests
     private static PeerPool PoolOf(PeerKey key)
     {
         var (ns, timeout) = (WetwareOptions.Default.Namespace, TimeSpan.FromSeconds(30));
-        return new PeerPool(new Dialer(key, ns, Dialer.NewSecurity(key, ns, isInsecure: false), timeout), NullLogger.Instance);
+        return new PeerPool(
+            new Dialer(key, ns, Dialer.NewSecurity(key, ns, isInsecure: false), timeout),
+            TimeProvider.System,
+            NullLogger.Instance
+        );
     }
 }

@@ -12,7 +12,10 @@ public sealed class AffinityTests
     public async Task Confining_programs_changes_neither_the_threads_that_they_start_nor_those_of_the_host()
     {
         Assert.SkipUnless(LinuxThreads.Current > 0 && Environment.ProcessorCount > 1, "needs Linux and two processors");
-        var (shares, all) = (new ProcessorShares(reserved: 1, new(NullLogger.Instance)), LinuxThreads.Processors(Environment.ProcessId));
+        var (shares, all) = (
+            new ProcessorShares(reserved: 1, new(NullLogger.Instance, TimeProvider.System)),
+            LinuxThreads.Processors(Environment.ProcessId)
+        );
         var started = new TaskCompletionSource<int[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var stop = new CancellationTokenSource();
         using var end = new ManualResetEventSlim();

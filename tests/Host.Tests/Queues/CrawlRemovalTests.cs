@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
@@ -127,10 +128,12 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
 
     private static async Task<FailureReason> ReasonAsync(Task call) => (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason;
 
-    private sealed class Direct(Queue.QueueMachine machine) : IGroupQueues
+    private sealed class Direct(Queue.QueueMachine machine) : IGroupRouter
     {
         /// <summary>Commands that do less for a full disk are refused.</summary>
         public SpaceEffect EffectMin { get; set; }
+
+        public TimeProvider Time => TimeProvider.System;
 
         public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {

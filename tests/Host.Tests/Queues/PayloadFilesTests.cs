@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
 

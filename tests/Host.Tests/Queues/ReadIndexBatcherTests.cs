@@ -2,7 +2,8 @@ using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Queues.Local;
 
 namespace Wetware.Host.Tests.Queues;
 

@@ -157,7 +157,7 @@ public sealed class LostGroupTests
 
     private static Task RaiseAlarmAsync(WetwareNode node, KeyClient stopped)
     {
-        node.Consensus.Queues.Memory.Change(default, new MemoryUse(node.Options.Budget.ClientIndex + 1, 0, 0, 0));
+        node.Consensus.States.Memory.Change(default, new MemoryUse(node.Options.Budget.ClientIndex + 1, 0, 0, 0));
         return Eventually.TrueAsync(async () =>
             await Record.ExceptionAsync(() => stopped.PutAsync("k", default, default, Limit))
                 is WetwareException { Reason: FailureReason.Exhausted }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
@@ -66,9 +67,11 @@ public sealed class LostSplitTests
     }
 
     /// <summary>The real groups with a directory of its own, so that the cluster does not continue the split. It fails at the last step.</summary>
-    private sealed class PausingGroups(IGroupQueues real, bool opens) : IGroupQueues, IDisposable
+    private sealed class PausingGroups(IGroupRouter real, bool opens) : IGroupRouter, IDisposable
     {
         private readonly OfflineGroup _first = new(PayloadOptions.InMemory);
+
+        public TimeProvider Time => TimeProvider.System;
 
         public async Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {

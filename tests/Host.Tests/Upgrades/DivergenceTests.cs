@@ -2,6 +2,7 @@ using System.Reflection;
 using Wetware.Core;
 using Wetware.Host.Tests.Stories;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Tests.Upgrades;
 
@@ -84,7 +85,7 @@ public sealed class DivergenceTests
     private static (LogIndex, ulong) DigestOf(WetwareNode node) => (node.Groups[0].Applied, node.Groups[0].Digest);
 
     /// <summary>Changes a part of the replicated state that no command repairs.</summary>
-    private static Task<bool> SpoilAsync(WetwareNode node, int by) => node.Consensus.Loop.CallAsync(ConsensusStack.QueueGroup, () =>
+    private static Task<bool> SpoilAsync(WetwareNode node, int by) => node.Consensus.Loop.CallAsync(GroupInfo.First, () =>
         {
             const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
             var machine = node.Consensus.Machine.Current;

@@ -2,6 +2,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Tests.Stories;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Upgrades;
@@ -96,7 +97,7 @@ public sealed class UpgradeTests
         }
 
         Assert.False(node.Completion.IsCompleted);
-        await node.Consensus.Loop.ProposeAsync(ConsensusStack.QueueGroup, Host.Services.Queues.GroupCalls.Encode(raise), s_patience);
+        await node.Consensus.Loop.ProposeAsync(GroupInfo.First, Host.Services.Queues.GroupCalls.Encode(raise), s_patience);
         var stop = await Assert.ThrowsAnyAsync<WetwareException>(() => node.Completion.WaitAsync(s_patience, Limit));
         Assert.StartsWith(
             $"the cluster is at level {ClusterLevel.Max + 1}, and Wetware {Release.Current}",

@@ -23,7 +23,9 @@ internal sealed record OldCrawl(ulong Id, CrawlRequest Request, OldQueue? Urls, 
     /// <param name="others">The queues that belong to no crawl.</param>
     public static List<OldCrawl> FindAll(OldState state, out List<OldQueue> others)
     {
-        var (requests, cancelled, programs) = (state.Find(Requests), state.Find(Cancelled), state.Find(Programs));
+        var requests = state.Find(Requests);
+        var cancelled = state.Find(Cancelled);
+        var programs = state.Find(Programs);
         var ended = (cancelled?.Messages.Values.Select(static one => Encoding.UTF8.GetString(one.Payload)) ?? []).ToHashSet(
             StringComparer.Ordinal
         );
@@ -60,7 +62,8 @@ internal sealed record OldCrawl(ulong Id, CrawlRequest Request, OldQueue? Urls, 
         try
         {
             message.Open(bytes);
-            var (wire, rom) = (message.Root.GetStruct(), new List<byte>());
+            var wire = message.Root.GetStruct();
+            var rom = new List<byte>();
             foreach (var piece in wire.GetPointer(3).Get<ScalarListReader<ulong>>())
             {
                 rom.AddRange(programs?.Messages.GetValueOrDefault(piece)?.Payload ?? []);

@@ -89,7 +89,8 @@ internal sealed class OldLog : IDisposable
     /// <exception cref="LogException">An entry cannot be read.</exception>
     public IEnumerable<Entry> Replay()
     {
-        var (machine, page) = (new OldMachine(State, Sessions), new EntryBuffer());
+        var machine = new OldMachine(State, Sessions);
+        var page = new EntryBuffer();
         for (var last = Group.LatestSnapshot!.Metadata.Index; last < Group.LastIndex; page.Clear())
         {
             if (Group.Entries(last.Next, Group.LastIndex.Next, PageBytes, page) != LogRead.Ok || page.Count == 0)

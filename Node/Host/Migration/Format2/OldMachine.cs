@@ -33,7 +33,9 @@ internal sealed class OldMachine(OldState state, OldSessions sessions)
             return;
         }
 
-        var (time, id, sequence) = (wire.GetUInt64(0), wire.GetUInt64(1), wire.GetUInt64(2));
+        var time = wire.GetUInt64(0);
+        var id = wire.GetUInt64(1);
+        var sequence = wire.GetUInt64(2);
         if (time > OldLimits.TimeMillisecondsMax)
         {
             return;
@@ -146,7 +148,8 @@ internal sealed class OldMachine(OldState state, OldSessions sessions)
             return 0;
         }
 
-        var (room, replyBytes) = (bytesMax is 0 or > OldLimits.LeaseBytesMax ? OldLimits.LeaseBytesMax : (int)bytesMax, ListBytes);
+        var room = bytesMax is 0 or > OldLimits.LeaseBytesMax ? OldLimits.LeaseBytesMax : (int)bytesMax;
+        var replyBytes = ListBytes;
         for (var i = 0; i < count && queue.Ready.TryPeek(out var message); i++)
         {
             room -= message.Payload.Length;
@@ -156,7 +159,9 @@ internal sealed class OldMachine(OldState state, OldSessions sessions)
             }
 
             _ = queue.Ready.Dequeue();
-            (message.Order, message.Lease, message.Attempts) = (0, message.Lease + 1, message.Attempts + 1);
+            message.Order = 0;
+            message.Lease++;
+            message.Attempts++;
             state.Hold(message, visibility);
             replyBytes += MessageBytes + ((message.Payload.Length + 7) & ~7);
         }

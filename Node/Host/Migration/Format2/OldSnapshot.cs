@@ -46,7 +46,9 @@ internal sealed class OldSnapshot(SnapshotReader file)
 
     private void LoadQueue(OldState state)
     {
-        var (name, dedupe, attemptsMax) = (Encoding.UTF8.GetString(Bytes()), Field(1)[0] != 0, UInt32());
+        var name = Encoding.UTF8.GetString(Bytes());
+        var dedupe = Field(1)[0] != 0;
+        var attemptsMax = UInt32();
         var queue = state.AddQueue(name, new(dedupe, UInt64(), attemptsMax, UInt64()));
         (queue.NextOffset, queue.NextOrder, queue.Acked, queue.Dropped) = (UInt64(), UInt64(), UInt64(), UInt64());
         (queue.Duplicates, queue.Refused, queue.Expired, queue.Nacked) = (UInt64(), UInt64(), UInt64(), UInt64());
@@ -57,14 +59,12 @@ internal sealed class OldSnapshot(SnapshotReader file)
 
         for (var count = UInt32(); count > 0; count--)
         {
-            var (offset, current, order, at, lease, attempts) = (
-                UInt64(),
-                (MessageState)Field(1)[0],
-                UInt64(),
-                UInt64(),
-                UInt32(),
-                UInt32()
-            );
+            var offset = UInt64();
+            var current = (MessageState)Field(1)[0];
+            var order = UInt64();
+            var at = UInt64();
+            var lease = UInt32();
+            var attempts = UInt32();
             state.Add(
                 new OldMessage(queue, offset, Bytes())
                 {
@@ -108,7 +108,8 @@ internal sealed class OldSnapshot(SnapshotReader file)
     private byte[] Bytes()
     {
         var length = UInt32();
-        var (start, bytes) = (Take(length), new byte[length]);
+        var start = Take(length);
+        var bytes = new byte[length];
         file.Read(start, bytes);
         return bytes;
     }

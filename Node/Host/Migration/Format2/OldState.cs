@@ -93,7 +93,8 @@ internal sealed class OldState
     private void Become(OldMessage message, MessageState state, ulong at)
     {
         _timers.Remove((message.At, message.Queue.Number, message.Offset));
-        (message.State, message.At) = (state, at);
+        message.State = state;
+        message.At = at;
         if (at > 0)
         {
             _timers.Add((at, message.Queue.Number, message.Offset));

@@ -24,7 +24,8 @@ internal sealed class AnchorScope : IDisposable
 
     private AnchorScope(IHosts hosts, Lazy<AnchorTree> tree, SessionContext session)
     {
-        (Hosts, _tree) = (hosts, tree);
+        Hosts = hosts;
+        _tree = tree;
         _own = session.Borrow();
         Rights = session.Rights;
     }

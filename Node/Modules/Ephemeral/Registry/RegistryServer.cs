@@ -13,7 +13,9 @@ namespace Wetware.Host.Services.Registry;
 /// <param name="hub">The providers that this node lists.</param>
 /// <param name="hosts">The other nodes.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRights rights) : Protocol.Wire.Registry.IServer
+/// <param name="time">The clock of the node.</param>
+internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRights rights, TimeProvider time)
+    : Protocol.Wire.Registry.IServer
 {
     /// <summary>How long a node can take to return its list, which it reads from memory.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
@@ -89,10 +91,11 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         await Parallel
             .ForEachAsync(peers, options, async (peer, stop) =>
             {
-                using var answer = await AskAsync(peer, service, stop).ConfigureAwait(false);
+                var (providers, isSilent) = await AskAsync(peer, service, stop).ConfigureAwait(false);
+                using var answer = providers;
                 if (answer is null)
                 {
-                    Interlocked.Increment(ref silent);
+                    Interlocked.Add(ref silent, isSilent ? 1 : 0);
                     return;
                 }
 
@@ -117,25 +120,25 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         call.Results.Silent = (uint)silent;
     }
 
-    /// <summary>Returns the list of a node; null if it does not answer.</summary>
-    private async Task<NodeProviders?> AskAsync(PeerId peer, string service, CancellationToken cancellationToken)
+    /// <summary>Returns the list of a node; null if it does not answer, or runs without this module.</summary>
+    private async Task<(NodeProviders? Providers, bool IsSilent)> AskAsync(PeerId peer, string service, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(s_patience);
+        using var limit = cancellationToken.WithTimeout(s_patience, time);
         try
         {
             if (peer == hosts.Self)
             {
-                using var own = Protocol.Wire.Registry.Client.Serve(new RegistryServer(hub, hosts, rights));
-                return await NodeProviders.AskAsync(own, service, limit.Token).ConfigureAwait(false);
+                using var own = Protocol.Wire.Registry.Client.Serve(new RegistryServer(hub, hosts, rights, time));
+                return (await NodeProviders.AskAsync(own, service, limit.Token).ConfigureAwait(false), false);
             }
 
             var remote = await hosts.ConnectAsync(peer).WaitAsync(limit.Token).ConfigureAwait(false);
-            return await NodeProviders.AskAsync(remote.Session.Wire.Registry, service, limit.Token).ConfigureAwait(false);
+            return (await NodeProviders.AskAsync(remote.Session.Wire.Registry, service, limit.Token).ConfigureAwait(false), false);
         }
         catch (Exception failure)
             when (!cancellationToken.IsCancellationRequested && failure is WetwareException or RpcException or OperationCanceledException)
         {
-            return null;
+            return (null, failure is not WetwareException { Reason: FailureReason.Unsupported });
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class InstanceRunner(
 {
     private static readonly TimeSpan s_namingMax = TimeSpan.FromSeconds(2);
 
-    private readonly SlotLock? _lock = slot.HasLock ? new(slot, node.Hosts.Self, store, node.Groups.Commands) : null;
+    private readonly SlotLock? _lock = slot.HasLock ? new(slot, node.Hosts.Self, store, node.Replication.Commands, node.Time) : null;
     private volatile ProgramInstance _state = new();
     private volatile bool _isFolderFull;
     private Task _reporting = Task.CompletedTask;
@@ -181,7 +181,7 @@ internal sealed class InstanceRunner(
     private void Enter(ProgramInstance state)
     {
         // With the precision of the stored state, to which it is compared.
-        _state = state with { Since = DateTimeOffset.FromUnixTimeMilliseconds(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()) };
+        _state = state with { Since = DateTimeOffset.FromUnixTimeMilliseconds(node.Time.GetUtcNow().ToUnixTimeMilliseconds()) };
         changed();
     }
 

@@ -29,7 +29,7 @@ internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramMo
         spec = spec with { Anchor = spec.Anchor.Trim('/') };
         SpecRules.Check(spec, folderBytesMax);
         var old = await FindAsync(caller, spec.Name).ConfigureAwait(false);
-        if (await node.Groups.Router.First.LevelAsync().ConfigureAwait(false) < ClusterLevel.Fifth)
+        if (await node.Replication.First.LevelAsync().ConfigureAwait(false) < ClusterLevel.Fifth)
         {
             throw new WetwareException(FailureReason.Unsupported, "detached programs need cluster level 5; run 'ww upgrade finalize'");
         }

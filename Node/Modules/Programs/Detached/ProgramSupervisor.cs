@@ -33,11 +33,11 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     {
         _node = node;
         _store = store;
-        _replica = new(node.Groups.KeysOf(ProgramStore.Service, isLinear: false));
+        _replica = new(node.Replication.KeysOf(ProgramStore.Service, isLinear: false));
         _launcher = launcher;
         _sweeper = new(node, store, folders, Runs);
         _placement = new(node.Hosts.Self);
-        _job = new("detached programs", Limits.Round, RunRoundAsync, node.Groups.Jobs);
+        _job = new("detached programs", Limits.Round, RunRoundAsync, node.Jobs);
         node.Consensus.Health.Add(() => _conditions.Current);
     }
 
@@ -73,10 +73,10 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
         {
             // While the node was down, a program may have been removed, or its owner revoked. This also brings the replica up to date.
             await _node.Accounts.RefreshAsync().ConfigureAwait(false);
-            _started = TimeProvider.System.GetTimestamp();
+            _started = _node.Time.GetTimestamp();
         }
 
-        var now = TimeProvider.System.GetElapsedTime(_started.Value);
+        var now = _node.Time.GetElapsedTime(_started.Value);
         var version = await _replica.VersionAsync().ConfigureAwait(false);
         if (version != _read.Version || now - _read.At > Limits.Upkeep)
         {
@@ -167,7 +167,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
         return new(
             runner,
             own,
-            _node.Groups.Jobs.WatchAsync(
+            _node.Jobs.WatchAsync(
                 $"program {slot.Name}",
                 Task.Run(() => runner.RunAsync(survey, own.Token), CancellationToken.None),
                 own.Token

@@ -18,7 +18,7 @@ internal sealed class ProgramSweeper : IAsyncDisposable
         _store = store;
         _folders = folders;
         _runs = runs;
-        _job = new("removed programs", Limits.Upkeep, SweepAsync, node.Groups.Jobs);
+        _job = new("removed programs", Limits.Upkeep, SweepAsync, node.Jobs);
     }
 
     public void Wake() => _job.Wake();

@@ -9,7 +9,7 @@ namespace Wetware.Host.Services.Detached;
 /// The lock of an instance: a reserved key with a time to live, whose first revision is the fencing token. It has the timing of a
 /// <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is false before the key can expire.
 /// </summary>
-internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueueCommands commands) : IAsyncDisposable
+internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueueCommands commands, TimeProvider time) : IAsyncDisposable
 {
     private const int NonceBytes = 16;
 
@@ -30,7 +30,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
 
     private TimeSpan TimeToLive => slot.Program.Spec.LockTimeToLive;
 
-    private TimeSpan Left => (TimeToLive * 4 / 5) - TimeProvider.System.GetElapsedTime(Volatile.Read(ref _sent));
+    private TimeSpan Left => (TimeToLive * 4 / 5) - time.GetElapsedTime(Volatile.Read(ref _sent));
 
     public static PeerId HolderOf(KeyEntry entry) => ProgramCodec.ReadPeer(entry.Value.Span[NonceBytes..]);
 
@@ -105,7 +105,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
 
     private async Task<bool> TryWriteAsync(QueueOperation[] conditions, CancellationToken stop)
     {
-        var sent = TimeProvider.System.GetTimestamp();
+        var sent = time.GetTimestamp();
         var put = QueueOperation.Put(store.Keys.Key(slot.LockKey), _value, (ulong)TimeToLive.TotalMilliseconds);
         var reply = await commands
             .ExecuteAsync(QueueCommand.Transact([.. conditions, store.Expect(slot.LockKey, _revision), put]), stop)

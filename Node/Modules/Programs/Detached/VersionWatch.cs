@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>Notices that the specifications in this node's replica have changed. It needs no timer, so a cluster without them stays idle.</summary>
 internal sealed class VersionWatch(NodeParts node)
 {
-    private readonly byte[] _key = node.Groups.KeysOf(ProgramStore.Service).Key(ProgramStore.Version);
+    private readonly byte[] _key = node.Replication.KeysOf(ProgramStore.Service).Key(ProgramStore.Version);
     private readonly ChangeSignal _changed = new();
     private ulong _revision;
     private ulong _version;

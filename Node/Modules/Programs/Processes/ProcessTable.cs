@@ -40,10 +40,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
     /// <summary>Watches the background jobs of programs.</summary>
-    public JobSupervisor Jobs { get; } = jobs ?? new(logger);
+    public JobSupervisor Jobs { get; } = jobs ?? new(logger, TimeProvider.System);
 
     /// <summary>Divides the processors among the accounts that run or compile programs.</summary>
-    public ProcessorShares Shares { get; } = new(options.ReservedProcessors, jobs ?? new(logger));
+    public ProcessorShares Shares { get; } = new(options.ReservedProcessors, jobs ?? new(logger, TimeProvider.System));
 
     /// <summary>How many live.</summary>
     public int Count
@@ -238,7 +238,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
             }
 
             CheckAccount(group.Budget);
-            var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), DateTimeOffset.UtcNow)
+            var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), Jobs.Time.GetUtcNow())
             {
                 Server = Server,
                 PeerMemory = PeerMemory,

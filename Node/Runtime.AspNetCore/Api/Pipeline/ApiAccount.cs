@@ -84,7 +84,7 @@ internal sealed class ApiAccount
 
     /// <summary>Whether this node has applied the cluster level from which commands record their own idempotency keys.</summary>
     public async ValueTask<bool> HasFifthLevelAsync() =>
-        _hasFifthLevel = _hasFifthLevel || await _run.Services.Router.First.LevelAsync() >= Protocol.ClusterLevel.Fifth;
+        _hasFifthLevel = _hasFifthLevel || await _run.Layers.Replication.First.LevelAsync() >= Protocol.ClusterLevel.Fifth;
 
     /// <summary>Asks a group, if this node has a reason to doubt that it reaches a quorum.</summary>
     /// <exception cref="WetwareException">It does not.</exception>

@@ -15,7 +15,7 @@ internal sealed class ClusterAlert
     public bool IsHeard { get; set; }
 
     /// <summary>Called on the loop when it is raised.</summary>
-    public Action? Raised { get; set; }
+    public event Action? Raised;
 
     /// <param name="isLeader">Whether this member leads.</param>
     /// <param name="isKnown">Whether it knows of a trouble without a survey.</param>

@@ -97,14 +97,14 @@ internal sealed class StateMemory(MemoryBudget budget)
     }
 
     /// <summary>Logs a shortage once a minute, until it is cancelled.</summary>
-    public async Task WatchAsync(ILogger logger, CancellationToken stop)
+    public async Task WatchAsync(TimeProvider time, ILogger logger, CancellationToken stop)
     {
         while (true)
         {
             var next = _short.Next;
             await (IsShort ? Task.CompletedTask : next.WaitAsync(stop)).ConfigureAwait(false);
             Log.MemoryShort(logger, Refusal);
-            await Task.Delay(s_repeat, stop).ConfigureAwait(false);
+            await Task.Delay(s_repeat, time, stop).ConfigureAwait(false);
         }
     }
 }

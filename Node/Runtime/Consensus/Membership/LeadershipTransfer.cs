@@ -54,13 +54,14 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
         }
     }
 
-    /// <summary>The healthiest running voter with most of the log, other than the leader and the witnesses; none on a follower.</summary>
+    /// <summary>The healthiest running voter with most of the log, other than the leader; none on a follower.</summary>
     public static NodeId ChooseSuccessor(RawNode node, QuorumMonitor quorum, Func<NodeId, bool> isRunning)
     {
-        var (next, best) = (NodeId.None, (VoterHealth.Unfit, LogIndex.Zero.Value));
+        var next = NodeId.None;
+        var best = (VoterHealth.Unfit, LogIndex.Zero.Value);
         foreach (var voter in node.ConfState.Voters)
         {
-            var isCandidate = voter != node.Id && !node.ConfState.Witnesses.Contains(voter) && isRunning(voter);
+            var isCandidate = voter != node.Id && isRunning(voter);
             if (isCandidate && node.TryProgress(voter, out var progress))
             {
                 var rank = (quorum.HealthOf(voter), progress.Match.Value);

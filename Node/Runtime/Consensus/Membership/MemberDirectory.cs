@@ -155,7 +155,8 @@ internal sealed class MemberDirectory
     /// </summary>
     public void Save(IBufferWriter<byte> output)
     {
-        var (all, body) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var all = new ArrayBufferWriter<byte>();
+        var body = new ArrayBufferWriter<byte>();
         BinaryPrimitives.WriteUInt64LittleEndian(all.GetSpan(sizeof(ulong)), History);
         all.Advance(sizeof(ulong));
         var members = _members.Values.ToList();
@@ -196,7 +197,8 @@ internal sealed class MemberDirectory
         var former = all.IsEmpty ? [] : ReadNumbers(ref all);
         var sites = all.IsEmpty ? default : ReadBlock(ref all);
         var terms = all.IsEmpty ? [] : ReadNumbers(ref all);
-        var (loaded, places) = (new List<MemberInfo>(), new List<Multiaddr>());
+        var loaded = new List<MemberInfo>();
+        var places = new List<Multiaddr>();
         while (body.Length > 0)
         {
             loaded.Add(MemberInfo.Decode(ReadBlock(ref body)) ?? throw new InvalidDataException("the snapshot contains an invalid member"));

@@ -23,6 +23,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="report">Receives why this node is not a member or has no leader; null when it is a member with a leader.</param>
 /// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
 /// <param name="logger">The log.</param>
+/// <param name="time">The clock of the node.</param>
 internal sealed class MemberJoiner(
     RaftGroup group,
     MemberInfo self,
@@ -30,7 +31,8 @@ internal sealed class MemberJoiner(
     Func<RemoteNode, CancellationToken, Task> learn,
     Action<HealthCondition?> report,
     Func<bool> isExplained,
-    ILogger logger
+    ILogger logger,
+    TimeProvider time
 )
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(200);
@@ -62,7 +64,7 @@ internal sealed class MemberJoiner(
     private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
 
     /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
-    private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, time);
     private bool _isVoteTold;
 
     /// <summary>
@@ -85,7 +87,8 @@ internal sealed class MemberJoiner(
         CancellationToken cancellationToken
     )
     {
-        var (patience, retry) = (dialer.Timeout, new Retry(s_pauseMin) { DelayMax = s_pauseMax });
+        var patience = dialer.Timeout;
+        var retry = new Retry(s_pauseMin, time) { DelayMax = s_pauseMax };
         for (var rounds = 1; ; rounds++)
         {
             var left = timeout - retry.Elapsed;
@@ -122,7 +125,7 @@ internal sealed class MemberJoiner(
             }
 
             Log.JoinUnanswered(logger, round.Why!, (int)left.TotalSeconds);
-            await Task.Delay(wait, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(wait, time, cancellationToken).ConfigureAwait(false);
             // With a constant timeout of five seconds, an answer that takes ten would never arrive.
             patience *= 2;
         }
@@ -140,7 +143,10 @@ internal sealed class MemberJoiner(
         CancellationToken cancellationToken
     )
     {
-        var (retry, said, saidAt, unled) = (new Retry(s_pauseMin), (string?)null, 0L, 0);
+        var retry = new Retry(s_pauseMin, time);
+        var said = (string?)null;
+        var saidAt = 0L;
+        var unled = 0;
         while (true)
         {
             if (IsMember)
@@ -171,9 +177,10 @@ internal sealed class MemberJoiner(
                 : null;
             var prefix = IsMember && !round.IsRefused ? "" : "not a member of the cluster: ";
             report(reason is null ? null : new(ConditionKind.NotJoined, new(group.Id), prefix + reason) { Replica = self.Node });
-            if (reason is not null && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
+            if (reason is not null && (reason != said || time.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
             {
-                (said, saidAt) = (reason, TimeProvider.System.GetTimestamp());
+                said = reason;
+                saidAt = time.GetTimestamp();
                 Tell(reason, round.IsRefused);
             }
 
@@ -222,7 +229,7 @@ internal sealed class MemberJoiner(
                 continue;
             }
 
-            using var limit = cancellationToken.WithTimeout(s_leaderless);
+            using var limit = cancellationToken.WithTimeout(s_leaderless, time);
             while (IsMember && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
             {
                 await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -307,7 +314,7 @@ internal sealed class MemberJoiner(
                 Log.Unpinned(logger, address.ToString(), remote.Peer.ToString());
             }
 
-            using var limit = cancellationToken.WithTimeout(dialer.Timeout);
+            using var limit = cancellationToken.WithTimeout(dialer.Timeout, time);
             try
             {
                 await learn(remote, limit.Token).ConfigureAwait(false);

@@ -25,7 +25,10 @@ internal sealed class Members
 
     public Members(GroupId group, RawNode node, MemberDirectory directory, MemberPolicy policy, ILogger logger)
     {
-        (_group, _node, _directory, _logger) = (group, node, directory, logger);
+        _group = group;
+        _node = node;
+        _directory = directory;
+        _logger = logger;
         _watch = new MemberLiveness(group, node, logger);
         Quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
         _plan = new MembershipPlanner(node, directory, _watch, Quorum, policy);
@@ -51,7 +54,7 @@ internal sealed class Members
     }
 
     /// <summary>Called on the leader at each tick while a member is stopping, and on all when the members have changed.</summary>
-    public Action? Unsettled { get; set; }
+    public event Action? Unsettled;
 
     /// <inheritdoc cref="QuorumMonitor.CanDrain"/>
     public bool CanDrain => Quorum.CanDrain;
@@ -132,10 +135,7 @@ internal sealed class Members
         {
             Node = id,
             Peer = _directory.Find(id)?.Peer ?? PeerId.None,
-            Role =
-                config.Witnesses.Contains(id) ? MemberRole.Witness
-                : config.Learners.Contains(id) ? MemberRole.Learner
-                : MemberRole.Voter,
+            Role = config.Learners.Contains(id) ? MemberRole.Learner : MemberRole.Voter,
             IsLeader = _node.SoftState.Leader == id,
             IsLive = isLed && _plan.IsUp(id),
             Silent = tick * _watch.SilentTicks(id),

@@ -142,7 +142,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Done;
         }
 
-        if (!node.ConfState.Voters.Contains(voter) || node.ConfState.Witnesses.Contains(voter))
+        if (!node.ConfState.Voters.Contains(voter))
         {
             return Verdict.Refused($"member {voter} cannot lead: it is not a voter with data");
         }

@@ -54,7 +54,7 @@ internal sealed class ReachabilityProbe(
                 Tell(result as Reachability.Failed, isMember);
             }
 
-            await Task.Delay(isMember && result is Reachability.Reached ? s_calm : s_alert, stop).ConfigureAwait(false);
+            await Task.Delay(isMember && result is Reachability.Reached ? s_calm : s_alert, pool.Time, stop).ConfigureAwait(false);
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class ReachabilityProbe(
 
     private async Task<Reachability> AskAsync(PeerId peer, IReadOnlyList<Multiaddr> at, CancellationToken stop)
     {
-        using var limit = stop.WithTimeout(s_patience);
+        using var limit = stop.WithTimeout(s_patience, pool.Time);
         try
         {
             var remote = await pool.GetAsync(peer, at).WaitAsync(limit.Token).ConfigureAwait(false);

@@ -65,7 +65,7 @@ internal sealed class SingleVoterGuard(
             await changed.WaitAsync(stop).ConfigureAwait(false);
         }
 
-        using var timer = Pulse.Every(s_interval);
+        using var timer = Pulse.Every(s_interval, pool.Time);
         do
         {
             if (IsAlone)
@@ -83,7 +83,7 @@ internal sealed class SingleVoterGuard(
         if (!isOld && IsReachable && IsAlone && lastAlone() > s_recent)
         {
             Log.ListensForLeader(logger, s_listening.TotalSeconds);
-            using var limit = stop.WithTimeout(s_listening);
+            using var limit = stop.WithTimeout(s_listening, pool.Time);
             while (IsAlone && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
             {
                 await group.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -103,7 +103,7 @@ internal sealed class SingleVoterGuard(
 
     private async Task<bool> IsContinuedAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
     {
-        using var limit = stop.WithTimeout(s_patience);
+        using var limit = stop.WithTimeout(s_patience, pool.Time);
         var asked = known.Distinct().Take(AskedMax).Select(address => ContinuesAsync(address, limit.Token)).ToArray();
         await foreach (var answer in Task.WhenEach(asked).ConfigureAwait(false))
         {

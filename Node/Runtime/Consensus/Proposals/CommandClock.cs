@@ -46,7 +46,9 @@ internal sealed class CommandClock(ulong zero)
     {
         var heard = (long)time - now;
         _zero = _hasHeard ? Math.Max(_zero - CorrectionMillisecondsMax, heard) : heard;
-        (_hasHeard, IsKnown, _last) = (true, true, 0);
+        _hasHeard = true;
+        IsKnown = true;
+        _last = 0;
     }
 
     /// <summary>Makes this time that of the group, because this member leads.</summary>
@@ -57,7 +59,9 @@ internal sealed class CommandClock(ulong zero)
     {
         if (!IsKnown)
         {
-            (_zero, IsKnown, _last) = ((long)time - now, true, 0);
+            _zero = (long)time - now;
+            IsKnown = true;
+            _last = 0;
         }
     }
 
@@ -69,7 +73,8 @@ internal sealed class CommandClock(ulong zero)
     {
         if (!IsKnown)
         {
-            (_zero, _last) = (Math.Min(_zero, (long)time - now), 0);
+            _zero = Math.Min(_zero, (long)time - now);
+            _last = 0;
         }
     }
 }

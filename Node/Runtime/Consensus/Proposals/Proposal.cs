@@ -47,7 +47,8 @@ internal sealed class Proposal : Completion<Outcome>
     )
     {
         var proposal = Pool<Proposal>.Rent();
-        (proposal._completions, proposal._recipient) = (completions, recipient);
+        proposal._completions = completions;
+        proposal._recipient = recipient;
         proposal.Fill(command, header, deadline);
         return proposal;
     }
@@ -94,7 +95,10 @@ internal sealed class Proposal : Completion<Outcome>
     {
         if (Interlocked.Decrement(ref _holders) == 0 && _completions is not null)
         {
-            (_completions, _recipient, Outcome, IsDone) = (null, default, default, false);
+            _completions = null;
+            _recipient = default;
+            Outcome = default;
+            IsDone = false;
             Pool<Proposal>.Return(this);
         }
     }
@@ -103,10 +107,18 @@ internal sealed class Proposal : Completion<Outcome>
 
     private void Decide(in Outcome outcome)
     {
-        (Outcome, IsDone, Command) = (outcome, true, default);
+        Outcome = outcome;
+        IsDone = true;
+        Command = default;
         SetResult(outcome);
     }
 
-    private void Fill(ReadOnlyMemory<byte> command, EntryHeader header, long deadline) =>
-        (Command, Header, Deadline, Index, _holders) = (command, header, deadline, LogIndex.Zero, 2);
+    private void Fill(ReadOnlyMemory<byte> command, EntryHeader header, long deadline)
+    {
+        Command = command;
+        Header = header;
+        Deadline = deadline;
+        Index = LogIndex.Zero;
+        _holders = 2;
+    }
 }

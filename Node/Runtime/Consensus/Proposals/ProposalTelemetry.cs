@@ -10,7 +10,11 @@ internal readonly struct ProposalTelemetry : IDisposable
     private readonly Activity? _span;
     private readonly long _started;
 
-    private ProposalTelemetry(Activity? span) => (_span, _started) = (span, Stopwatch.GetTimestamp());
+    private ProposalTelemetry(Activity? span)
+    {
+        _span = span;
+        _started = Stopwatch.GetTimestamp();
+    }
 
     /// <summary>Whether there is a listener.</summary>
     public static bool IsWanted => WetwareTelemetry.Activities.HasListeners() || Metrics.ProposalDuration.Enabled;

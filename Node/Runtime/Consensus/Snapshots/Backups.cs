@@ -76,7 +76,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
             .ConfigureAwait(false);
         // A Task.Delay in WhenAny would keep the backup in memory until the timeout. WaitAsync ends its timer.
         Task first = Task.WhenAny(opened.Task, loop.Ended);
-        await first.WaitAsync(Limits.BackupTakenWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.WaitAsync(Limits.BackupTakenWithin, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         opened.TrySetException(new WetwareException(FailureReason.Unavailable, "the node did not get to store its state for a backup"));
         return await opened.Task.ConfigureAwait(false);
     }

@@ -12,7 +12,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
 /// The snapshots of a group: when one is due, its content, and how a leader's snapshot replaces the state. A snapshot contains the members
-/// and, unless this member is a witness, the state of the state machine.
+/// and the state of the state machine.
 /// </summary>
 internal sealed class GroupSnapshots(
     GroupId id,
@@ -82,8 +82,6 @@ internal sealed class GroupSnapshots(
             || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (machine.Bytes - machine.SharedBytes))
         );
 
-    private bool IsWitness => node.ConfState.Witnesses.Contains(node.Id);
-
     public void Tick(LogIndex applied)
     {
         _pause = Math.Max(0, _pause - 1);
@@ -106,7 +104,11 @@ internal sealed class GroupSnapshots(
 
     private long Garbage(long storedBytes) => storedBytes + log.BytesOf(id) - _lentBytes - machine.Bytes - FreedBytesMin;
 
-    private void Measure() => (_stateBytes, _policy.SharedBytes) = (machine.Bytes, machine.SharedBytes);
+    private void Measure()
+    {
+        _stateBytes = machine.Bytes;
+        _policy.SharedBytes = machine.SharedBytes;
+    }
 
     /// <summary>Lets the machine free memory and disk while it gets no commands, each of which would free some.</summary>
     private void Compact(LogIndex applied)
@@ -128,7 +130,8 @@ internal sealed class GroupSnapshots(
     /// <param name="then">Called on the loop when the state is that of the snapshot.</param>
     public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, state =>
         {
-            var (place, bytes) = (Read(snapshot, state), state.Length);
+            var place = Read(snapshot, state);
+            var bytes = state.Length;
             return () =>
             {
                 place();
@@ -170,17 +173,20 @@ internal sealed class GroupSnapshots(
 
     private Action Read(Snapshot snapshot, IStoredBytes state)
     {
-        var (members, bytes) = (MemberDirectory.Cut(state, out var rest), state.Length);
-        // A witness stores only the members.
+        var members = MemberDirectory.Cut(state, out var rest);
+        var bytes = state.Length;
+        // A new group, and one that has moved away, store only the members.
         var place = rest.Length == 0 ? rest.Dispose : machine.Load(rest);
         return () =>
         {
             directory.Load(members);
             place();
-            (_latest, _latestBytes) = (snapshot.Metadata.Index, bytes);
+            _latest = snapshot.Metadata.Index;
+            _latestBytes = bytes;
             Measure();
             _policy.StoredStateBytes = _stateBytes;
-            (_stored, _members) = (snapshot, node.ConfState);
+            _stored = snapshot;
+            _members = node.ConfState;
         };
     }
 
@@ -237,13 +243,11 @@ internal sealed class GroupSnapshots(
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
         var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
-        var capture =
-            IsWitness ? null
-            : isLogLong && _wanted.Count == 0 ? machine.Capture()
-            : machine.CaptureEarly();
+        var capture = isLogLong && _wanted.Count == 0 ? machine.Capture() : machine.CaptureEarly();
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
-        var (before, captured) = (_latest, machine.Bytes);
+        var before = _latest;
+        var captured = machine.Bytes;
         var hasBorrowed =
             HasFailed
             && FreesRoom
@@ -252,16 +256,18 @@ internal sealed class GroupSnapshots(
                 captured - machine.SharedBytes,
                 FreedBytesMin + Math.Min(captured - _latestBytes, captured - machine.SharedBytes)
             );
-        (_latest, _isStoring, _members) = (applied, true, node.ConfState);
+        _latest = applied;
+        _isStoring = true;
+        _members = node.ConfState;
         void Write(IBufferWriter<byte> output)
         {
             output.Write(members.WrittenSpan);
-            capture?.WriteTo(output);
+            capture.WriteTo(output);
         }
 
         log.StoreSnapshot(id, new SnapshotMetadata(applied, term, node.ConfState), Write, stored =>
         {
-            capture?.Dispose();
+            capture.Dispose();
             _isStoring = false;
             HasFailed = stored is null;
             if (hasBorrowed)
@@ -335,30 +341,4 @@ internal sealed class GroupSnapshots(
     }
 
     private LogIndex NeededNext() => _needs.FindNext(isLarge: _policy.SharedBytes > Limits.LogBytesForSharedMax);
-
-    /// <summary>Stores the members from a leader's snapshot for a witness.</summary>
-    public void StoreBare(Message message)
-    {
-        if (!message.Snapshot!.Metadata.ConfState.Witnesses.Contains(node.Id))
-        {
-            return;
-        }
-
-        var members = new ArrayBufferWriter<byte>();
-        directory.Save(members);
-        log.StoreSnapshot(
-            id,
-            message.Snapshot.Metadata,
-            output => output.Write(members.WrittenSpan),
-            stored =>
-            {
-                // If it fails, the leader sends it again.
-                if (stored is not null)
-                {
-                    message.Snapshot = stored;
-                    _ = node.Step(message);
-                }
-            }
-        );
-    }
 }

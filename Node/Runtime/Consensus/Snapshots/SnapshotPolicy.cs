@@ -53,7 +53,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         if (++_ticks >= WindowTicks)
         {
             IsAtRest = applied - _windowStart <= RestEntriesMax;
-            (_ticks, _windowStart) = (0, applied);
+            _ticks = 0;
+            _windowStart = applied;
         }
     }
 

@@ -24,7 +24,8 @@ internal sealed class DigestHistory
         }
 
         _ring[Slot(index.Value, _ring.Length)] = (term, digest);
-        (_last, _count) = (index, Math.Min(_count + 1, _ring.Length));
+        _last = index;
+        _count = Math.Min(_count + 1, _ring.Length);
     }
 
     /// <summary>The digest at an index, or at the last one if the replica has not come that far; null if it is not known.</summary>

@@ -85,7 +85,9 @@ internal sealed class EntryMemory
             _ = Dequeue();
         }
 
-        (_open, _used, _last) = (ByteArrays.Rent(bytes), 0, LogIndex.Zero);
+        _open = ByteArrays.Rent(bytes);
+        _used = 0;
+        _last = LogIndex.Zero;
     }
 
     private byte[] Dequeue()

@@ -21,7 +21,8 @@ internal sealed class FolderLevel
     /// <exception cref="UnsupportedLevelException">The folder requires a level that this release does not support.</exception>
     public FolderLevel(WriteAheadLog log, LevelGate gate)
     {
-        (_log, _gate) = (log, gate);
+        _log = log;
+        _gate = gate;
         Require(log.Format - FormatOffset);
         gate.Level = log.Format - FormatOffset;
     }

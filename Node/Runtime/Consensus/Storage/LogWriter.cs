@@ -52,7 +52,9 @@ internal sealed class LogWriter : ILogWriter
 
     public LogWriter(WriteAheadLog log, ILogScheduler work, ILogger logger)
     {
-        (_log, _work, _logger) = (log, work, logger);
+        _log = log;
+        _work = work;
+        _logger = logger;
         _disk = new DiskMonitor(logger);
         (_flush, _reclaim) = (RunFlush, RunReclaim);
     }
@@ -80,7 +82,8 @@ internal sealed class LogWriter : ILogWriter
 
     public void Append(AppendJob job)
     {
-        var (ready, state) = (job.Ready, job.Ready.HardState);
+        var ready = job.Ready;
+        var state = job.Ready.HardState;
         var group = _log.Group(job.Group.Id);
         if (!state.IsEmpty)
         {
@@ -264,7 +267,8 @@ internal sealed class LogWriter : ILogWriter
         if (isAnyUrgent && _log.BeginFlush())
         {
             (_waiting, _flushing) = (_flushing, _waiting);
-            (_flushingBytes, _replacedFlushing) = (bytes, _replaced.Count);
+            _flushingBytes = bytes;
+            _replacedFlushing = _replaced.Count;
             _isFlushDue = false;
             _flushedAt = _ticks;
             Start(_flush);

@@ -47,7 +47,8 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
     /// <summary>Sends what is held back.</summary>
     public void Tick()
     {
-        (_inLastTick, _inThisTick) = (_inThisTick, 0);
+        _inLastTick = _inThisTick;
+        _inThisTick = 0;
         foreach (var held in _held.Values)
         {
             links.Send(group, held);

@@ -94,7 +94,8 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
 
             if (run.Rival != process)
             {
-                (run.Rival, run.RivalSince) = (process, now);
+                run.Rival = process;
+                run.RivalSince = now;
             }
 
             if (time.GetElapsedTime(run.RivalSince, run.HeardAt) < Proof)

@@ -66,7 +66,9 @@ internal sealed class Envelope
         Entries.Clear();
         ArrayPool<Entry>.Shared.Return(_entries);
         ByteArrays.Return(_payloads);
-        (_entries, _payloads, _message) = ([], [], default);
+        _entries = [];
+        _payloads = [];
+        _message = default;
         Pool<Envelope>.Return(this);
     }
 }

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
 
@@ -8,7 +7,6 @@ namespace Wetware.Host.Consensus.Transport;
 internal sealed class MessageBatch(NodeId to)
 {
     private readonly List<RaftEvent> _messages = [];
-    private readonly List<GroupId> _bare = [];
 
     public NodeId To { get; } = to;
 
@@ -17,17 +15,7 @@ internal sealed class MessageBatch(NodeId to)
     /// <summary>The messages as events for the receiving loop.</summary>
     public ReadOnlySpan<RaftEvent> Messages => CollectionsMarshal.AsSpan(_messages);
 
-    /// <summary>The groups whose snapshot is in the batch as a plain message, because the member is a witness.</summary>
-    public ReadOnlySpan<GroupId> BareSnapshots => CollectionsMarshal.AsSpan(_bare);
-
-    public void Add(in RaftEvent message)
-    {
-        _messages.Add(message);
-        if (((Envelope)message.Subject!).Message.Type == MessageType.MsgSnap)
-        {
-            _bare.Add(message.Group);
-        }
-    }
+    public void Add(in RaftEvent message) => _messages.Add(message);
 
     /// <summary>Returns the envelopes after their content was sent.</summary>
     public void ReturnEnvelopes()
@@ -38,9 +26,5 @@ internal sealed class MessageBatch(NodeId to)
         }
     }
 
-    public void Clear()
-    {
-        _messages.Clear();
-        _bare.Clear();
-    }
+    public void Clear() => _messages.Clear();
 }

@@ -104,7 +104,6 @@ internal static class MessageCodec
                 VotersOutgoing = NodeList.Read(wire.VotersOutgoing),
                 Learners = NodeList.Read(wire.Learners),
                 LearnersNext = NodeList.Read(wire.LearnersNext),
-                Witnesses = NodeList.Read(wire.Witnesses),
                 AutoLeave = wire.AutoLeave,
             }
         );
@@ -134,6 +133,5 @@ internal static class MessageCodec
         Write(wire.InitVotersOutgoing(metadata.ConfState.VotersOutgoing.Length), metadata.ConfState.VotersOutgoing);
         Write(wire.InitLearners(metadata.ConfState.Learners.Length), metadata.ConfState.Learners);
         Write(wire.InitLearnersNext(metadata.ConfState.LearnersNext.Length), metadata.ConfState.LearnersNext);
-        Write(wire.InitWitnesses(metadata.ConfState.Witnesses.Length), metadata.ConfState.Witnesses);
     }
 }

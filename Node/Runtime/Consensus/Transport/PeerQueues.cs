@@ -18,8 +18,7 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
 
     public void Send(GroupId group, in Message message)
     {
-        var isBare = message is { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true };
-        if (message.Type == MessageType.MsgSnap && !isBare)
+        if (message.Type == MessageType.MsgSnap)
         {
             carrier.CarrySnapshot(group, message);
             return;
@@ -29,7 +28,7 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
         queue ??= new PeerQueue(message.To);
         if (!queue.TryAdd(group, message))
         {
-            Notice(isBare ? RaftEventKind.SnapshotSent : RaftEventKind.Unreachable, group, message.To, hasFailed: true);
+            NoteUnreachable(group, message.To);
         }
         else if (!queue.IsListed)
         {
@@ -92,25 +91,20 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
 
     private void End(MessageBatch batch, bool hasFailed)
     {
-        foreach (var group in batch.BareSnapshots)
-        {
-            Notice(RaftEventKind.SnapshotSent, group, batch.To, hasFailed);
-        }
-
         if (hasFailed)
         {
             foreach (ref readonly var message in batch.Messages)
             {
-                Notice(RaftEventKind.Unreachable, message.Group, batch.To, hasFailed: true);
+                NoteUnreachable(message.Group, batch.To);
             }
         }
 
         batch.Clear();
     }
 
-    private void Notice(RaftEventKind kind, GroupId group, NodeId node, bool hasFailed)
+    private void NoteUnreachable(GroupId group, NodeId node)
     {
-        var notice = new RaftEvent(kind, group) { Node = node, HasFailed = hasFailed };
+        var notice = new RaftEvent(RaftEventKind.Unreachable, group) { Node = node, HasFailed = true };
         if (_notices.Count == 0 || _notices[^1] != notice)
         {
             _notices.Add(notice);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
@@ -21,6 +20,7 @@ namespace Wetware.Host.Consensus.Transport;
 /// <param name="snapshotBytesPerSecond">The rate that all transfers of snapshots share.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="self">This member, and the id of this run of the node.</param>
+/// <param name="services">Take the messages that come back over the same connections.</param>
 /// <param name="logger">The logger for errors.</param>
 internal sealed class RaftLinks(
     RaftLoop loop,
@@ -29,6 +29,7 @@ internal sealed class RaftLinks(
     long snapshotBytesPerSecond,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     (NodeId Node, ServerId Process) self,
+    Task<IConnectionServices> services,
     ILogger logger
 ) : IMessageTransport
 {
@@ -37,17 +38,12 @@ internal sealed class RaftLinks(
     private readonly PeerPool _pool = pool;
     private readonly SnapshotStore _snapshots = snapshots;
     private readonly SnapshotRate _rate = new(snapshotBytesPerSecond);
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly long _started = loop.Time.GetTimestamp();
     private readonly Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> _find = find;
     private readonly (NodeId Node, ServerId Process) _self = self;
+    private readonly Task<IConnectionServices> _services = services;
     private readonly ILogger _logger = logger;
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    /// <summary>
-    /// Creates this node's service for Raft messages from a peer, over a connection that this node has opened. Null until the services are
-    /// open.
-    /// </summary>
-    public Func<PeerId, Route, Capability>? NewReverseLink { get; set; }
 
     /// <summary>Lets this node send its messages to a member over the connection that the member has opened.</summary>
     public void Attach(NodeId node, Route route) => Find(node).Attach(route);
@@ -78,7 +74,7 @@ internal sealed class RaftLinks(
     {
         lock (_rate)
         {
-            return source.Take(_clock.Elapsed);
+            return source.Take(_loop.Time.GetElapsedTime(_started));
         }
     }
 
@@ -88,7 +84,11 @@ internal sealed class RaftLinks(
         private volatile Route? _own;
         private volatile Route? _attached;
         private volatile Exception? _failure;
-        private readonly Retry _snapshotRetry = new(Limits.SnapshotRetryFirst) { DelayMax = Limits.SnapshotRetryMost, HasJitter = false };
+        private readonly Retry _snapshotRetry = new(Limits.SnapshotRetryFirst, links._loop.Time)
+        {
+            DelayMax = Limits.SnapshotRetryMost,
+            HasJitter = false,
+        };
         private LogThrottle? _snapshotFailures;
 
         /// <summary>
@@ -99,7 +99,8 @@ internal sealed class RaftLinks(
         {
             get
             {
-                var (own, attached) = (_own is { IsOpen: true } ? _own : null, _attached is { IsOpen: true } ? _attached : null);
+                var own = _own is { IsOpen: true } ? _own : null;
+                var attached = _attached is { IsOpen: true } ? _attached : null;
                 return links._self.Node < node ? own ?? attached : attached ?? own;
             }
         }
@@ -107,7 +108,11 @@ internal sealed class RaftLinks(
         /// <summary>Why the member takes no messages; null if it does.</summary>
         public Exception? Failure => _failure;
 
-        public void Attach(Route route) => (_attached, _failure) = (route, null);
+        public void Attach(Route route)
+        {
+            _attached = route;
+            _failure = null;
+        }
 
         public SendOutcome Carry(MessageBatch batch)
         {
@@ -140,7 +145,8 @@ internal sealed class RaftLinks(
 
         public async Task SendSnapshotAsync(GroupId group, Message message)
         {
-            var (hasFailed, reason) = (true, "the member cannot be reached");
+            var hasFailed = true;
+            var reason = "the member cannot be reached";
             try
             {
                 var remote = links._find(node) is { } target
@@ -169,13 +175,13 @@ internal sealed class RaftLinks(
             {
                 // The leader sends it again when it learns of the failure.
                 var wait = _snapshotRetry.NextDelay();
-                _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+                _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, links._loop.Time);
                 if (_snapshotFailures.TryTake(out var omitted))
                 {
                     Log.SnapshotNotSent(links._logger, node.ToString(), reason, omitted + 1, wait.TotalSeconds);
                 }
 
-                await Task.Delay(wait).ConfigureAwait(false);
+                await Task.Delay(wait, links._loop.Time).ConfigureAwait(false);
             }
 
             links.Report(RaftEventKind.SnapshotSent, group, node, hasFailed);
@@ -184,7 +190,8 @@ internal sealed class RaftLinks(
         private async Task TransferAsync(RemoteNode remote, GroupId group, Message message)
         {
             using var source = new SnapshotSource(links._snapshots.Open(group, message.Snapshot!), links._rate);
-            var (bytes, index) = (source.Bytes, message.Snapshot!.Metadata.Index.Value);
+            var bytes = source.Bytes;
+            var index = message.Snapshot!.Metadata.Index.Value;
             Log.SnapshotSending(links._logger, bytes, index, node.ToString());
             var request = remote.Consensus.SnapshotRequest();
             MessageCodec.Write(request.Params.InitMessage(), group, message);
@@ -195,7 +202,7 @@ internal sealed class RaftLinks(
             source.GoOnFrom((long)results.From);
             while (!source.IsDone)
             {
-                await Task.Delay(links.Take(source)).ConfigureAwait(false);
+                await Task.Delay(links.Take(source), links._loop.Time).ConfigureAwait(false);
                 var write = sink.WriteRequest();
                 write.Params.SetChunk(source.Read());
                 await write.SendAsync().ConfigureAwait(false);
@@ -227,7 +234,8 @@ internal sealed class RaftLinks(
 
             if (route is not null)
             {
-                (_own, _failure) = (route, null);
+                _own = route;
+                _failure = null;
                 await ObserveAsync(route, SendAsync(route, batch)).ConfigureAwait(false);
             }
         }
@@ -235,15 +243,16 @@ internal sealed class RaftLinks(
         /// <summary>Tells the member that it can send its messages over the connection that this node has opened.</summary>
         private void Offer(Route route)
         {
-            if (links.NewReverseLink is not { } make || links._find(node) is not { } target)
+            if (!links._services.IsCompletedSuccessfully || links._find(node) is not { } target)
             {
                 return;
             }
 
             route.IsOffered = true;
             var request = route.Consensus.AttachRequest();
-            (request.Params.Node, request.Params.Process) = (links._self.Node.Value, links._self.Process.Value);
-            using var back = make(target.Peer, route);
+            request.Params.Node = links._self.Node.Value;
+            request.Params.Process = links._self.Process.Value;
+            using var back = links._services.Result.NewReverseLink(target.Peer, route);
             request.Params.SetBack(new(back));
             _ = WaitAsync(request.Send().WhenDoneAsync());
 
@@ -255,7 +264,7 @@ internal sealed class RaftLinks(
                 }
                 catch (RpcException failure) when (failure.Reason == FailureReason.Unavailable && route.IsOpen)
                 {
-                    await Task.Delay(DuplicateMemberDetector.Silence).ConfigureAwait(false);
+                    await Task.Delay(DuplicateMemberDetector.Silence, links._loop.Time).ConfigureAwait(false);
                     route.IsOffered = false;
                 }
                 catch (RpcException)
@@ -268,7 +277,8 @@ internal sealed class RaftLinks(
         private ValueTask SendAsync(Route route, MessageBatch batch)
         {
             var request = route.Consensus.StepRequest();
-            (request.Params.Node, request.Params.Process) = (links._self.Node.Value, links._self.Process.Value);
+            request.Params.Node = links._self.Node.Value;
+            request.Params.Process = links._self.Process.Value;
             MessageCodec.Write(request.Params.InitMessages(batch.Count), batch);
             Metrics.RaftRequests.Add(1);
             Metrics.RaftMessages.Add(batch.Count);

@@ -12,7 +12,11 @@ internal sealed class Route
     private volatile bool _isOffered;
 
     /// <summary>A connection that this node has opened.</summary>
-    public Route(RemoteNode opened) => (_opened, _consensus) = (opened, opened.Consensus.Capability);
+    public Route(RemoteNode opened)
+    {
+        _opened = opened;
+        _consensus = opened.Consensus.Capability;
+    }
 
     /// <summary>A connection that the member has opened.</summary>
     /// <param name="back">

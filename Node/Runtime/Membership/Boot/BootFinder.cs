@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Threading;
+using Wetware.Host.Loops;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -30,6 +31,7 @@ public static class BootFinder
             client.Namespace,
             (ulong)TimeProvider.System.GetTimestamp(),
             IAdmission.Open,
+            new JobSupervisor(NullLogger.Instance, TimeProvider.System),
             NullLogger.Instance
         );
         await using (loop.ConfigureAwait(false))

@@ -58,7 +58,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private readonly List<Task> _tasks = [];
     private EventLoop<BootEvent>? _loop;
     private FoundingRule? _founding;
-    private BootResponder _responder = null!;
+    private BootResponder? _responder;
     private IReadOnlyList<Multiaddr>? _addresses;
     private volatile Multiaddr[] _found = [];
     private volatile Func<bool>? _isAlone;
@@ -73,22 +73,23 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <param name="ns">The cluster.</param>
     /// <param name="seed">Decides the order of crawls.</param>
     /// <param name="admission">Decides which peers get an answer.</param>
+    /// <param name="jobs">Watches the search.</param>
     /// <param name="logger">The logger for the peers that are found.</param>
-    public BootLoop(PeerKey key, string ns, ulong seed, IAdmission admission, ILogger logger)
+    public BootLoop(PeerKey key, string ns, ulong seed, IAdmission admission, JobSupervisor jobs, ILogger logger)
     {
         _key = key;
         _ns = ns;
         _seed = seed;
         _logger = logger;
-        Jobs = new(logger);
+        Jobs = jobs;
         _admission = admission;
     }
 
     /// <summary>Watches the search.</summary>
-    public JobSupervisor Jobs { get; init; }
+    public JobSupervisor Jobs { get; }
 
     /// <summary>Called on the loop with every found address.</summary>
-    public Action<Multiaddr>? WhenFound { get; set; }
+    public event Action<Multiaddr>? WhenFound;
 
     /// <inheritdoc cref="BootResponder.IsMember"/>
     public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
@@ -104,6 +105,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     /// <summary>The addresses found so far. Safe for concurrent use.</summary>
     public IReadOnlyList<Multiaddr> Found => _found;
+
+    private BootResponder Responder => _responder ??= new(_key, now: 0, _admission) { IsMember = IsMember };
 
     private ulong Now => (ulong)(_loop?.Now ?? 0);
 
@@ -181,8 +184,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private EventLoop<BootEvent> StartLoop()
     {
-        _responder = new BootResponder(_key, now: 0, _admission) { IsMember = IsMember };
-        var loop = _loop = new EventLoop<BootEvent>("boot", this, _places.Count == 0 ? s_idleTick : s_tick, DatagramsMax);
+        var loop = _loop = new EventLoop<BootEvent>("boot", this, _places.Count == 0 ? s_idleTick : s_tick, Jobs.Time, DatagramsMax);
         SearchAnew(UrgentPauseMs);
         var window = _searches.Count == 0 ? 0 : _searches.Max(search => search.Search.PassMs) + FoundingMs;
         _founding = new FoundingRule(_key.Peer, _ns, window, Now);
@@ -276,9 +278,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private void AdvertiseAt(IReadOnlyList<Multiaddr> addresses, ulong now)
     {
-        _responder.SetAddresses(addresses);
+        Responder.SetAddresses(addresses);
         _advertises = true;
-        _responder.Advertise(_ns, now);
+        Responder.Advertise(_ns, now);
         if (_searches.Exists(search => !search.Search.IsDone))
         {
             SearchAnew(PauseMs);
@@ -290,7 +292,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         Look(now);
         if (_advertises)
         {
-            _responder.Advertise(_ns, now);
+            Responder.Advertise(_ns, now);
         }
 
         foreach (var (search, socket) in _searches)
@@ -369,7 +371,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         var key = (question.Kind, question.Distance);
         if (!_questions.TryGetValue(key, out var datagram))
         {
-            datagram = _responder.Ask(
+            datagram = Responder.Ask(
                 question.Kind,
                 _ns,
                 _isClient && question.Distance == SurveyRule.AllPeers ? SurveyRule.FromClient : question.Distance
@@ -382,7 +384,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private void Receive(BootDatagram datagram, ulong now)
     {
-        var send = _responder.Receive(datagram.Bytes, now, out var packet, out var answer);
+        var send = Responder.Receive(datagram.Bytes, now, out var packet, out var answer);
         if (send != BootSend.Nothing)
         {
             datagram.Socket.Send(answer, send == BootSend.ToGroup && datagram.Socket.Group is { } group ? group : datagram.From);

@@ -34,7 +34,9 @@ internal sealed class BlobArchive
     /// <param name="stop">Cancels the reading.</param>
     public static async Task<BlobArchive> OpenAsync(PinStore book, BlockExchange exchange, int level, CancellationToken stop)
     {
-        var (archive, pins, missing) = (new BlobArchive(exchange), await book.ListAsync().ConfigureAwait(false), 0);
+        var archive = new BlobArchive(exchange);
+        var pins = await book.ListAsync().ConfigureAwait(false);
+        var missing = 0;
         if (level == Protocol.ClusterLevel.First && pins.Count > 0)
         {
             archive._warnings.Add(
@@ -70,7 +72,8 @@ internal sealed class BlobArchive
     /// <exception cref="WetwareException">A block is gone.</exception>
     public async Task<byte[]> ReadAsync(long start, int count, CancellationToken stop)
     {
-        var (bytes, found) = (new byte[count], _starts.BinarySearch(start));
+        var bytes = new byte[count];
+        var found = _starts.BinarySearch(start);
         for (var (i, done) = (found >= 0 ? found : ~found - 1, 0); done < count; i++)
         {
             var (cid, root, _) = _records[i];

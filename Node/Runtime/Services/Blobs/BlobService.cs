@@ -29,7 +29,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
         {
             var blocks = new BlockFolder(folder, options.BlobBytesMax);
             var pins = new PinStore(keys, pinKeys, blocks.BytesMax);
-            var exchange = new BlockExchange(blocks, hosts);
+            var exchange = new BlockExchange(blocks, hosts, jobs.Time);
             var keeper = new PinKeeper(pins, blocks, exchange, hosts, jobs) { ProgramHeld = root => ProgramHeld?.Invoke(root) };
             return new(blocks, pins, exchange, keeper, new(Limits.PinCallsMax, holdersPerKey: 1));
         });

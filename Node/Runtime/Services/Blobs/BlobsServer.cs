@@ -22,7 +22,8 @@ internal sealed class BlobsServer(
     public async ValueTask PutAsync(CallContext<BlobStore.PutParams.Reader, BlobStore.PutResults.Builder> call)
     {
         PeerText.Require("a block", call.Params.Block.Span.Length, ExceededLimit.Of(Protocol.Blobs.Limits.BlockBytesMax));
-        var (cid, block) = (Check(call.Params.Cid.Span, GrantText.Write), call.Params.Block.ToArray());
+        var cid = Check(call.Params.Cid.Span, GrantText.Write);
+        var block = call.Params.Block.ToArray();
         if (!cid.Identifies(block))
         {
             throw new WetwareException(FailureReason.Invalid, $"the block is not the content of {cid}");
@@ -82,7 +83,8 @@ internal sealed class BlobsServer(
         {
             var wire = list[i];
             wire.SetRoot(pins[i].Cid.Span);
-            (wire.Size, wire.Replicas) = ((ulong)pins[i].Size, (uint)pins[i].Replicas);
+            wire.Size = (ulong)pins[i].Size;
+            wire.Replicas = (uint)pins[i].Replicas;
         }
     }
 

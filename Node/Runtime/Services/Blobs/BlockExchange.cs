@@ -11,7 +11,7 @@ using Wetware.Protocol.Blobs;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>Finds blocks on this node or on others, and caches what it fetches. Safe for concurrent use.</summary>
-internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
+internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvider time)
 {
     /// <summary>Limits the searches on other nodes.</summary>
     public RateLimiter Searches { get; init; } = Permits.Of(Limits.ReadsMax);
@@ -77,7 +77,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 
     private async Task<byte[]?> AskAsync(PeerId peer, Cid cid, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(TimeSpan.FromSeconds(Limits.AskSeconds));
+        using var limit = cancellationToken.WithTimeout(TimeSpan.FromSeconds(Limits.AskSeconds), time);
         try
         {
             var remote = await hosts.ConnectAsync(peer).WaitAsync(limit.Token).ConfigureAwait(false);

@@ -193,7 +193,8 @@ internal sealed class BlockFolder(string path, long bytesMax)
     /// <summary>The blocks of a blob, as far as the stored ones tell.</summary>
     private HashSet<Cid> Tree(Cid root)
     {
-        var (found, open) = (new HashSet<Cid>(), new Stack<Cid>([root]));
+        var found = new HashSet<Cid>();
+        var open = new Stack<Cid>([root]);
         while (open.TryPop(out var cid))
         {
             if (found.Add(cid) && cid.IsTree && Load(cid) is { } block)

@@ -24,7 +24,10 @@ internal sealed class PinKeeper : IAsyncDisposable
 
     public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, JobSupervisor jobs)
     {
-        (_book, _folder, _exchange, _hosts) = (book, folder, exchange, hosts);
+        _book = book;
+        _folder = folder;
+        _exchange = exchange;
+        _hosts = hosts;
         _job = new BackgroundJob("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, jobs);
         if (folder.Exists)
         {
@@ -128,7 +131,8 @@ internal sealed class PinKeeper : IAsyncDisposable
 
     private async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
     {
-        var (holders, failure) = (new List<PeerId>(), default(WetwareException));
+        var holders = new List<PeerId>();
+        var failure = default(WetwareException);
         for (var rest = _exchange.Rank(root); holders.Count < replicas && rest.Length > 0; )
         {
             var asked = rest[..Math.Min(replicas - holders.Count, rest.Length)];

@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
@@ -113,10 +113,12 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         for (var i = 0; i < digests.Count; i++)
         {
             var (wire, (group, digest)) = (list[i], digests[i]);
-            (wire.Group, wire.Index, wire.Term, wire.Digest) = (group.Value, digest.Index.Value, digest.Term.Value, digest.Digest);
+            wire.Group = group.Value;
+            wire.Index = digest.Index.Value;
+            wire.Term = digest.Term.Value;
+            wire.Digest = digest.Digest;
         }
     }
 
-    private ReplicaDigest? Find(GroupId group, LogIndex index) =>
-        loop.Find(group) is { IsWitness: false } replica ? replica.Digests.UpTo(index) : null;
+    private ReplicaDigest? Find(GroupId group, LogIndex index) => loop.Find(group)?.Digests.UpTo(index);
 }

@@ -40,7 +40,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         for (var changed = loop.Groups.Changed; marked is null && IsOnlyReplica(); changed = loop.Groups.Changed)
         {
             await changed.WaitAsync(stop).ConfigureAwait(false);
-            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            await Pulse.NextAsync(s_interval, loop.Time, stop).ConfigureAwait(false);
         }
 
         await WatchAsync(marker, marked, canReplace, stop).ConfigureAwait(false);
@@ -60,7 +60,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
                 await (IsAtRest() ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
             }
 
-            await Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            await Pulse.NextAsync(s_interval, loop.Time, stop).ConfigureAwait(false);
             if (loop.Ended.IsCompleted)
             {
                 return;
@@ -102,7 +102,8 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         var asked = new List<(RaftGroup Group, LogIndex Index)>();
         foreach (var group in groups)
         {
-            var (replica, status) = (_replicas.TryGetValue(group, out var known) ? known : _replicas[group] = new(), group.Status);
+            var replica = _replicas.TryGetValue(group, out var known) ? known : _replicas[group] = new();
+            var status = group.Status;
             replica.Forget(OthersOf(status), _round - MismatchRounds);
             if (!replica.AgreesAt(status.Applied, OthersOf(status)))
             {
@@ -140,7 +141,8 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 
     private void Judge(RaftGroup group, Replica replica)
     {
-        var (status, before) = (group.Status, group.Mismatch.State);
+        var status = group.Status;
+        var before = group.Mismatch.State;
         var verdict = DigestVerdict.Of(status.Node, release, status.Voters, replica.Comparisons);
         replica.DivergedAt = before == DigestState.Diverged ? replica.DivergedAt ?? status.Commit : null;
         // A replica that has diverged serves again only when a majority confirms its state, not when its peers fall silent.

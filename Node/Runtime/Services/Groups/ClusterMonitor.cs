@@ -20,9 +20,10 @@ internal sealed class ClusterMonitor : IAsyncDisposable
 
     public ClusterMonitor(RaftGroup first, GroupSurveyor surveyor, JobSupervisor jobs)
     {
-        (_first, _surveyor) = (first, surveyor);
+        _first = first;
+        _surveyor = surveyor;
         _job = new("the health of other members", TimeSpan.FromSeconds(1), RunRoundAsync, jobs);
-        first.Alert.Raised = _job.Wake;
+        first.Alert.Raised += _job.Wake;
         if (first.Alert.IsRaised)
         {
             _job.Wake();

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Splits;
@@ -20,13 +21,13 @@ internal sealed class DeliveryHold : IAsyncDisposable
     private static readonly TimeSpan s_life = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly IGroupQueues _queues;
+    private readonly IGroupRouter _queues;
     private readonly byte[] _own = RandomNumberGenerator.GetBytes(16);
     private readonly ConcurrentQueue<GroupId> _held = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _renewing;
 
-    public DeliveryHold(IGroupQueues queues)
+    public DeliveryHold(IGroupRouter queues)
     {
         _queues = queues;
         _renewing = RenewAsync();
@@ -37,7 +38,11 @@ internal sealed class DeliveryHold : IAsyncDisposable
     public async Task AddAsync(GroupId group, CancellationToken stop)
     {
         Invariant.Check(!_stop.IsCancellationRequested);
-        for (var retry = new Retry(s_pause) { Timeout = 5 * s_life }; !await TryAsync(group, 0, Put(), stop).ConfigureAwait(false); )
+        for (
+            var retry = new Retry(s_pause, _queues.Time) { Timeout = 5 * s_life };
+            !await TryAsync(group, 0, Put(), stop).ConfigureAwait(false);
+
+        )
         {
             if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
             {

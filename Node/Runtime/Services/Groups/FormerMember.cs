@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Services.Groups;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Members;
@@ -24,7 +25,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         var split = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);
         var queues = (await homes.ListAllAsync(stop).ConfigureAwait(false)).CountBy(static queue => queue.Id.Group).ToDictionary();
         var survey = await peers.SurveyAsync(places.SelectMany(static place => place.Holders), stop).ConfigureAwait(false);
-        var (replicas, up) = (survey.ToLookup(static replica => replica.Group), survey.Select(static replica => replica.Node).ToHashSet());
+        var replicas = survey.ToLookup(static replica => replica.Group);
+        var up = survey.Select(static replica => replica.Node).ToHashSet();
         return
         [
             Describe(GroupInfo.First, []),
@@ -192,12 +194,6 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         );
     }
 
-    /// <summary>Why a node that has left the first group must not stop yet; null if it can.</summary>
-    public string? WhyNeeded(NodeId node) =>
-        directory.Places.Values.Count(place => place.IsAt(node)) is > 0 and var count
-            ? $"member {node} has left, but {count} groups still count on it; if it runs, do not stop it while 'ww group ls' shows it"
-            : null;
-
     private static void Require(bool isValid, string otherwise)
     {
         if (!isValid)
@@ -213,7 +209,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
     )
     {
         var members = await sites.DescribeAsync(await peers.SurveyAsync([], stop).ConfigureAwait(false)).ConfigureAwait(false);
-        var retry = new Retry(s_pause);
+        var retry = new Retry(s_pause, peers.Time);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             if (

@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 
@@ -33,7 +34,7 @@ internal sealed class GroupController(
     private static readonly TimeSpan s_late = TimeSpan.FromMinutes(1);
 
     private bool _hasWaited;
-    private long _progressAt = TimeProvider.System.GetTimestamp();
+    private long _progressAt = loop.Time.GetTimestamp();
 
     /// <summary>Takes a step with this node's replica. The read proves that it leads, and wakes it if it does not.</summary>
     /// <returns>The index at which the wanted voters and the spares are the only members. Otherwise, zero and the reason.</returns>
@@ -73,13 +74,13 @@ internal sealed class GroupController(
         }
 
         var waiting = astray.Zip(steps).Where(static step => step.Second.Index == LogIndex.Zero).ToArray();
-        var isLate = TimeProvider.System.GetElapsedTime(_progressAt) > s_late;
+        var isLate = loop.Time.GetElapsedTime(_progressAt) > s_late;
         if (isLate && waiting.Length > 0 && _hasWaited)
         {
             Log.GroupsWait(logger, waiting.Length, waiting[0].First.Id.Value, waiting[0].Second.Note);
         }
 
-        _progressAt = isLate || !_hasWaited || waiting.Length == 0 || settled.Count > 0 ? TimeProvider.System.GetTimestamp() : _progressAt;
+        _progressAt = isLate || !_hasWaited || waiting.Length == 0 || settled.Count > 0 ? loop.Time.GetTimestamp() : _progressAt;
         _hasWaited = waiting.Length > 0;
         return changes.Count + settled.Count + waiting.Length > 0;
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Queues;
@@ -11,7 +12,7 @@ namespace Wetware.Host.Services.Groups;
 /// <summary>The places of the groups: keys in the first group, and this node's copy of them. Safe for concurrent use.</summary>
 /// <param name="keys">The keys, read linearizably.</param>
 /// <param name="localKeys">The same keys, as far as this node has them.</param>
-internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
+internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) : IGroupPlaces
 {
     /// <summary>The service of the keys.</summary>
     public const string Service = "groups";
@@ -72,6 +73,12 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
 
         return true;
     }
+
+    /// <summary>Why a node that has left the first group must not stop yet; null if it can.</summary>
+    public string? WhyNeeded(NodeId node) =>
+        Places.Values.Count(place => place.IsAt(node)) is > 0 and var count
+            ? $"member {node} has left, but {count} groups still count on it; if it runs, do not stop it while 'ww group ls' shows it"
+            : null;
 
     private void Take(ulong revision, List<KeyEntry> entries)
     {

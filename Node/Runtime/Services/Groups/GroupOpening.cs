@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.Sessions;
@@ -10,7 +11,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Groups;
 
 /// <summary>Prepares a new or recovered group, through one member, while clients cannot reach it. Each step can be repeated.</summary>
-internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId member) : IGroupQueues
+internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId member) : IGroupRouter
 {
     public async Task RunAsync(int level, CancellationToken stop)
     {
@@ -31,18 +32,10 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
         }
     }
 
-    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
-    {
-        return member == groups.Peers.Self
-            ? groups.ServeAsync(request, cancellationToken)
-            : groups.Peers.CallAsync(member, GroupPeers.Patience, RelayAsync, cancellationToken);
+    public TimeProvider Time => groups.Time;
 
-        async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
-        {
-            using var answer = remote.Relay(place.Id.Value, (byte)request.Kind, request.Bytes.Span, 0, 0, 0, limit);
-            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
-        }
-    }
+    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
+        groups.SendToAsync(member, request with { Group = place.Id }, cancellationToken);
 
     /// <summary>Frees the names of the lost queues, and deletes the queues whose deletion or move is lost.</summary>
     private async Task MatchDirectoryAsync(CancellationToken stop)

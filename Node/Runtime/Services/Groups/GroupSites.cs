@@ -18,8 +18,10 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
     /// <param name="survey">The replicas of the members that answer.</param>
     public async Task<List<Site>> DescribeAsync(List<GroupStatus> survey)
     {
-        var (before, replicas) = (_applied, survey.ToLookup(static replica => replica.Node));
-        var (applied, sites) = (new Dictionary<(NodeId, GroupId), LogIndex>(), new List<Site>());
+        var before = _applied;
+        var replicas = survey.ToLookup(static replica => replica.Node);
+        var applied = new Dictionary<(NodeId, GroupId), LogIndex>();
+        var sites = new List<Site>();
         foreach (var member in await describe().ConfigureAwait(false))
         {
             var traffic = 0UL;
@@ -48,7 +50,8 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
             );
         }
 
-        (_applied, _last) = (applied, sites);
+        _applied = applied;
+        _last = sites;
         return sites;
     }
 }

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 
 namespace Wetware.Host.Services.Groups;
 

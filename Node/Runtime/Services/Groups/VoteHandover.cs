@@ -68,7 +68,7 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
                 }
 
                 first.Departure = step == StopStep.AwaitRemoval ? Departure.Released : first.Departure;
-                await Task.Delay(s_pause, limit).ConfigureAwait(false);
+                await Task.Delay(s_pause, loop.Time, limit).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is OperationCanceledException or WetwareException)

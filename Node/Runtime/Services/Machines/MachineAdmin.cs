@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Machines;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
@@ -33,7 +34,7 @@ internal sealed class MachineAdmin(
             await locator.RequireLevelAsync(ClusterLevel.Fourth, "this change of a machine").ConfigureAwait(false);
         }
 
-        var retry = new Retry(s_pause) { Timeout = timeout };
+        var retry = new Retry(s_pause, router.Time) { Timeout = timeout };
         GroupId? group;
         while ((group = await TryAsync(change, name, newName, retry, stop).ConfigureAwait(false)) is null)
         {

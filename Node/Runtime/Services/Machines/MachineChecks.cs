@@ -4,8 +4,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Machines;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -30,7 +29,7 @@ internal sealed class MachineChecks : IDisposable
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
 
     private readonly RaftLoop _loop;
-    private readonly ReplicaQueues _replica;
+    private readonly GroupReplica _replica;
     private readonly MachineSlot _slot;
     private readonly OtherReplicas _others;
     private readonly ILogger _logger;
@@ -47,7 +46,7 @@ internal sealed class MachineChecks : IDisposable
     // The digests that are left to take below level 4: one of the latest state, and one entry that compares it.
     private int _digestsLeft;
 
-    public MachineChecks(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, OtherReplicas others, ILogger logger)
+    public MachineChecks(RaftLoop loop, GroupReplica replica, MachineSlot slot, OtherReplicas others, ILogger logger)
     {
         _loop = loop;
         _replica = replica;
@@ -73,7 +72,8 @@ internal sealed class MachineChecks : IDisposable
         bool wakes;
         lock (_gate)
         {
-            (before, _seen) = (_seen, now);
+            before = _seen;
+            _seen = now;
             wakes = now.Checkpoint != before.Checkpoint;
             _changedAt = wakes ? null : _changedAt;
             if (now.HasChecksums ? now.HasChanged : now.Checksum != before.Checksum)
@@ -110,7 +110,7 @@ internal sealed class MachineChecks : IDisposable
             return true;
         }
 
-        var retry = new Retry(s_interval / 10) { Timeout = s_reportTimeout };
+        var retry = new Retry(s_interval / 10, _loop.Time) { Timeout = s_reportTimeout };
         var outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
         while (outcome.Kind == OutcomeKind.Committed && Working == runner && runner.Latest.Decided < outcome.Index && !retry.HasExpired)
         {
@@ -118,7 +118,7 @@ internal sealed class MachineChecks : IDisposable
             if (Abstains(runner) && runner.Latest is var now && now.Checkpoint > outcome.Index && now.Decided < outcome.Index)
             {
                 // The other voter's checkpoint has replaced this one, and waits for two reports.
-                await Task.Delay(s_interval, stop).ConfigureAwait(false);
+                await Task.Delay(s_interval, _loop.Time, stop).ConfigureAwait(false);
                 outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
             }
         }
@@ -269,6 +269,5 @@ internal sealed class MachineChecks : IDisposable
     private byte[] NewCheckpoint(MachineRunner runner) =>
         new MachineRequest(MachineRequestKind.Checkpoint, Number: Abstains(runner) ? 1 : (ulong)Group.Topology.Voters.Length).Encode();
 
-    private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) =>
-        _replica.SendAsync(new(Group.Id, RequestKind.Command, entry), stop);
+    private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) => _replica.ProposeAsync(entry, default, stop).AsTask();
 }

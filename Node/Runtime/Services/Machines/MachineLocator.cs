@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -40,7 +42,7 @@ internal sealed class MachineLocator(
 
         // The level is asked for on the loop, because the status may be from before the read.
         await groups.ReadAsync().ConfigureAwait(false);
-        if (await router.First.LevelAsync().ConfigureAwait(false) < level)
+        if (await router.FirstQueues().LevelAsync().ConfigureAwait(false) < level)
         {
             throw new WetwareException(FailureReason.Unsupported, $"{what} needs cluster level {level}; run 'ww upgrade finalize'");
         }
@@ -48,14 +50,11 @@ internal sealed class MachineLocator(
 
     /// <summary>The group of a machine; null if it has not started yet.</summary>
     /// <exception cref="WetwareException">There is no such machine, or the first group has no quorum.</exception>
-    public async ValueTask<GroupId?> FindAsync(string name)
+    public ValueTask<GroupId?> FindAsync(string name) => _known.TryGetValue(name, out var group) ? new(group) : LookUpAsync(name);
+
+    private async ValueTask<GroupId?> LookUpAsync(string name)
     {
         var known = _known;
-        if (known.TryGetValue(name, out var group))
-        {
-            return group;
-        }
-
         var record = await local.FindAsync(name).ConfigureAwait(false) is { Switched: > 0 } stored
             ? stored
             : await machines.FindAsync(name).ConfigureAwait(false);

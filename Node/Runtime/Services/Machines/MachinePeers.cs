@@ -1,8 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
@@ -26,19 +25,11 @@ internal sealed class MachinePeers(GroupRouter router)
     {
         try
         {
-            return member == router.Peers.Self
-                ? await router.ServeAsync(new(group, RequestKind.StaleQuery, request), stop).ConfigureAwait(false)
-                : await router.Peers.CallAsync(member, GroupPeers.Patience, RelayAsync, stop).ConfigureAwait(false);
+            return await router.SendToAsync(member, new(group, RequestKind.StaleQuery, request), stop).ConfigureAwait(false);
         }
         catch (WetwareException)
         {
             return null;
-        }
-
-        async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
-        {
-            using var answer = remote.Relay(group.Value, (byte)RequestKind.StaleQuery, request, 0, 0, 0, limit);
-            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
         }
     }
 

@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
@@ -42,7 +43,8 @@ internal sealed class MachinePlacement(
             return registered.Count > 0 || !first.Status.IsReady;
         }
 
-        var (self, hosts) = (first.Status.Node, await machines.ListHostsAsync().ConfigureAwait(false));
+        var self = first.Status.Node;
+        var hosts = await machines.ListHostsAsync().ConfigureAwait(false);
         var own = registered
             .Select(machine => new MachineHost(self, machine.Name, machine.Version, machine.Replicas, machine.HoldUpgrade))
             .ToList();
@@ -55,7 +57,8 @@ internal sealed class MachinePlacement(
             return true;
         }
 
-        var (records, places) = (await machines.ListAsync().ConfigureAwait(false), await groups.ReadAsync().ConfigureAwait(false));
+        var records = await machines.ListAsync().ConfigureAwait(false);
+        var places = await groups.ReadAsync().ConfigureAwait(false);
         List<Func<Task>> steps =
         [
             .. records.Select(record => NextStep(record, places, hosts.FindAll(host => record.Has(host.Name)), stop)).OfType<Func<Task>>(),
@@ -94,7 +97,8 @@ internal sealed class MachinePlacement(
 
     private async Task AddAsync(List<MachineHost> hosts, List<GroupPlace> places, CancellationToken stop)
     {
-        var (name, id) = (hosts[0].Name, new GroupId((ulong)places.Count + 2));
+        var name = hosts[0].Name;
+        var id = new GroupId((ulong)places.Count + 2);
         if (id.Value > GroupInfo.GroupsMax)
         {
             throw new WetwareException(

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
@@ -17,7 +18,7 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="groups">The groups.</param>
 /// <param name="commands">Carries out transactions across groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
-internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands commands, QueueDirectory homes)
+internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands commands, QueueDirectory homes)
 {
     /// <summary>Messages in one transaction.</summary>
     private const int MessagesMax = 2_048;

@@ -2,12 +2,9 @@ using System.Runtime.CompilerServices;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
-using Wetware.Host.Loops;
 using Wetware.Host.Machines;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -15,38 +12,29 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>The commands and queries of one machine, through this node's replica. Safe for concurrent use.</summary>
-/// <param name="loop">The loop of the group.</param>
 /// <param name="replica">Replicates entries.</param>
 /// <param name="slot">The machine.</param>
 /// <param name="checks">Knows its level.</param>
 /// <param name="others">Its other replicas.</param>
-/// <param name="timeout">How long a request may wait for the group, and for the machine.</param>
-internal sealed class MachineReplica(
-    RaftLoop loop,
-    ReplicaQueues replica,
-    MachineSlot slot,
-    MachineChecks checks,
-    OtherReplicas others,
-    TimeSpan timeout
-)
+internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others)
 {
-    private readonly ReadCoalescer<LogIndex> _reads = new(() => loop.ReadAsync(replica.Group.Id, timeout, onLoop: null));
-
     private string Subject => $"the replica on member {replica.Group.Topology.Node}";
 
     /// <summary>Whether a state can answer calls without delay.</summary>
     public static bool IsResponsive(IMachineState? state) =>
         state is MachineRunner { Fault: null, IsLoaded: true, IsBacklogged: false, Liveness: MachineLiveness.Current };
 
-    /// <inheritdoc cref="Groups.IMachineReplicas.ServeAsync"/>
+    /// <inheritdoc cref="IGroupMachine.ServeAsync"/>
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
         var header = MachineRequest.Read(request.Bytes.Span);
         return (header.Kind, slot.State) switch
         {
             (MachineRequestKind.Status, var state) => new(Outcome.Committed(LogIndex.Zero, Describe(state))),
-            (MachineRequestKind.Validate, var state) => new(Task.Run(() => Validate(state, header, request.Bytes), stop)),
-            _ when !IsFromClient(header) => new(replica.SendAsync(request, stop)),
+            (MachineRequestKind.Validate, var state) => new(ValidateAsync(state, header, request.Bytes, stop)),
+            _ when !IsFromClient(header) => request.Kind == RequestKind.Command
+                ? replica.ProposeAsync(request.Bytes, recipient, stop)
+                : new(Outcome.Refused("the query is of an unknown kind")),
             (_, { Fault: { } fault }) => new(Outcome.Refused(fault.Message)),
             (_, MachineRunner runner) when !IsResponsive(runner) => new(Outcome.Dropped(Behind(runner))),
             (_, MachineRunner { IsTrusted: false } runner) => ServeAsLastResortAsync(runner, header, request, recipient, stop),
@@ -60,6 +48,14 @@ internal sealed class MachineReplica(
 
     private string Behind(MachineRunner runner) =>
         $"{Subject} {(runner.Liveness == MachineLiveness.Hung ? "hangs" : "is slow")}, and has applied only entry {runner.Latest.Applied}";
+
+    // Apart from its caller, which would otherwise allocate the closure for each request.
+    private Task<Outcome> ValidateAsync(
+        IMachineState? state,
+        MachineRequest header,
+        ReadOnlyMemory<byte> question,
+        CancellationToken stop
+    ) => Task.Run(() => Validate(state, header, question), stop);
 
     private Outcome Validate(IMachineState? state, MachineRequest header, ReadOnlyMemory<byte> question)
     {
@@ -92,7 +88,7 @@ internal sealed class MachineReplica(
     ) =>
         header.Kind switch
         {
-            MachineRequestKind.Query => new(QueryAsync(runner, request, stop)),
+            MachineRequestKind.Query => QueryAsync(runner, request, recipient, stop),
             MachineRequestKind.Execute when runner.Validator is null => ExecuteAsync(runner, header, request, recipient, stop),
             _ when header.HasCommands && checks.HasFourthLevel(runner) => AdmitAsync(runner, header, request, recipient, stop),
             MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
@@ -135,7 +131,7 @@ internal sealed class MachineReplica(
     )
     {
         var waiter = runner.Waiters.Add(header, recipient);
-        using var deadline = new Deadline(timeout, stop);
+        using var deadline = new Deadline(replica.Timeout, replica.Loop.Time, stop);
         // The leader then tells a follower of the commit at once.
         replica.Group.Waiters.Enter();
         Outcome outcome;
@@ -164,7 +160,7 @@ internal sealed class MachineReplica(
         Outcome outcome;
         try
         {
-            outcome = await replica.RequestAsync(request, new(Reply: null, Resumption.Inline), stop).ConfigureAwait(false);
+            outcome = await replica.ProposeAsync(request.Bytes, new(Reply: null, Resumption.Inline), stop).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -179,15 +175,45 @@ internal sealed class MachineReplica(
         waiter.EndProposal(outcome);
     }
 
-    private async Task<Outcome> QueryAsync(MachineRunner runner, GroupRequest request, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> QueryAsync(MachineRunner runner, GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        var query = request.Bytes[MachineRequest.Bytes..];
-        var job = new CallJob<byte[]>(core => core.Query(query.Span)) { FailsAt = MachineLiveness.Stalled };
+        var job = QueryJob.Rent(request.Bytes.Span[MachineRequest.Bytes..], recipient);
         try
         {
-            if (request.Kind == RequestKind.Query)
+            // The wait ends before that of a member which has passed the query on.
+            using var deadline = new Deadline(0.9 * replica.Timeout, replica.Loop.Time, stop);
+            using var giveUp = deadline.Token.UnsafeRegister(static job => ((QueryJob)job!).Abandon(), job);
+            PostAsync(runner, job, isLinear: request.Kind == RequestKind.Query).Forget();
+            if (await job.Task.ConfigureAwait(false) is { } outcome)
             {
-                await _reads.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+                return outcome;
+            }
+
+            stop.ThrowIfCancellationRequested();
+
+            // A retry of a query that hangs would hang the next replica.
+            return job.HasStarted && runner.Liveness >= MachineLiveness.Stalled
+                ? Outcome.Committed(LogIndex.Zero, (byte[])[(byte)MachineStatus.Rejected, .. "it has not returned in time"u8])
+                : Outcome.Dropped(
+                    IsResponsive(runner) ? $"{Subject} has not answered in time; its group may have no majority" : Behind(runner)
+                );
+        }
+        finally
+        {
+            job.Release();
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask PostAsync(MachineRunner runner, QueryJob job, bool isLinear)
+    {
+        try
+        {
+            if (isLinear)
+            {
+                // Then the loop has passed all entries up to the read index to this runner, or has ended it.
+                await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
             }
             else
             {
@@ -196,19 +222,11 @@ internal sealed class MachineReplica(
                 replica.Group.Waiters.Leave();
             }
 
-            // The loop has passed all entries up to the read index to this runner, or has ended it.
-            // The wait ends before that of a member which has passed the query on.
-            var answer = await runner.Post(job, query.Length).Task.WaitAsync(0.9 * timeout, stop).ConfigureAwait(false);
-            return Outcome.Committed(LogIndex.Zero, answer);
+            runner.Post(job, job.Bytes);
         }
-        catch (TimeoutException) when (job.HasStarted && runner.Liveness >= MachineLiveness.Stalled)
+        catch (WetwareException failure)
         {
-            // A retry would hang the next replica.
-            return Outcome.Committed(LogIndex.Zero, (byte[])[(byte)MachineStatus.Rejected, .. "it has not returned in time"u8]);
-        }
-        catch (Exception failure) when (failure is TimeoutException or WetwareException)
-        {
-            return Outcome.Dropped(failure is TimeoutException ? Behind(runner) : failure.Message);
+            job.Fail(failure.Message);
         }
     }
 

@@ -1,72 +1,67 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Machines;
-using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.</summary>
-internal sealed class MachineReplicas(
-    RaftLoop loop,
-    WriteAheadLog log,
-    MachinePublisher publisher,
-    MachinePeers peers,
-    TimeSpan timeout,
-    ILogger logger
-) : IMachineReplicas
+internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publisher, MachinePeers peers, ILogger logger)
 {
-    private readonly ConcurrentDictionary<GroupId, (MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions)> _groups = new();
+    private readonly ConcurrentDictionary<GroupId, Hosted> _groups = new();
 
     /// <summary>Follows a replica of a placement group until it ends. Must be called on the loop.</summary>
-    public void Add(ReplicaQueues replica, MachineSlot slot)
+    public IGroupMachine Add(GroupReplica replica, MachineSlot slot)
     {
+        var id = replica.Group.Id;
         var served = new Lazy<Served>(() => Serve(replica, slot));
-        var entry = _groups[replica.Group.Id] = (slot, served, new MachineConditions(replica.Group, slot));
-        replica.Ended.Register(() => _groups.TryRemove(new(replica.Group.Id, entry)));
-        slot.History = new MachineHistory(loop, log, replica.Group.Id, logger, replica.Ended);
-        slot.Watch(state => served.Value.Observe(state));
+        var hosted = _groups[id] = new(slot, served, new MachineConditions(replica.Group, slot));
+        replica.Ended.Register(() => _groups.TryRemove(new(id, hosted)));
+        slot.Watch(new MachineHistory(replica.Loop, log, id, logger, replica.Ended), state => served.Value.Observe(state));
+        return hosted;
     }
 
     /// <summary>The conditions of all replicas. It waits for no machine.</summary>
     public IEnumerable<HealthCondition> ReadConditions() => _groups.SelectMany(static one => one.Value.Conditions.Read());
 
     /// <summary>Whether an entry or a snapshot has brought a machine to this node's replica of a group.</summary>
-    public bool HasMachine(GroupId group) => _groups.TryGetValue(group, out var one) && one.Slot.State is not null;
-
-    public bool IsDown(GroupId group) =>
-        _groups.TryGetValue(group, out var one)
-        && one.Slot.State is { } state
-        && !(MachineReplica.IsResponsive(state) && state is MachineRunner { IsTrusted: true });
-
-    public Task CheckpointAsync(GroupId group, CancellationToken stop) => Find(group)?.Checks.CheckpointAsync(stop) ?? Task.CompletedTask;
+    public bool HasMachine(GroupId group) => _groups.GetValueOrDefault(group)?.Slot.State is not null;
 
     /// <inheritdoc cref="MachineUpkeep.FireTimersAsync"/>
     public Task<bool> FireTimersAsync(GroupId group, ulong time, CancellationToken stop) =>
-        Find(group)?.Upkeep.FireTimersAsync(time, stop) ?? Task.FromResult(true);
+        _groups.GetValueOrDefault(group)?.Running?.Upkeep.FireTimersAsync(time, stop) ?? Task.FromResult(true);
 
-    public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
-        _groups.TryGetValue(request.Group, out var one)
-            ? one.Served.Value.Calls.ServeAsync(request, recipient, stop)
-            : new(Outcome.Dropped($"this node has no replica of group {request.Group}"));
-
-    private Served? Find(GroupId group) => _groups.TryGetValue(group, out var one) && one.Slot.State is not null ? one.Served.Value : null;
-
-    private Served Serve(ReplicaQueues replica, MachineSlot slot)
+    private Served Serve(GroupReplica replica, MachineSlot slot)
     {
-        var others = new OtherReplicas(loop, replica.Group, peers);
-        var upkeep = new MachineUpkeep(loop, replica, slot, publisher, others);
-        var checks = new MachineChecks(loop, replica, slot, others, logger);
+        var others = new OtherReplicas(replica.Loop, replica.Group, peers);
+        var upkeep = new MachineUpkeep(replica.Loop, replica, slot, publisher, others);
+        var checks = new MachineChecks(replica.Loop, replica, slot, others, logger);
         replica.Ended.Register(upkeep.Dispose);
         replica.Ended.Register(checks.Dispose);
-        return new(new(loop, replica, slot, checks, others, timeout), upkeep, checks);
+        return new(new(replica, slot, checks, others), upkeep, checks);
+    }
+
+    private sealed record Hosted(MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupMachine
+    {
+        public Served? Running => Slot.State is null ? null : Served.Value;
+
+        public bool IsDown =>
+            Slot.State is { } state && !(MachineReplica.IsResponsive(state) && state is MachineRunner { IsTrusted: true });
+
+        /// <summary>A learner has a state and a build too.</summary>
+        public bool IsAboutReplica(in GroupRequest request) =>
+            MachineRequest.Read(request.Bytes.Span).Kind is MachineRequestKind.Status or MachineRequestKind.Validate;
+
+        public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
+            Served.Value.Calls.ServeAsync(request, recipient, stop);
+
+        public Task CheckpointAsync(CancellationToken stop) => Running?.Checks.CheckpointAsync(stop) ?? Task.CompletedTask;
     }
 
     private sealed record Served(MachineReplica Calls, MachineUpkeep Upkeep, MachineChecks Checks)

@@ -5,8 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
@@ -18,7 +17,7 @@ namespace Wetware.Host.Services.Machines;
 
 /// <summary>The machines of applications for one session. Grants name machines, such as <c>machines.write=ledger</c>.</summary>
 internal sealed class MachineServer(
-    IGroupQueues groups,
+    IGroupRouter groups,
     MachineLocator locator,
     MachineAdmin admin,
     CommandAdmission admission,
@@ -126,7 +125,8 @@ internal sealed class MachineServer(
             }
 
             admission.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
-            var (placed, recipient) = (request with { Group = group }, new Recipient(reply, Resumption.Alone));
+            var placed = request with { Group = group };
+            var recipient = new Recipient(reply, Resumption.Alone);
             var sending = isQuery
                 ? groups.RequestAsync(placed, recipient, stop)
                 : _limiter.SendAsync(

@@ -1,8 +1,7 @@
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Machines;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -26,7 +25,7 @@ internal sealed class MachineUpkeep : IDisposable
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private readonly RaftLoop _loop;
-    private readonly ReplicaQueues _replica;
+    private readonly GroupReplica _replica;
     private readonly MachineSlot _slot;
     private readonly MachinePublisher _publisher;
     private readonly OtherReplicas _others;
@@ -37,12 +36,16 @@ internal sealed class MachineUpkeep : IDisposable
     private long _transferAt;
     private (ulong Number, long Since) _oldest = (ulong.MaxValue, 0);
 
-    public MachineUpkeep(RaftLoop loop, ReplicaQueues replica, MachineSlot slot, MachinePublisher publisher, OtherReplicas others)
+    public MachineUpkeep(RaftLoop loop, GroupReplica replica, MachineSlot slot, MachinePublisher publisher, OtherReplicas others)
     {
-        (_loop, _replica, _slot, _publisher, _others) = (loop, replica, slot, publisher, others);
+        _loop = loop;
+        _replica = replica;
+        _slot = slot;
+        _publisher = publisher;
+        _others = others;
         _timing = new BackgroundJob($"the timers of the machine in group {replica.Group.Id}", s_interval, TimeAsync, loop.Jobs);
         _publishing = new BackgroundJob($"the messages of the machine in group {replica.Group.Id}", s_interval, PublishAsync, loop.Jobs);
-        _alarm = TimeProvider.System.CreateTimer(_ => _timing.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _alarm = _loop.Time.CreateTimer(_ => _timing.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     private RaftGroup Group => _replica.Group;
@@ -145,5 +148,5 @@ internal sealed class MachineUpkeep : IDisposable
     }
 
     private Task<Outcome> TickAsync(CancellationToken stop) =>
-        _replica.SendAsync(new(Group.Id, RequestKind.Command, new MachineRequest(MachineRequestKind.Tick).Encode()), stop);
+        _replica.ProposeAsync(new MachineRequest(MachineRequestKind.Tick).Encode(), default, stop).AsTask();
 }

@@ -1,4 +1,4 @@
-using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Members;
@@ -18,7 +18,7 @@ internal static class BackupDamage
     /// </summary>
     public static async Task<List<string>> FindAsync(ReplicaQueues replica)
     {
-        var started = TimeProvider.System.GetTimestamp();
+        var started = replica.Replica.Loop.Time.GetTimestamp();
         var buffer = Array.Empty<byte>();
         var next = 0;
         while (
@@ -46,7 +46,7 @@ internal static class BackupDamage
             ? [.. lines, $"a part of group {replica.Group.Id} was not searched for damaged messages; 'ww verify' reads all"]
             : lines;
 
-        bool IsInTime() => TimeProvider.System.GetElapsedTime(started) < s_searchMax;
+        bool IsInTime() => replica.Replica.Loop.Time.GetElapsedTime(started) < s_searchMax;
     }
 
     /// <summary>One line for each that the machine knows, and one for the number of the rest.</summary>

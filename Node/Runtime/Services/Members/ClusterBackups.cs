@@ -3,9 +3,11 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Wetware.Core;
 using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Wire;
@@ -13,7 +15,8 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Opens backups of all groups and pinned blobs, from other members where necessary. Safe for concurrent use.</summary>
-internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, GroupRouter queues) : IDisposable
+internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, GroupRouter queues, BlobService pinned)
+    : IDisposable
 {
     /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
     private const int OpeningMax = 4;
@@ -21,10 +24,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     /// <summary>The first bytes of the copy of a group. They have its number, index and size, and the checksum of all others.</summary>
     private const uint HeadBytes = 4096;
 
-    private readonly KeptBackup _kept = new();
-
-    /// <summary>Reads the pinned blobs. Set before the node accepts connections.</summary>
-    public Func<CancellationToken, Task<BlobArchive>> OpenBlobs { get; set; } = null!;
+    private readonly KeptBackup _kept = new(peers.Time);
 
     /// <summary>Opens a new backup, or with an id, that one again. A partial one leaves out the groups that do not answer.</summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
@@ -46,7 +46,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                     lacking.Select(static group => $"the backup lacks group {group}, which does not answer; a restore leaves it empty")
                 );
                 warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
-                var blobs = await OpenBlobs(stop).ConfigureAwait(false);
+                var blobs = await BlobArchive
+                    .OpenAsync(pinned.Pins, pinned.Exchange, queues.First.Group.Status.Level, stop)
+                    .ConfigureAwait(false);
                 warnings.AddRange(blobs.Warnings);
                 if (blobs.Data.Bytes > 0)
                 {
@@ -83,9 +85,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     /// <summary>Opens a copy of this node's replica of a group.</summary>
     public async Task<BackupCopy> OpenOwnAsync(GroupId group)
     {
-        await queues.Machines.Value.CheckpointAsync(group, CancellationToken.None).ConfigureAwait(false);
+        await (queues.FindLocal(group)?.CheckpointAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
         using var copy = Serve(await backups.OpenAsync(group).ConfigureAwait(false));
-        var warnings = queues.FindLocal(group) is { } replica ? await BackupDamage.FindAsync(replica).ConfigureAwait(false) : [];
+        var warnings = queues.FindQueues(group) is { } replica ? await BackupDamage.FindAsync(replica).ConfigureAwait(false) : [];
         return copy.AddRef() with { Warnings = warnings };
     }
 
@@ -159,7 +161,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
     private async Task<BackupCopy> OpenAnyAsync(GroupId group, CancellationToken stop)
     {
-        var (place, trouble) = (directory.Places[group], "");
+        var place = directory.Places[group];
+        var trouble = "";
         foreach (var member in place.Holders.OrderByDescending(member => member == peers.Self && !place.IsMoving))
         {
             try
@@ -179,7 +182,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         async Task<BackupCopy> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
         {
             // A frozen member must not hold the deliveries for as long as a copy can take.
-            await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, limit).ConfigureAwait(false);
+            await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, peers.Time, limit).ConfigureAwait(false);
             using var answer = remote.Copy(group.Value, limit);
             var results = await answer.ConfigureAwait(false);
             return new(results.Backup.AddRef(), results.Size) { Warnings = Protocol.TextList.Read(results.Warnings) };

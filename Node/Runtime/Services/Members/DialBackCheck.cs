@@ -86,7 +86,8 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
         try
         {
             await connecting.WaitAsync(s_wait, clock).ConfigureAwait(false);
-            (way.Since, way.Condition) = (null, null);
+            way.Since = null;
+            way.Condition = null;
             return new Reachability.Reached();
         }
         catch (Exception failure) when (failure is TimeoutException or UnansweredException && !isSilent)
@@ -133,7 +134,8 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
             {
                 if (_check is null || (_check.IsCompleted && clock.GetElapsedTime(_checkedAt) >= s_fresh))
                 {
-                    (_check, _checkedAt) = (start(), clock.GetTimestamp());
+                    _check = start();
+                    _checkedAt = clock.GetTimestamp();
                 }
 
                 return _check;

@@ -48,7 +48,8 @@ internal sealed class ForwardedCommands
 
     private void Propose(RaftLoop loop, TimeSpan timeout, Wire.Consensus.ProposeParams.Reader request, Resumption resumption)
     {
-        var (group, wire) = (new GroupId(request.Group), request.Commands);
+        var group = new GroupId(request.Group);
+        var wire = request.Commands;
         if (wire.Count > Consensus.Limits.ForwardedCommandsMax)
         {
             throw new WetwareException(FailureReason.TooLarge, $"a call has at most {Consensus.Limits.ForwardedCommandsMax} commands");

@@ -2,11 +2,11 @@ using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
@@ -19,11 +19,11 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
     {
         var wire = call.Params;
-        var (group, kind) = (Require(peer, wire.Group), (RequestKind)wire.Kind);
-        // The loop can read a query after its call was cancelled.
-        var request = new GroupRequest(group, kind, kind == RequestKind.Command ? wire.Bytes.Memory : wire.Bytes.ToArray())
+        var group = Require(peer, wire.Group);
+        var kind = (RequestKind)wire.Kind;
+        var request = new GroupRequest(group, kind, wire.Bytes.Memory)
         {
-            Queue = new QueueId(wire.Queue),
+            Subject = wire.Queue,
             Offset = wire.Offset,
             WaitMilliseconds = wire.Milliseconds,
         };
@@ -33,7 +33,8 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
 
     public async ValueTask SteerAsync(PeerId peer, CallContext<Wire.Consensus.SteerParams.Reader, Wire.Consensus.SteerResults.Builder> call)
     {
-        var (group, wire) = (Require(peer, call.Params.Group), call.Params.Members);
+        var group = Require(peer, call.Params.Group);
+        var wire = call.Params.Members;
         var wanted = ReadMembers(wire, Consensus.Limits.VotersMax);
         if (wanted.Length == 0 || wanted.Length != wire.Count)
         {
@@ -61,8 +62,10 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     )
     {
         RequireMember(peer);
-        var (queue, offset, key) = (call.Params.Queue, call.Params.Offset, call.Params.Key.ToArray());
-        var replica = router.FindLocal(new GroupId(call.Params.Group))
+        var queue = call.Params.Queue;
+        var offset = call.Params.Offset;
+        var key = call.Params.Key.ToArray();
+        var replica = router.FindQueues(new GroupId(call.Params.Group))
             ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {call.Params.Group}");
         call.Results.SetBytes(await replica.CallAsync(machine => machine.Repair.Read(queue, offset, key)).ConfigureAwait(false));
     }
@@ -74,7 +77,8 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     )
     {
         RequireMember(peer);
-        var (id, index) = (new GroupId(call.Params.Group), new LogIndex(call.Params.Index));
+        var id = new GroupId(call.Params.Group);
+        var index = new LogIndex(call.Params.Index);
         var entry = await loop.CallAsync(GroupInfo.First, () => log.Groups.FirstOrDefault(group => group.Id == id)?.ReadStored(index))
             .ConfigureAwait(false);
         call.Results.SetBytes(entry.GetValueOrDefault().Data.Span);

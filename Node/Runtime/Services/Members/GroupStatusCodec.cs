@@ -23,7 +23,8 @@ internal static class GroupStatusCodec
         var wire = list(groups.Length);
         for (var i = 0; i < groups.Length; i++)
         {
-            var (entry, status) = (wire[i], groups[i]);
+            var entry = wire[i];
+            var status = groups[i];
             entry.Group = status.Group.Value;
             entry.Node = status.Node.Value;
             entry.Leader = status.Leader.Value;
@@ -31,8 +32,10 @@ internal static class GroupStatusCodec
             entry.Commit = status.Commit.Value;
             entry.Applied = status.Applied.Value;
             entry.Digest = status.Digest;
-            (entry.Bytes, entry.FreeBytes) = (status.Bytes, status.FreeBytes);
-            (entry.Level, entry.DigestState) = ((ushort)status.Level, (byte)status.DigestState);
+            entry.Bytes = status.Bytes;
+            entry.FreeBytes = status.FreeBytes;
+            entry.Level = (ushort)status.Level;
+            entry.DigestState = (byte)status.DigestState;
             if (i == 0)
             {
                 release.Write(entry.InitRelease());

@@ -41,7 +41,8 @@ internal sealed class JoinedBackup(IReadOnlyList<BackupCopy> parts, ulong id, Ke
     private async Task CopyAsync(CallContext<Wire.Backup.ReadParams.Reader, Wire.Backup.ReadResults.Builder> call)
     {
         var offset = Math.Min(call.Params.Offset, Size);
-        var (count, done) = (Math.Min(Math.Min(call.Params.Count, Consensus.Limits.BackupPieceBytesMax), Size - offset), 0UL);
+        var count = Math.Min(Math.Min(call.Params.Count, Consensus.Limits.BackupPieceBytesMax), Size - offset);
+        var done = 0UL;
         foreach (var (copy, size, _, _) in parts)
         {
             if (offset < size && done < count)

@@ -6,11 +6,12 @@ namespace Wetware.Host.Services.Members;
 internal sealed class KeptBackup : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly Timer _expiry;
+    private readonly ITimer _expiry;
     private BackupCopy? _kept;
     private bool _isDisposed;
 
-    public KeptBackup() => _expiry = new Timer(_ => Keep(null));
+    public KeptBackup(TimeProvider time) =>
+        _expiry = time.CreateTimer(_ => Keep(null), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <summary>Takes a reference to a backup, and releases the one before.</summary>
     public void Keep(BackupCopy? backup)

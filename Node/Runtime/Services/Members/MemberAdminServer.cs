@@ -70,7 +70,9 @@ internal sealed class MemberAdminServer(
 
         using var copy = await OpenBackupAsync(call.Params.Id, isPartial: false, call.Cancellation).ConfigureAwait(false);
         call.Results.SetBackup(copy.Client);
-        (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
+        call.Results.Index = copy.Index.Value;
+        call.Results.Size = copy.Size;
+        call.Results.Id = copy.Id;
         TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
     }
 
@@ -80,7 +82,9 @@ internal sealed class MemberAdminServer(
     {
         using var copy = await OpenBackupAsync(id: 0, isPartial: true, call.Cancellation).ConfigureAwait(false);
         call.Results.SetBackup(copy.Client);
-        (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
+        call.Results.Index = copy.Index.Value;
+        call.Results.Size = copy.Size;
+        call.Results.Id = copy.Id;
         TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
     }
 
@@ -98,10 +102,15 @@ internal sealed class MemberAdminServer(
         var list = call.Results.InitGroups(all.Count);
         for (var i = 0; i < all.Count; i++)
         {
-            var (wire, group) = (list[i], all[i]);
-            (wire.Id, wire.Leader, wire.Queues) = (group.Id.Value, group.Leader.Value, (uint)group.Queues);
-            (wire.SplitFrom, wire.SplitPercent) = (group.SplitFrom?.Value ?? 0, (byte)group.SplitPercent);
-            (wire.IsMoving, wire.IsPinned) = (group.IsMoving, group.IsPinned);
+            var wire = list[i];
+            var group = all[i];
+            wire.Id = group.Id.Value;
+            wire.Leader = group.Leader.Value;
+            wire.Queues = (uint)group.Queues;
+            wire.SplitFrom = group.SplitFrom?.Value ?? 0;
+            wire.SplitPercent = (byte)group.SplitPercent;
+            wire.IsMoving = group.IsMoving;
+            wire.IsPinned = group.IsPinned;
             MessageCodec.Write(wire.InitVoters(group.Voters.Length), group.Voters);
             MessageCodec.Write(wire.InitWanted(group.Wanted.Length), group.Wanted);
             MessageCodec.Write(wire.InitDown(group.Down.Length), group.Down);

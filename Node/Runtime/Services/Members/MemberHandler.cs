@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
@@ -8,6 +7,7 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Health;
 using Wetware.Host.Net;
+using Wetware.Host.Services.Groups;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
@@ -18,42 +18,27 @@ namespace Wetware.Host.Services.Members;
 /// Answers questions about the members, and handles orders: on this node if it leads, otherwise through the leader. Waits only a few
 /// seconds for the leader, so that the caller can try again. Safe for concurrent use.
 /// </summary>
-/// <param name="loop">The Raft loop.</param>
+/// <param name="env">The environment of the node.</param>
+/// <param name="consensus">Its groups.</param>
 /// <param name="pool">The connections to other nodes.</param>
-/// <param name="find">Returns the peer id and the addresses of a member.</param>
 /// <param name="hosts">The nodes that gossip knows.</param>
-/// <param name="runs">The processes of the members.</param>
-/// <param name="health">The conditions of this node.</param>
-/// <param name="tick">How long a Raft tick is.</param>
-/// <param name="logger">Learns which nodes cannot be reached.</param>
-internal sealed class MemberHandler(
-    RaftLoop loop,
-    PeerPool pool,
-    Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
-    IMemberHosts hosts,
-    DuplicateMemberDetector runs,
-    NodeHealth health,
-    TimeSpan tick,
-    ILogger logger
-)
+/// <param name="places">Knows which other groups still need a node.</param>
+internal sealed class MemberHandler(NodeEnvironment env, ConsensusLayer consensus, PeerPool pool, IMemberHosts hosts, GroupDirectory places)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether nodes that want to be members can be reached.</summary>
-    public DialBackCheck DialBackCheck { get; } = new(pool, TimeProvider.System, logger);
-
-    /// <summary>Says why other groups still need a node that has left; null if they do not. Set before the first call.</summary>
-    public Func<NodeId, string?> WhyNeeded { get; set; } = static _ => null;
+    public DialBackCheck DialBackCheck { get; } = new(pool, env.Time, env.Logger);
 
     /// <summary>The processes of the members.</summary>
-    public DuplicateMemberDetector Runs => runs;
+    public DuplicateMemberDetector Runs { get; } = new(env.Time, env.Logger);
 
-    public NodeHealth Health => health;
+    public NodeHealth Health => consensus.Health;
 
     /// <summary>The conditions of the nodes that this one hears.</summary>
     public IEnumerable<HealthCondition> ReadConditions()
     {
-        if (runs.HasRefusedTwin)
+        if (Runs.HasRefusedTwin)
         {
             yield return new(
                 ConditionKind.DuplicateMember,
@@ -62,7 +47,7 @@ internal sealed class MemberHandler(
             );
         }
 
-        foreach (var member in runs.Doubles)
+        foreach (var member in Runs.Doubles)
         {
             yield return new(
                 ConditionKind.DuplicateMember,
@@ -86,7 +71,10 @@ internal sealed class MemberHandler(
             .ToArray();
         foreach (var member in down)
         {
-            var groups = loop.Groups.All.Select(static group => group.Topology.Voters).Where(voters => voters.Contains(member)).ToList();
+            var groups = consensus
+                .Loop.Groups.All.Select(static group => group.Topology.Voters)
+                .Where(voters => voters.Contains(member))
+                .ToList();
             if (groups.Count > 0)
             {
                 // Three copies look as if they could lose one, but not if they are the rest of five.
@@ -106,10 +94,10 @@ internal sealed class MemberHandler(
     public async Task<IReadOnlyList<MemberStatus>> DescribeAsync(GroupId id)
     {
         var group = Find(id);
-        var members = await loop.CallAsync(id, () => group.DescribeMembers(tick)).ConfigureAwait(false);
+        var members = await consensus.Loop.CallAsync(id, () => group.DescribeMembers(env.Options.RaftTick)).ConfigureAwait(false);
         // Without a leader, gossip knows best which members are running.
         var isLed = group.Status.Leader != NodeId.None;
-        var doubles = runs.Doubles;
+        var doubles = Runs.Doubles;
         return
         [
             .. members.Select(member =>
@@ -153,13 +141,13 @@ internal sealed class MemberHandler(
         var group = Find(order.Group);
         return order.Kind == MemberOrderKind.Add && !MemberInfo.IsOf(order.Node, order.Peer)
             ? Task.FromResult(Verdict.Refused($"{order.Node} is not a member number of peer {order.Peer}"))
-            : loop.CallAsync(order.Group, Judge);
+            : consensus.Loop.CallAsync(order.Group, Judge);
 
         Verdict Judge() =>
             group.Order(order) is var verdict
             && verdict.Kind == VerdictKind.Done
             && group.Directory.Find(order.Node) is null
-            && WhyNeeded(order.Node) is { } why
+            && places.WhyNeeded(order.Node) is { } why
                 ? Verdict.Waits(why)
                 : verdict;
     }
@@ -171,7 +159,7 @@ internal sealed class MemberHandler(
         var status = Find(order.Group).Status;
         if (status.Leader == NodeId.None)
         {
-            return Verdict.Waits(health.Note ?? QuorumAdvice.WithoutLeader(status.Voters.Length));
+            return Verdict.Waits(consensus.Health.Note ?? QuorumAdvice.WithoutLeader(status.Voters.Length));
         }
 
         using var limit = Limited(cancellationToken);
@@ -215,21 +203,22 @@ internal sealed class MemberHandler(
         }
     }
 
-    private static CancellationTokenSource Limited(CancellationToken cancellationToken)
+    private CancellationTokenSource Limited(CancellationToken cancellationToken)
     {
-        var limit = cancellationToken.WithTimeout(s_patience);
+        var limit = cancellationToken.WithTimeout(s_patience, env.Time);
         return limit;
     }
 
     private RaftGroup Find(GroupId id) =>
         id == GroupInfo.First
-            ? loop.Find(id)!
+            ? consensus.Loop.Find(id)!
             : throw new RpcException($"the members of the cluster are those of group 1, not {id}; see 'ww group'");
 
     /// <summary>Asks a node for its member number. Only the node itself knows it, because it depends on the data folder.</summary>
     private async Task<NodeId> AskNumberAsync(MemberOrder order, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
     {
-        var (own, history) = (Find(order.Group).Status.Node, Find(order.Group).Directory.History);
+        var own = Find(order.Group).Status.Node;
+        var history = Find(order.Group).Directory.History;
         if (MemberInfo.IsOf(own, order.Peer))
         {
             return own;
@@ -257,7 +246,7 @@ internal sealed class MemberHandler(
     }
 
     private async Task<RemoteNode> ReachAsync(NodeId member, CancellationToken cancellationToken) =>
-        find(member) is { } target
+        consensus.Locate(member) is { } target
             ? await pool.GetAsync(target.Peer, target.Addresses).WaitAsync(cancellationToken).ConfigureAwait(false)
             : throw new WetwareException($"the address of member {member}, the leader, is unknown");
 }

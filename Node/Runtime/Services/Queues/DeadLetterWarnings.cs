@@ -2,14 +2,15 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Net;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>Logs that a queue was opened with a dead-letter setting that cannot work. Safe for concurrent use.</summary>
-internal sealed class DeadLetterWarnings(IGroupQueues queues, ILogger logger)
+internal sealed class DeadLetterWarnings(IGroupRouter queues, ILogger logger)
 {
-    private readonly LogThrottle _lines = new(linesAtOnce: 20, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _lines = new(linesAtOnce: 20, secondsEach: 60, queues.Time);
 
     /// <summary>The partitions of a queue have the same warning.</summary>
     private string? _last;

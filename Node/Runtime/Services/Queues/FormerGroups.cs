@@ -1,11 +1,12 @@
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The placement groups from which splits have moved queues to their present ones. Safe for concurrent use.</summary>
-internal sealed class FormerGroups(IGroupQueues queues)
+internal sealed class FormerGroups(IGroupRouter queues)
 {
     private readonly Lock _lock = new();
     private readonly LruCache<QueueId, GroupId[]> _known = new(QueueLimits.QueuesMax);
@@ -25,7 +26,8 @@ internal sealed class FormerGroups(IGroupQueues queues)
             }
         }
 
-        var (moves, groups) = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false), new List<GroupId>());
+        var moves = await QueueMove.ListAsync(queues, stop).ConfigureAwait(false);
+        var groups = new List<GroupId>();
         for (var place = queue; moves.Find(move => move.To == place) is { } last; place = last.From)
         {
             groups.Add(last.From.Group);

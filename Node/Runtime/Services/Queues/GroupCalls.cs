@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -10,12 +11,12 @@ namespace Wetware.Host.Services.Queues;
 internal static class GroupCalls
 {
     /// <exception cref="WetwareException">The command was not committed, or its outcome is unknown.</exception>
-    public static Task<QueueReply> ExecuteAsync(this IGroupQueues queues, QueueCommand command, CancellationToken stop) =>
+    public static Task<QueueReply> ExecuteAsync(this IGroupRouter queues, QueueCommand command, CancellationToken stop) =>
         queues.ExecuteAsync(command.Group, Encode(command), stop);
 
     /// <exception cref="WetwareException">The command was not committed, or its outcome is unknown.</exception>
     public static async Task<QueueReply> ExecuteAsync(
-        this IGroupQueues queues,
+        this IGroupRouter queues,
         GroupId group,
         ReadOnlyMemory<byte> command,
         CancellationToken stop
@@ -25,7 +26,7 @@ internal static class GroupCalls
         );
 
     /// <exception cref="WetwareException">The group has not answered.</exception>
-    public static async Task<QueueAnswer> AskAsync(this IGroupQueues queues, QueueQuery query, CancellationToken stop)
+    public static async Task<QueueAnswer> AskAsync(this IGroupRouter queues, QueueQuery query, CancellationToken stop)
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
@@ -36,13 +37,14 @@ internal static class GroupCalls
 
     /// <summary>All keys with a prefix.</summary>
     public static async Task<List<KeyValue>> ListAsync(
-        this IGroupQueues queues,
+        this IGroupRouter queues,
         GroupId group,
         ReadOnlyMemory<byte> prefix,
         CancellationToken stop
     )
     {
-        var (all, isReserved) = (new List<KeyValue>(), prefix.Span.StartsWith(QueueLimits.ReservedNames));
+        var all = new List<KeyValue>();
+        var isReserved = prefix.Span.StartsWith(QueueLimits.ReservedNames);
         QueueAnswer page;
         do
         {
@@ -73,9 +75,9 @@ internal static class GroupCalls
         };
 
     /// <summary>Whether a quorum of a group answers in time.</summary>
-    public static async Task<bool> AnswersAsync(this IGroupQueues queues, GroupId group, TimeSpan timeout, CancellationToken stop)
+    public static async Task<bool> AnswersAsync(this IGroupRouter queues, GroupId group, TimeSpan timeout, CancellationToken stop)
     {
-        using var limit = stop.WithTimeout(timeout);
+        using var limit = stop.WithTimeout(timeout, queues.Time);
         Task asking = queues.AskAsync(QueueQuery.Get(QueueMove.Prefix).In(group), limit.Token);
         await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();

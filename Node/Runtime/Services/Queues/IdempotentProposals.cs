@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -11,7 +12,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="queues">The groups.</param>
 /// <param name="owner">The account whose records the session uses.</param>
 /// <param name="limiter">Limits the reads.</param>
-internal sealed class IdempotentProposals(IGroupQueues queues, PeerId owner, AccountLimiter limiter)
+internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, AccountLimiter limiter)
 {
     private readonly FormerGroups _former = new(queues);
 

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Core.Threading;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Splits;
@@ -17,7 +18,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="keys">The keys of the directory.</param>
 /// <param name="queues">The groups.</param>
 /// <param name="led">Returns the other groups that can take queues.</param>
-internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> led)
+internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Func<Task<List<GroupId>>> led)
 {
     /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
     public const int PlacedQueuesMax = 16_384;
@@ -58,7 +59,9 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
     )
     {
         Invariant.Check(create.Opened is not null);
-        var (retry, failed, trouble) = (new Retry(s_pause) { Timeout = s_patience }, new HashSet<GroupId>(), "a backup is being opened");
+        var retry = new Retry(s_pause, queues.Time) { Timeout = s_patience };
+        var failed = new HashSet<GroupId>();
+        var trouble = "a backup is being opened";
         do
         {
             var group = GroupInfo.First;
@@ -102,7 +105,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
         var isFirst = await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
         if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is { } entry)
         {
-            var (id, key) = (QueueIdCodec.Decode(entry.Value.Span), keys.Key(entry.Key));
+            var id = QueueIdCodec.Decode(entry.Value.Span);
+            var key = keys.Key(entry.Key);
             // Asked again, because the queue in the first group may have been deleted before the key was written.
             isFirst = isFirst && await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
             if (!isFirst && await ExistsAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false))
@@ -181,7 +185,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
     /// <summary>Whether the dead letters of a queue come back to it. Then none of these queues could be deleted first.</summary>
     private static bool IsInCircle(string name, IReadOnlyList<QueueInfo> all)
     {
-        var (next, at) = (all.ToDictionary(static queue => queue.Name, static queue => queue.Options.DeadLetters), name);
+        var next = all.ToDictionary(static queue => queue.Name, static queue => queue.Options.DeadLetters);
+        var at = name;
         while (next.Remove(at, out var after))
         {
             at = after;
@@ -242,7 +247,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
             throw new WetwareException(FailureReason.Unavailable, $"a split is filling group {wanted}; see 'ww group ls'");
         }
 
-        var (homes, stem) = (all.ToLookup(static queue => queue.Id.Group), create.Opened![..(create.Opened!.LastIndexOf('#') + 1)]);
+        var homes = all.ToLookup(static queue => queue.Id.Group);
+        var stem = create.Opened![..(create.Opened!.LastIndexOf('#') + 1)];
         // Partitions of one queue keep away from each other.
         var group = wanted
             ?? (await led().ConfigureAwait(false))
@@ -275,7 +281,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupQueues queues, Fun
             return false;
         }
 
-        var (key, value) = (keys.Key(Prefix + name), QueueIdCodec.Encode(id with { Group = group }));
+        var key = keys.Key(Prefix + name);
+        var value = QueueIdCodec.Encode(id with { Group = group });
         Invariant.Check(key.AsSpan().StartsWith(QueueLimits.HomeKeys));
         if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is null)
         {

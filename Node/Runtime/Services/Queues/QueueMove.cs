@@ -1,5 +1,6 @@
 using System.Text;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
@@ -28,11 +29,11 @@ internal sealed record QueueMove(QueueId From, QueueId To, string Name)
         );
     }
 
-    public static async Task<List<QueueMove>> ListAsync(IGroupQueues queues, CancellationToken stop) =>
+    public static async Task<List<QueueMove>> ListAsync(IGroupRouter queues, CancellationToken stop) =>
         (await queues.ListAsync(GroupInfo.First, Prefix, stop).ConfigureAwait(false)).ConvertAll(Decode);
 
     /// <summary>Where a queue is now. A stale read needs no quorum, and may miss the last moves.</summary>
-    public static async Task<QueueId> FollowAsync(IGroupQueues queues, QueueId queue, bool isStale, CancellationToken stop)
+    public static async Task<QueueId> FollowAsync(IGroupRouter queues, QueueId queue, bool isStale, CancellationToken stop)
     {
         while (
             (await queues.AskAsync(QueueQuery.Get(KeyOf(queue)) with { IsStale = isStale }, stop).ConfigureAwait(false)).Keys is [var key]

@@ -4,6 +4,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
@@ -28,7 +29,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="limiter">Limits the commands in flight.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class QueueServer(
-    IGroupQueues queues,
+    IGroupRouter queues,
     QueueDirectory homes,
     Outboxes outboxes,
     GroupProbes probes,
@@ -48,7 +49,8 @@ internal sealed class QueueServer(
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
-        var (group, reply) = (GroupOf(call.Params.Group), PooledBuffer.Rent());
+        var group = GroupOf(call.Params.Group);
+        var reply = PooledBuffer.Rent();
         var sending = ProposeAsync(group, call.Params.Command.Memory, key: null, RecipientOf(call.Untyped, reply), call.Cancellation);
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
@@ -77,7 +79,8 @@ internal sealed class QueueServer(
 
     public async ValueTask CreateAsync(CallContext<QueueService.CreateParams.Reader, QueueService.CreateResults.Builder> call)
     {
-        var (spreads, asked) = (call.Params.Spreads, call.Params.Group);
+        var spreads = call.Params.Spreads;
+        var asked = call.Params.Group;
         var command = await gate.CheckAsync(GroupInfo.First, Copy(call.Params.Command.Span)).ConfigureAwait(false);
         var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
         QueueFailures.RequireName(name);
@@ -112,7 +115,8 @@ internal sealed class QueueServer(
         {
             var wire = list[i];
             wire.SetName(known[i].Name);
-            (wire.Queue, wire.Group) = (known[i].Id.Value, known[i].Id.Group.Value);
+            wire.Queue = known[i].Id.Value;
+            wire.Group = known[i].Id.Group.Value;
         }
     }
 
@@ -127,14 +131,16 @@ internal sealed class QueueServer(
         for (var i = 0; i < moves.Count; i++)
         {
             var wire = list[i];
-            (wire.Queue, wire.Group) = (moves[i].To.Value, moves[i].To.Group.Value);
+            wire.Queue = moves[i].To.Value;
+            wire.Group = moves[i].To.Group.Value;
         }
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
-        var (group, reply) = (GroupOf(call.Params.Group), PooledBuffer.Rent());
+        var group = GroupOf(call.Params.Group);
+        var reply = PooledBuffer.Rent();
         var asking = QueryAsync(group, call.Params.Stale, call.Params.Query.Memory, RecipientOf(call.Untyped, reply), call.Cancellation);
         var answer = await asking.ConfigureAwait(false);
         call.Results.SetReply(answer.Span);
@@ -145,7 +151,7 @@ internal sealed class QueueServer(
     {
         var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitReady)
         {
-            Queue = new QueueId(call.Params.Queue),
+            Subject = call.Params.Queue,
             WaitMilliseconds = call.Params.Milliseconds,
         };
         call.Results.Ready = await WaitAsync(request, call.Cancellation).ConfigureAwait(false);
@@ -157,7 +163,7 @@ internal sealed class QueueServer(
     {
         var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitOffset)
         {
-            Queue = new QueueId(call.Params.Queue),
+            Subject = call.Params.Queue,
             Offset = call.Params.Offset,
             WaitMilliseconds = call.Params.Milliseconds,
         };
@@ -309,7 +315,7 @@ internal sealed class QueueServer(
 
     private async Task<bool> WaitAsync(GroupRequest request, CancellationToken stop)
     {
-        await gate.CheckAsync(request.Queue with { Group = request.Group }).ConfigureAwait(false);
+        await gate.CheckAsync(new QueueId(request.Subject) { Group = request.Group }).ConfigureAwait(false);
         return !(await queues.SendAsync(request, stop).ConfigureAwait(false)).Reply.IsEmpty;
     }
 
@@ -328,7 +334,7 @@ internal sealed class QueueServer(
 
             var bytes = await outboxes.RedirectAsync(group, command.Bytes, command.Targets, rights.Number, stop).ConfigureAwait(false);
             await earlier.ConfigureAwait(false);
-            sending = queues.SendAsync(RequestOf(group, command with { Bytes = bytes }), stop);
+            sending = queues.RequestAsync(RequestOf(group, command with { Bytes = bytes }), default, stop).AsTask();
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {
@@ -368,7 +374,7 @@ internal sealed class QueueServer(
             return Outcome.Dropped(failure.Message);
         }
 
-        var outcome = await queues.SendAsync(new(group, RequestKind.Command, command.Bytes), stop).ConfigureAwait(false);
+        var outcome = await queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), default, stop).ConfigureAwait(false);
         if (outcome.Kind == OutcomeKind.Committed && command.Opened is not null)
         {
             gate.Learn(command.Opened, group, outcome.Reply);

@@ -2,9 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Core.Threading;
-using Wetware.Host.Budget;
-using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Quotas;
 using Wetware.Host.Services.Queues.Relay;
@@ -15,11 +13,10 @@ namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated queues.</summary>
 internal sealed class QueuesService(
-    IGroupQueues queues,
+    IGroupRouter queues,
     QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
-    MemoryBudget budget,
-    StateMemory memory,
+    CommandAdmission admission,
     ILogger logger
 ) : ISessionService
 {
@@ -29,13 +26,9 @@ internal sealed class QueuesService(
     );
     private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
     private readonly Outboxes _outboxes = new(queues, logger);
-    private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
     private readonly GroupProbes _probes = new(queues);
     private readonly DeadLetterWarnings _warnings = new(queues, logger);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
-
-    /// <summary>Returns what a member of a group has no more memory for.</summary>
-    public Func<GroupId, MemoryAlarms> Alarms { get; init; } = static _ => MemoryAlarms.None;
 
     /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
     public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
@@ -48,12 +41,12 @@ internal sealed class QueuesService(
             ? new QuotaGuard(
                 queues,
                 _usages.GetValue(rights.Life, _ =>
-                    new(new TenantMeter(queues, homes, groups, rights.PaysFor, rights.PaidKeys).MeasureAsync, TimeProvider.System)
+                    new(new TenantMeter(queues, homes, groups, rights.PaysFor, rights.PaidKeys).MeasureAsync, queues.Time)
                 ),
                 quota
             )
             : queues;
-        var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory) { ReservedKeys = session.ReservedKeys };
+        var gate = new QueueGate(_names, _placed, session.Rights, admission) { ReservedKeys = session.ReservedKeys };
         var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
         var server = new QueueServer(
             guarded,
@@ -63,7 +56,7 @@ internal sealed class QueuesService(
             _warnings,
             gate,
             new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
-            new CommandLimiter(_commandBytes),
+            admission.NewLimiter(),
             session.Rights
         );
         return new(server);

@@ -16,7 +16,8 @@ internal sealed class RelayServer(
     TimeSpan timeout,
     Lazy<RelayBudget> budget,
     Reservations reservations,
-    PeerId account
+    PeerId account,
+    TimeProvider time
 ) : Relay.IServer, IDisposable
 {
     public async ValueTask ConnectAsync(CallContext<Relay.ConnectParams.Reader, Relay.ConnectResults.Builder> call)
@@ -60,7 +61,7 @@ internal sealed class RelayServer(
 
     private async Task<Stream> OpenAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
     {
-        using var limit = cancellationToken.WithTimeout(timeout);
+        using var limit = cancellationToken.WithTimeout(timeout, time);
         try
         {
             return (Stream?)await reservations.OpenAsync(peer, limit.Token).ConfigureAwait(false)
@@ -77,7 +78,7 @@ internal sealed class RelayServer(
         var why = "it has neither a reservation here nor an address that can be dialed";
         foreach (var endPoint in addresses.Select(Endpoints.ToEndPoint).Where(static one => one is IPEndPoint or DnsEndPoint))
         {
-            using var limit = cancellationToken.WithTimeout(timeout);
+            using var limit = cancellationToken.WithTimeout(timeout, time);
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {

@@ -30,10 +30,10 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
 
     private async Task KeepAsync(Multiaddr relay, CancellationToken stop)
     {
-        var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, pool.Time);
         // The relay asks for all its clients, and has given each its share.
-        var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), Limits.CircuitsMax);
-        for (var retry = new Retry(s_pause); !stop.IsCancellationRequested; )
+        var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), pool.Time, Limits.CircuitsMax);
+        for (var retry = new Retry(s_pause, pool.Time); !stop.IsCancellationRequested; )
         {
             try
             {
@@ -56,7 +56,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     private async Task<RemoteNode> ReserveAsync(Multiaddr relay, RelayService doors, CancellationToken stop)
     {
         var remote = await pool.MeetAsync(relay).WaitAsync(stop).ConfigureAwait(false);
-        using var limit = stop.WithTimeout(timeout);
+        using var limit = stop.WithTimeout(timeout, pool.Time);
         using var door = new Relay.Client(doors.Open(remote.Peer));
         var request = Circuit.RelayOf(remote.Session).ReserveRequest();
         request.Params.SetDoor(door);

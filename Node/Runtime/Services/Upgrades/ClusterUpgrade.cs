@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
@@ -52,7 +53,8 @@ internal sealed class ClusterUpgrade(
     /// <exception cref="WetwareException">A member does not support that level or does not answer, or a group has no leader.</exception>
     public async Task<UpgradeStatus> FinalizeAsync(CancellationToken stop)
     {
-        var (status, marked) = (await ReadyStatusAsync(stop).ConfigureAwait(false), new HashSet<NodeId>());
+        var status = await ReadyStatusAsync(stop).ConfigureAwait(false);
+        var marked = new HashSet<NodeId>();
         if (status.Target == status.Level)
         {
             return status;

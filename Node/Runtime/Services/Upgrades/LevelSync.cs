@@ -21,7 +21,9 @@ internal sealed class LevelSync : IAsyncDisposable
 
     public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, JobSupervisor jobs)
     {
-        (_groups, _folder, _upgrade) = (groups, folder, upgrade);
+        _groups = groups;
+        _folder = folder;
+        _upgrade = upgrade;
         _job = new BackgroundJob("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, jobs);
     }
 

@@ -78,7 +78,8 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         }
 
         // The client may take its time from here on, and must not keep the records and an old table in memory.
-        (batch, records) = (default, default);
+        batch = default;
+        records = default;
 
         // The return tells the client that the result is complete.
         await handler.Capability.WhenStreamIdleAsync().WaitAsync(call.Cancellation).ConfigureAwait(false);

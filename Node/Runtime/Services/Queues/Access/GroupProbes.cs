@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Queues.Access;
 /// Gives a query its permit only while its group answers. Otherwise, a few queries to a group without a quorum would hold all permits of their
 /// account, and stop its queries to other groups. They wait for one small query that they share. Safe for concurrent use.
 /// </summary>
-internal sealed class GroupProbes(IGroupQueues queues)
+internal sealed class GroupProbes(IGroupRouter queues)
 {
     /// <summary>How long an answer counts. Queries that get their permit in this time after a failure hold it until they fail.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromMilliseconds(200);
@@ -51,10 +51,10 @@ internal sealed class GroupProbes(IGroupQueues queues)
     {
         lock (_gate)
         {
-            if (!_latest.TryGetValue(group, out var probe) || probe.IsOutdated)
+            if (!_latest.TryGetValue(group, out var probe) || probe.IsOutdated(queues.Time))
             {
                 var answered = Task.Run(() => AskAsync(group));
-                _latest[group] = probe = new(answered, answered.WaitAsync(s_patience));
+                _latest[group] = probe = new(answered, answered.WaitAsync(s_patience, queues.Time));
             }
 
             return probe;
@@ -64,14 +64,14 @@ internal sealed class GroupProbes(IGroupQueues queues)
     private async Task<long> AskAsync(GroupId group)
     {
         await queues.AskAsync(QueueQuery.Get(Outbox.Hold).In(group), CancellationToken.None).ConfigureAwait(false);
-        return Stopwatch.GetTimestamp();
+        return queues.Time.GetTimestamp();
     }
 
     /// <param name="Answered">Ends with the timestamp of the answer.</param>
     /// <param name="Patience">Ends with the answer, or when it is overdue.</param>
     private sealed record Probe(Task<long> Answered, Task Patience)
     {
-        public bool IsOutdated =>
-            Answered.IsCompleted && (!Answered.IsCompletedSuccessfully || Stopwatch.GetElapsedTime(Answered.Result) > s_fresh);
+        public bool IsOutdated(TimeProvider time) =>
+            Answered.IsCompleted && (!Answered.IsCompletedSuccessfully || time.GetElapsedTime(Answered.Result) > s_fresh);
     }
 }

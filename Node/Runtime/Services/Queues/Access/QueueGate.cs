@@ -6,6 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -21,15 +22,8 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
-/// <param name="alarms">Returns what a member of a group has no more memory for.</param>
-/// <param name="memory">Explains an alarm of this node.</param>
-internal sealed class QueueGate(
-    QueueNames names,
-    QueueNames placed,
-    SessionRights rights,
-    Func<GroupId, MemoryAlarms> alarms,
-    StateMemory memory
-)
+/// <param name="admission">Refuses commands for which there is no memory.</param>
+internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, CommandAdmission admission)
 {
     /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
     private const int ReusedUsesMax = 64;
@@ -54,19 +48,14 @@ internal sealed class QueueGate(
     {
         var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
         var read = Read(group, command, uses, copy);
-        var raised = alarms(group);
+        Admit(group, read, command);
         foreach (var target in read.Targets ?? [])
         {
-            raised |= alarms(target.Group);
+            Admit(target.Group, read, command);
         }
 
-        if (raised != MemoryAlarms.None)
-        {
-            var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
-            memory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));
-        }
-
-        var (made, deadLetters) = (read.Opened, read.DeadLetters);
+        var made = read.Opened;
+        var deadLetters = read.DeadLetters;
         foreach (var (queue, action) in uses)
         {
             Check(await NameAsync(queue).ConfigureAwait(false), action);
@@ -152,7 +141,8 @@ internal sealed class QueueGate(
 
         using var filtered = new MessageBuilder();
         var wire = filtered.InitRoot<Wire.Answer.Builder>();
-        (wire.Status, wire.Clock) = (all.Status, all.Clock);
+        wire.Status = all.Status;
+        wire.Clock = all.Clock;
         var list = wire.InitQueues(seen.Count);
         for (var i = 0; i < seen.Count; i++)
         {
@@ -177,6 +167,15 @@ internal sealed class QueueGate(
     public bool IsKnown(string name) =>
         !name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)
         && s_actions.Any(action => rights.Allows(ServiceNames.Queues, action, name));
+
+    private void Admit(GroupId group, in CheckedCommand read, ReadOnlyMemory<byte> command)
+    {
+        if (admission.HasAlarm(group))
+        {
+            var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
+            admission.Require(group, read.IsLease ? MemoryAlarms.Replies : adds);
+        }
+    }
 
     private void Check(string name, string action)
     {
@@ -242,7 +241,8 @@ internal sealed class QueueGate(
         switch (wire.Which)
         {
             case Wire.Command.Which.CreateQueue:
-                var (name, deadLetters) = (PeerText.Read(wire.CreateQueue.Name), PeerText.Read(wire.CreateQueue.Retention.DeadLetters));
+                var name = PeerText.Read(wire.CreateQueue.Name);
+                var deadLetters = PeerText.Read(wire.CreateQueue.Retention.DeadLetters);
                 return new(QueueCodec.ForAccount(command, _account)) { Opened = name, DeadLetters = deadLetters };
             case Wire.Command.Which.Lease:
                 uses.Add((new QueueId(wire.Lease.Queue) { Group = group }, GrantText.Consume));
@@ -300,7 +300,8 @@ internal sealed class QueueGate(
     /// <returns>The queues in other groups.</returns>
     private QueueId[] Read(GroupId group, Wire.Command.Across.Reader wire, HashSet<(QueueId Queue, string Action)> uses)
     {
-        var (operations, groups) = (wire.Operations, wire.Groups);
+        var operations = wire.Operations;
+        var groups = wire.Groups;
         PeerText.Require("a transaction's number of operations", operations.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
         for (var i = 0; i < operations.Count; i++)
         {

@@ -15,8 +15,11 @@ internal sealed class QueueNames
 
     /// <param name="read">Returns all queues, after a linearizable read.</param>
     /// <param name="moves">Returns the moves of queues, because clients can still use their former numbers.</param>
-    public QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves) =>
-        (_queues, _learnt) = (new(read), new(() => LearnAsync(read, moves)));
+    public QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves)
+    {
+        _queues = new(read);
+        _learnt = new(() => LearnAsync(read, moves));
+    }
 
     /// <summary>Returns the name of a queue; null if there is no such queue.</summary>
     public async ValueTask<string?> FindAsync(QueueId queue)

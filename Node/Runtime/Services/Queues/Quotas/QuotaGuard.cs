@@ -1,5 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -7,7 +9,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>The groups, for a session with a quota. Messages and keys beyond it are refused. Safe for concurrent use.</summary>
-internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long quota) : IGroupQueues
+internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long quota) : IGroupRouter
 {
     /// <summary>
     /// The keys of readers and consumers must go on in order to make room. They can take the quota again, but at least so many bytes.
@@ -20,8 +22,15 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
     /// <summary>Completes when the last command has been sent or refused. One that waits for a measurement must not be overtaken.</summary>
     private Task _last = Task.CompletedTask;
 
-    public async Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+    public TimeProvider Time => queues.Time;
+
+    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
+        RequestAsync(request, default, cancellationToken).AsTask();
+
+    public async ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken)
     {
+        // The bookkeeping must not run on the loop.
+        recipient = recipient with { Resumption = Resumption.Alone };
         var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)
         {
@@ -31,10 +40,12 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
 
         if (bytes == 0)
         {
-            return await queues.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return await queues.RequestAsync(request, recipient, cancellationToken).ConfigureAwait(false);
         }
 
-        var (arrived, turn, charged) = (usage.Now, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0L);
+        var arrived = usage.Now;
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var charged = 0L;
         try
         {
             await Interlocked.Exchange(ref _last, turn.Task).ConfigureAwait(false);
@@ -42,7 +53,7 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
                 .BeginAsync(bytes, quota, hasReserve ? Math.Clamp(quota, ReserveBytesMin, ReserveBytesMax) : 0, arrived)
                 .ConfigureAwait(false);
             charged = bytes;
-            var sending = queues.SendAsync(request, cancellationToken);
+            var sending = queues.RequestAsync(request, recipient, cancellationToken);
             turn.SetResult();
             return await sending.ConfigureAwait(false);
         }
@@ -62,7 +73,9 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         using var message = new MessageReader();
         message.Open(command);
         var outer = message.GetRoot<Wire.Command.Reader>();
-        var (wire, bytes, hasReserve) = (IdempotencyCodec.Inner(outer), RecordBytes(outer), true);
+        var wire = IdempotencyCodec.Inner(outer);
+        var bytes = RecordBytes(outer);
+        var hasReserve = true;
         if (wire.Which == Wire.Command.Which.Transact)
         {
             foreach (var operation in wire.Transact)
@@ -95,7 +108,8 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
             return 0;
         }
 
-        var (inner, note) = (wire.Idempotent.Command, wire.Idempotent.Note.Span.Length);
+        var inner = wire.Idempotent.Command;
+        var note = wire.Idempotent.Note.Span.Length;
         var operations = inner.Which == Wire.Command.Which.Transact ? inner.Transact : default;
         var isAck = note == 0 && operations.Count > 0;
         foreach (var operation in operations)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -15,7 +16,7 @@ namespace Wetware.Host.Services.Queues.Quotas;
 /// <param name="counts">Whether a queue belongs to the tenant.</param>
 /// <param name="keys">The patterns of its keys, of which none includes another.</param>
 internal sealed class TenantMeter(
-    IGroupQueues queues,
+    IGroupRouter queues,
     QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
     Func<string, bool> counts,
@@ -55,9 +56,10 @@ internal sealed class TenantMeter(
                 .Select(static outbox => outbox.Target)
                 .Where(_targets.Contains);
             _targets = [.. awaited, .. _placed, .. from move in moves where counts(move.Name) select move.From];
-            if (_searchedAt is not { } last || TimeProvider.System.GetElapsedTime(last) > s_searchAfter)
+            if (_searchedAt is not { } last || queues.Time.GetElapsedTime(last) > s_searchAfter)
             {
-                (others, _searchedAt) = (await groups().ConfigureAwait(false), TimeProvider.System.GetTimestamp());
+                others = await groups().ConfigureAwait(false);
+                _searchedAt = queues.Time.GetTimestamp();
             }
         }
         catch (WetwareException) when (_searchedAt is not null)
@@ -89,7 +91,7 @@ internal sealed class TenantMeter(
 
     private async Task<Share> ReadAsync(GroupId group, bool isStale)
     {
-        using var limit = new CancellationTokenSource(s_patience);
+        using var limit = new CancellationTokenSource(s_patience, queues.Time);
         try
         {
             var query = QueueQuery.Queues.In(group) with { KeyPatterns = keys, IsStale = isStale };

@@ -70,7 +70,8 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     {
         lock (_gate)
         {
-            (_inProgress, _ended) = (_inProgress - bytes, _ended + bytes);
+            _inProgress -= bytes;
+            _ended += bytes;
             Invariant.Check(_inProgress >= 0);
             _ = bytes > 0 && _written.Add(group);
         }
@@ -86,7 +87,8 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
                 return _measuring;
             }
 
-            var (seen, written) = (_ended, _written.ToArray());
+            var seen = _ended;
+            var written = _written.ToArray();
             _written.Clear();
             return _measuring = Task.Run(() => ReadAllAsync(seen, written));
         }

@@ -3,6 +3,7 @@ using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -10,7 +11,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Services.Queues.Relay;
 
 /// <summary>Carries out commands of the node itself in any group, exactly once each. Safe for concurrent use.</summary>
-internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQueueCommands, ICommandTarget
+internal sealed class GroupSenders(IGroupRouter queues, Outboxes outboxes) : IQueueCommands, ICommandTarget
 {
     private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
 
@@ -27,7 +28,9 @@ internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQu
             return null;
         }
 
-        var (operations, groups, targets) = (wire.Across.Operations, wire.Across.Groups, new HashSet<QueueId>());
+        var operations = wire.Across.Operations;
+        var groups = wire.Across.Groups;
+        var targets = new HashSet<QueueId>();
         for (var i = 0; i < operations.Count; i++)
         {
             targets.Add(new QueueId(operations[i].Queue) { Group = new GroupId(groups[i]) });

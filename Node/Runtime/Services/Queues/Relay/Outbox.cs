@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
@@ -74,14 +75,14 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <summary>Delivers messages until the outbox is empty.</summary>
     /// <returns>Ok, or why the target takes no message now.</returns>
     /// <exception cref="WetwareException">A group has not answered.</exception>
-    public async Task<QueueStatus> DeliverAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    public async Task<QueueStatus> DeliverAsync(IGroupRouter queues, ILogger logger, CancellationToken stop)
     {
         var target = await QueueMove.FollowAsync(queues, Target, isStale: true, stop).ConfigureAwait(false);
         return await (this with { Target = target }).SendAsync(queues, logger, stop).ConfigureAwait(false);
     }
 
     /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
-    public async Task<QueueStatus> DeleteAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    public async Task<QueueStatus> DeleteAsync(IGroupRouter queues, ILogger logger, CancellationToken stop)
     {
         // A split records a move before it deletes the queue in its former group.
         if (await QueueMove.FollowAsync(queues, Target, isStale: false, stop).ConfigureAwait(false) != Target)
@@ -99,10 +100,12 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         return QueueStatus.Ok;
     }
 
-    private async Task<QueueStatus> SendAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    private async Task<QueueStatus> SendAsync(IGroupRouter queues, ILogger logger, CancellationToken stop)
     {
         var cursor = (await queues.AskAsync(QueueQuery.Get(Cursor).In(Target.Group), stop).ConfigureAwait(false)).Keys.SingleOrDefault();
-        var (next, revision, count) = (OffsetIn(cursor), cursor.Revision, QueueLimits.ScanCountMax);
+        var next = OffsetIn(cursor);
+        var revision = cursor.Revision;
+        var count = QueueLimits.ScanCountMax;
         while (
             (await queues.AskAsync(QueueQuery.Scan(Id, 0, count, DeliveryBytesMax), stop).ConfigureAwait(false)).Entries is [_, ..] found
         )
@@ -137,7 +140,9 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
                 }
 
                 Invariant.Check(end > next);
-                (next, revision, count) = (end, reply.Outcomes[^1].Offset, Math.Min(2 * count, QueueLimits.ScanCountMax));
+                next = end;
+                revision = reply.Outcomes[^1].Offset;
+                count = Math.Min(2 * count, QueueLimits.ScanCountMax);
             }
 
             await queues.ExecuteAsync(QueueCommand.Purge(Id, next), stop).ConfigureAwait(false);
@@ -159,7 +164,8 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         using var message = new MessageReader();
         message.Open(stored.Payload);
         var wire = message.GetRoot<Wire.Operation.Reader>().Enqueue;
-        var (payload, delay) = (wire.Payload.ToArray(), wire.Delay | ((ulong)wire.DelayHigh << 32));
+        var payload = wire.Payload.ToArray();
+        var delay = wire.Delay | ((ulong)wire.DelayHigh << 32);
         var operation = wire.HasKey
             ? QueueOperation.Enqueue(Target, wire.Key.ToArray(), payload, delay)
             : QueueOperation.Enqueue(Target, payload, delay);

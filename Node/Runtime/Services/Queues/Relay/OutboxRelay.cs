@@ -5,6 +5,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -14,7 +15,7 @@ namespace Wetware.Host.Services.Queues.Relay;
 /// <summary>
 /// Delivers the outboxes of a group while this node leads it. Each has its own task while it has messages, so a full queue delays no other.
 /// </summary>
-internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSupervisor jobs, ILogger logger, CancellationToken ended)
+internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSupervisor jobs, ILogger logger, CancellationToken ended)
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
@@ -81,7 +82,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSuper
 
     private async Task RunAsync(Outbox outbox)
     {
-        var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax };
+        var retry = new Retry(s_pauseMin, jobs.Time) { DelayMax = s_pauseMax };
         LogThrottle? failures = null;
         for (string? trouble = null; Continues(outbox, isEmpty: trouble is null); )
         {
@@ -102,7 +103,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, JobSuper
 
             // Short outages are normal, so the first line comes after a minute.
             var isFirst = failures is null;
-            failures ??= new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+            failures ??= new(linesAtOnce: 1, secondsEach: 60, jobs.Time);
             if (failures.TryTake(out _) && !isFirst)
             {
                 Log.OutboxWaits(logger, group.Id.Value, Outbox.NameFor(outbox.Target), trouble);

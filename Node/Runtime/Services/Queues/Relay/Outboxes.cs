@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -10,7 +11,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Services.Queues.Relay;
 
 /// <summary>Turns a transaction across groups into one of a single group, which publishes to outboxes. Safe for concurrent use.</summary>
-internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
+internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
 {
     /// <summary>Outboxes whose numbers are remembered. Beyond it, all are looked up again.</summary>
     private const int KnownMax = 16_384;
@@ -66,12 +67,16 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         reader.Open(command);
         var sent = reader.GetRoot<Wire.Command.Reader>();
         var wire = builder.InitRoot<Wire.Command.Builder>();
-        (wire.Session, wire.Sequence, wire.Account) = (sent.Session, sent.Sequence, account);
-        var (operations, groups) = (sent.Across.Operations, sent.Across.Groups);
+        wire.Session = sent.Session;
+        wire.Sequence = sent.Sequence;
+        wire.Account = account;
+        var operations = sent.Across.Operations;
+        var groups = sent.Across.Groups;
         var list = wire.InitTransact(operations.Count);
         for (var i = 0; i < operations.Count; i++)
         {
-            var (operation, queue) = (list[i], new QueueId(operations[i].Queue) { Group = new GroupId(groups[i]) });
+            var operation = list[i];
+            var queue = new QueueId(operations[i].Queue) { Group = new GroupId(groups[i]) };
             if (queue.Group == group)
             {
                 operation.Raw.CopyFrom(operations[i].Raw);
@@ -92,7 +97,8 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
     {
         Invariant.Check(operation.Which == Wire.Operation.Which.Enqueue);
         // Reading them checks their types. A malformed message would block the outbox.
-        var (payload, headers) = (operation.Enqueue.Payload.Span.Length, operation.Enqueue.Headers.Span.Length);
+        var payload = operation.Enqueue.Payload.Span.Length;
+        var headers = operation.Enqueue.Headers.Span.Length;
         PeerText.Require("a message", payload + (headers == 0 ? 0 : sizeof(int) + headers), ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         PeerText.Require("a message's key", operation.Enqueue.Key.Span.Length, ExceededLimit.Of(QueueLimits.KeyBytesMax));
         using var builder = new MessageBuilder();

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -39,7 +40,7 @@ internal static class NumberGaps
     /// <summary>The commands that leave the gaps in a new group; none if the cluster was never restored. They can be repeated.</summary>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
     public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(
-        IGroupQueues groups,
+        IGroupRouter groups,
         GroupId group,
         int level,
         CancellationToken stop
@@ -50,7 +51,7 @@ internal static class NumberGaps
 
     /// <summary>The same in any cluster, for a group that was recovered by itself.</summary>
     public static async Task<ReadOnlyMemory<byte>[]> CreateCommandsAsync(
-        IGroupQueues groups,
+        IGroupRouter groups,
         GroupId group,
         int level,
         CancellationToken stop
@@ -64,7 +65,7 @@ internal static class NumberGaps
             :
             [
                 GroupCalls.Encode(QueueCommand.RaiseLevel(level)),
-                (skip with { From = AfterRevision(0, TimeProvider.System.GetUtcNow()) }).Encode(RequestKind.Command),
+                (skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(RequestKind.Command),
             ];
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -45,7 +46,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
             }
             : null;
 
-    public static async Task<SplitPlan?> ReadAsync(IGroupQueues queues, CancellationToken stop) =>
+    public static async Task<SplitPlan?> ReadAsync(IGroupRouter queues, CancellationToken stop) =>
         Decode(await queues.ListAsync(GroupInfo.First, Key, stop).ConfigureAwait(false));
 
     /// <summary>Chooses the queues that move. Each stays with the queue for its dead letters.</summary>
@@ -95,7 +96,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     public QueueId After(uint queue) => new(queue) { Group = Target };
 
     /// <summary>Its queues that a group has, in service or not.</summary>
-    public async Task<List<QueueInfo>> ListInAsync(GroupId group, IGroupQueues queues, CancellationToken stop) =>
+    public async Task<List<QueueInfo>> ListInAsync(GroupId group, IGroupRouter queues, CancellationToken stop) =>
         [
             .. (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues.IntersectBy(Queues, static queue =>
                 queue.Id.Value
@@ -126,8 +127,10 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     private static List<List<QueueInfo>> Halve(List<List<QueueInfo>> sets)
     {
         var all = sets.SelectMany(static set => set).Select(static queue => queue.Stats).ToArray();
-        var (bytes, accepted) = (1 + all.Sum(static one => (double)one.Bytes), 1 + all.Sum(static one => (double)one.Accepted));
-        var (moving, surplus) = (new List<List<QueueInfo>>(), 0.0);
+        var bytes = 1 + all.Sum(static one => (double)one.Bytes);
+        var accepted = 1 + all.Sum(static one => (double)one.Accepted);
+        var moving = new List<List<QueueInfo>>();
+        var surplus = 0.0;
         foreach (var set in sets.OrderByDescending(Stays).ThenByDescending(Weight))
         {
             var moves = surplus > 0 && !Stays(set);

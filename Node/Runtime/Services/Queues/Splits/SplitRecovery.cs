@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Splits;
@@ -14,7 +15,7 @@ internal static class SplitRecovery
     public static async Task<QueueOperation[]> DecideAsync(
         SplitPlan plan,
         GroupId lost,
-        IGroupQueues groups,
+        IGroupRouter groups,
         TimeSpan patience,
         CancellationToken stop
     )
@@ -61,7 +62,7 @@ internal static class SplitRecovery
     /// Leaves no queue of a recovered group out of service: its replica may have missed the end of a split. The caller then deletes those
     /// that the directory has elsewhere.
     /// </summary>
-    public static async Task ReopenAsync(GroupId group, IGroupQueues groups, CancellationToken stop)
+    public static async Task ReopenAsync(GroupId group, IGroupRouter groups, CancellationToken stop)
     {
         // An incomplete copy does not open, and the second step deletes it.
         foreach (var step in new[] { TransferStep.Open, TransferStep.Revert })

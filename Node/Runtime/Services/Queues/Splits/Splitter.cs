@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -16,7 +17,7 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// <param name="pause">Waits for about 50 ms.</param>
 /// <param name="logger">Learns how the split ends.</param>
 /// <param name="stop">Cancels the work.</param>
-internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> pause, ILogger logger, CancellationToken stop)
+internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> pause, ILogger logger, CancellationToken stop)
 {
     /// <summary>Passes that copy what was published during the previous one. Then the queues close, however much is left.</summary>
     private const int PassesMax = 5;
@@ -33,7 +34,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
 
     /// <summary>Continues the split that is in progress, until it has ended.</summary>
     /// <exception cref="WetwareException">A group has not answered. Try again.</exception>
-    public static async Task RunAsync(IGroupQueues queues, Func<Task> pause, ILogger logger, CancellationToken stop)
+    public static async Task RunAsync(IGroupRouter queues, Func<Task> pause, ILogger logger, CancellationToken stop)
     {
         while (await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false) is { } plan)
         {
@@ -89,14 +90,17 @@ internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> p
         for (var (pass, isBehind) = (0, true); pass < PassesMax && isBehind; pass++)
         {
             var moving = await ListAsync().ConfigureAwait(false);
-            var (total, done) = (1 + moving.Sum(static queue => (double)queue.Stats.Bytes), 0L);
+            var total = 1 + moving.Sum(static queue => (double)queue.Stats.Bytes);
+            var done = 0L;
             isBehind = false;
             foreach (var (number, end) in moving.Select(static queue => (queue.Id.Value, queue.Stats.Accepted)))
             {
                 for (var from = copied[number]; from < end; )
                 {
                     var part = await CopyAsync(new(TransferStep.Draft, number) { From = from, Copied = from }).ConfigureAwait(false);
-                    (copied[number], from, isBehind) = (part.Copied, part.Next == 0 ? end : part.Copied, isBehind || part.Next > 0);
+                    copied[number] = part.Copied;
+                    from = part.Next == 0 ? end : part.Copied;
+                    isBehind = isBehind || part.Next > 0;
                     if (!await ReportAsync((int)Math.Min(99, 100 * (done += part.Bytes) / total)).ConfigureAwait(false))
                     {
                         return false;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Wetware.Capnp;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 

@@ -1,0 +1,149 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Health;
+using Wetware.Host.Net;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Replication;
+
+/// <summary>
+/// What the machines of a group need from this node's replica: it takes a command to the leader, and confirms that the state is current.
+/// It does not look into a command, and never retries one. Safe for concurrent use.
+/// </summary>
+internal sealed class GroupReplica : ICommandTarget, IDisposable
+{
+    /// <summary>How long a command waits for an election. Then its sender learns the reason, and decides whether to try again.</summary>
+    private static readonly TimeSpan s_electionMax = TimeSpan.FromSeconds(0.5);
+
+    private readonly NodeHealth _health;
+    private readonly Forwarder _forwarder;
+    private readonly ReadIndexBatcher _reads;
+    private readonly CancellationTokenSource _ended = new();
+
+    public GroupReplica(RaftGroup group, ConsensusLayer consensus, PeerPool pool)
+    {
+        Group = group;
+        Loop = consensus.Loop;
+        Timeout = consensus.ProposalTimeout;
+        _health = consensus.Health;
+        _forwarder = new(group, pool, consensus.Locate, Timeout);
+        _reads = new((read, time) => Loop.Read(group.Id, read, time), Timeout, Loop.Time);
+        EndProposalsWithLeadership();
+    }
+
+    public RaftGroup Group { get; }
+
+    public RaftLoop Loop { get; }
+
+    /// <summary>How long a command or a read may take.</summary>
+    public TimeSpan Timeout { get; }
+
+    /// <summary>Canceled when the replica has moved away, or the node stops.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    private bool IsElecting => Group is { Topology.Leader.Value: 0, Refusal: null } && !Loop.IsStopping && Loop.DiskFault == DiskFault.None;
+
+    /// <summary>Sends a command to the leader once. If there is none, it waits a moment for the election.</summary>
+    /// <param name="command">The command. Must not change until the task ends.</param>
+    /// <param name="recipient">Gets the reply.</param>
+    /// <param name="cancellationToken">Ends the wait for a leader.</param>
+    public ValueTask<Outcome> ProposeAsync(ReadOnlyMemory<byte> command, Recipient recipient, CancellationToken cancellationToken)
+    {
+        if (Group is { IsAsleep: true, Topology: { IsLeader: false } status })
+        {
+            // A sleeping follower would not notice that its leader is gone.
+            _ = Loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = status.Leader });
+        }
+
+        return Group.Topology.Leader == NodeId.None
+            ? SendAfterElectionAsync(command, recipient, cancellationToken)
+            : SendAsync(command, recipient);
+    }
+
+    ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId id, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop) =>
+        ProposeAsync(command, new Recipient(reply, Resumption.Alone), stop);
+
+    /// <inheritdoc cref="ReadIndexBatcher.RunAsync"/>
+    public ValueTask ReadAsync(Action onLoop, Resumption resumption) => _reads.RunAsync(onLoop, resumption);
+
+    /// <summary>Runs an action on the loop, unless that has ended.</summary>
+    public void Post(Action action) => _ = Loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = action });
+
+    /// <exception cref="WetwareException">The state of this replica is not that of the cluster.</exception>
+    public void RequireServing()
+    {
+        if (Group.Refusal is { } refusal)
+        {
+            throw Group.Refuse(refusal.Message);
+        }
+    }
+
+    public void Dispose() => _ = _ended.CancelAsync();
+
+    /// <summary>Proposals end as unknown when the leader changes. Otherwise, those of a leader that lost the others would wait for them.</summary>
+    private void EndProposalsWithLeadership() =>
+        Group.Leadership.UnsafeRegister(
+            static state =>
+            {
+                var self = (GroupReplica)state!;
+                self.EndProposalsWithLeadership();
+                self.Post(self.Group.AbandonProposals);
+            },
+            this
+        );
+
+    private async ValueTask<Outcome> SendAfterElectionAsync(ReadOnlyMemory<byte> command, Recipient recipient, CancellationToken stop)
+    {
+        using (var patience = new Deadline(s_electionMax, Loop.Time, stop))
+        {
+            for (var changed = Group.MembersChanged; IsElecting && !patience.IsOver; changed = Group.MembersChanged)
+            {
+                await changed.WaitAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        stop.ThrowIfCancellationRequested();
+        return await SendAsync(command, recipient).ConfigureAwait(false);
+    }
+
+    private ValueTask<Outcome> SendAsync(ReadOnlyMemory<byte> command, Recipient recipient)
+    {
+        var status = Group.Topology;
+        if (Loop.Failure is not null)
+        {
+            return new(Outcome.Refused(Loop.WhyEnded));
+        }
+
+        if (Group.Refusal is { } refusal)
+        {
+            return new(Outcome.Refused(refusal.Message));
+        }
+
+        if (status.Leader == NodeId.None)
+        {
+            return new(WithoutLeader());
+        }
+
+        return status.Leader == status.Node
+            ? Loop.ProposeAsync(Group.Id, command, Timeout, recipient)
+            : _forwarder.SendAsync(command, recipient);
+    }
+
+    private Outcome WithoutLeader()
+    {
+        if (Loop.DiskFault is not DiskFault.None and var fault)
+        {
+            var refusal = Outcome.Refused($"no leader is known, and this node cannot lead: {DiskMonitor.Describe(fault)}");
+            return refusal with { IsFull = fault == DiskFault.Full };
+        }
+
+        return Outcome.Dropped(
+            Group.Id == GroupInfo.First ? _health.Note ?? "no leader is known" : $"group {Group.Id} has no leader; see 'ww group ls'"
+        );
+    }
+}

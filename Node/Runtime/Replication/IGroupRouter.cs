@@ -1,0 +1,32 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Replication;
+
+/// <summary>Takes requests to the machines of all groups, wherever their replicas are. Safe for concurrent use.</summary>
+internal interface IGroupRouter
+{
+    /// <summary>The clock of the node.</summary>
+    TimeProvider Time { get; }
+
+    /// <summary>
+    /// Sends a request whose sender does not retry, such as the node's own upkeep. Only a command can have another outcome than committed.
+    /// </summary>
+    /// <exception cref="WetwareException">There is no such group, or it has not answered another request than a command.</exception>
+    Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Sends a request of a client. A command is sent exactly once, because its client has the retry loop. The bytes and the recipient's
+    /// buffer are borrowed until the task ends.
+    /// </summary>
+    /// <inheritdoc cref="SendAsync" path="/exception"/>
+    ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>
+        new(SendAsync(request, cancellationToken));
+
+    /// <summary>This node's replica of a group; null if it has none.</summary>
+    LocalGroup? FindLocal(GroupId group) => null;
+
+    /// <summary>How often a group was recovered, as far as this node knows. It may have lost data each time.</summary>
+    int EpochOf(GroupId group) => 0;
+}

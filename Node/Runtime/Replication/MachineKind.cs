@@ -1,0 +1,11 @@
+namespace Wetware.Host.Replication;
+
+/// <summary>The state machines that share the log of a group.</summary>
+internal enum MachineKind
+{
+    /// <summary>The one that every group has.</summary>
+    BuiltIn,
+
+    /// <summary>The one that an application has registered, if the group has one.</summary>
+    Application,
+}

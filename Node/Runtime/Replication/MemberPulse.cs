@@ -1,0 +1,80 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Replication;
+
+/// <summary>
+/// Tells a frozen member from a request that takes long. While requests wait at the member, one small call at a time checks that it
+/// answers. Safe for concurrent use.
+/// </summary>
+/// <param name="ask">Makes that call, within a time.</param>
+/// <param name="time">The clock of the node.</param>
+// A source without a timer or a wait handle has no resources to release.
+#pragma warning disable CA1001
+internal sealed class MemberPulse(Func<TimeSpan, Task> ask, TimeProvider time)
+#pragma warning restore CA1001
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(0.25);
+    private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>How long other members are preferred to a silent one. Its groups have new leaders by then.</summary>
+    private static readonly TimeSpan s_avoided = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private CancellationTokenSource _silence = new();
+    private long _silentAt;
+    private int _waiting;
+    private bool _isRunning;
+
+    /// <summary>Whether the member has lately missed a check.</summary>
+    public bool IsSilent => Volatile.Read(ref _silentAt) is > 0 and var at && time.GetElapsedTime(at) < s_avoided;
+
+    /// <summary>Called before a request. Call <see cref="Leave"/> after it.</summary>
+    /// <returns>Canceled if the member misses a check.</returns>
+    public CancellationToken Enter()
+    {
+        lock (_gate)
+        {
+            _waiting++;
+            if (!_isRunning)
+            {
+                _isRunning = true;
+                _ = RunAsync();
+            }
+
+            return _silence.Token;
+        }
+    }
+
+    public void Leave()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(--_waiting >= 0);
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        System.Diagnostics.Activity.Current = null;
+        while (true)
+        {
+            await Task.Delay(s_interval, time).ConfigureAwait(false);
+            lock (_gate)
+            {
+                if (_waiting == 0)
+                {
+                    _isRunning = false;
+                    return;
+                }
+            }
+
+            var check = ask(s_silenceMax);
+            await check.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Volatile.Write(ref _silentAt, check.IsCompletedSuccessfully ? 0 : time.GetTimestamp());
+            if (!check.IsCompletedSuccessfully)
+            {
+                await Interlocked.Exchange(ref _silence, new()).CancelAsync().ConfigureAwait(false);
+            }
+        }
+    }
+}

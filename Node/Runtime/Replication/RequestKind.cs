@@ -1,0 +1,16 @@
+namespace Wetware.Host.Replication;
+
+/// <summary>The kinds of <see cref="GroupRequest"/>. The values are the numbers of the methods of <c>QueueService</c>.</summary>
+internal enum RequestKind : byte
+{
+    Command = 0,
+    Query = 1,
+    AwaitReady = 2,
+
+    /// <summary>With a time, it only waits, because one change can wake many. Without one, it reads the changes.</summary>
+    AwaitChanges = 3,
+    AwaitOffset = 4,
+
+    /// <summary>A query that any replica answers from what it has.</summary>
+    StaleQuery = byte.MaxValue,
+}

@@ -1,0 +1,40 @@
+using Wetware.Client;
+using Wetware.Host.Repair;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
+
+namespace Wetware.Host;
+
+/// <summary>The write path of the node, from a request to the replica of its group. The node's own keys take it too.</summary>
+internal sealed class ReplicationLayer
+{
+    public ReplicationLayer(NodeEnvironment env, AccessLayer access, ConsensusLayer consensus)
+    {
+        var first = env.Own(new GroupReplica(consensus.Group, consensus, access.Pool));
+        Peers = new(consensus.Health, consensus.Group, access.Pool, consensus.Locate);
+        Payloads = new(Peers);
+        First = new(first, consensus.Machine, Payloads);
+        Commands = new(first, first.Group.Id);
+        Directory = new(KeysOf(GroupDirectory.Service), KeysOf(GroupDirectory.Service, isLinear: false));
+        Router = new(new(first, First, Application: null), Directory, Peers);
+    }
+
+    public GroupRouter Router { get; }
+
+    public GroupPeers Peers { get; }
+
+    public GroupDirectory Directory { get; }
+
+    public PayloadFetcher Payloads { get; }
+
+    /// <summary>The queues and keys of the first group.</summary>
+    public ReplicaQueues First { get; }
+
+    /// <summary>Carries out commands of the node itself in the first group, exactly once each.</summary>
+    public QueueSender Commands { get; }
+
+    /// <summary>The keys that the node keeps for a service.</summary>
+    public ReservedKeys KeysOf(string service, bool isLinear = true) => new(service, Commands, query => First.QueryAsync(query, isLinear));
+}

@@ -1,0 +1,159 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>
+/// Ends leases, delays and times to live on time. The replicated clock advances only with commands, so the leader sends one when the next
+/// of them ends, and none before. While work is overdue, it sends one after another, so that the commands of clients pass between
+/// them. Safe for concurrent use.
+/// </summary>
+internal sealed class DueTimer : IDisposable
+{
+    /// <summary>The longest wait before the leader checks again. It can be a new one.</summary>
+    private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// After a tick, the leader pauses for as long as that took, and at most this long. So a backlog leaves time to clients, and
+    /// slower followers keep up.
+    /// </summary>
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(20);
+
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
+    private readonly RaftLoop _loop;
+    private readonly RaftGroup _group;
+    private readonly ITimer _timer;
+    private readonly byte[] _tick;
+
+    /// <summary>Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that no thread misses the other's.</summary>
+    private readonly Lock _lock = new();
+
+    /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
+    private ulong _due;
+
+    /// <summary>The replicated clock at the start of the loop's clock. It is too low from a restart until the first command.</summary>
+    private ulong _zero;
+
+    /// <summary>The time for which the timer is set; 0 for none.</summary>
+    private ulong _set;
+
+    /// <summary>The last term in which this node has sent a command.</summary>
+    private Term _sentIn;
+
+    /// <summary>Whether a command is in flight. Guarded by the lock.</summary>
+    private bool _isSending;
+
+    public DueTimer(RaftLoop loop, RaftGroup group)
+    {
+        _loop = loop;
+        _group = group;
+        var tick = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(QueueCommand.Tick, session: 0, sequence: 0, tick);
+        _tick = tick.WrittenSpan.ToArray();
+        _timer = _loop.Time.CreateTimer(
+            _ => _ = loop.Jobs.WatchAsync("leases and delays", TickAsync(), CancellationToken.None),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
+    }
+
+    /// <summary>Sets the timer after a command. Must be called on the machine's thread.</summary>
+    public void Observe(QueueMachine machine)
+    {
+        // A whole number of periods, so that it does not change with each command.
+        const ulong Period = Consensus.Proposals.DateKeeper.QuietMillisecondsMax;
+        var due = Math.Min(machine.NextDue, ((machine.Clock / Period) + 2) * Period);
+        Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);
+
+        // Only this thread writes _due. If the timer fires meanwhile, it reads the same deadline and takes care of it.
+        if (due == _due && (due == 0 || Volatile.Read(ref _set) != 0))
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _due = due;
+            if (due != 0 && (_set == 0 || due < _set))
+            {
+                Wait(due);
+            }
+        }
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    /// <summary>Sets the timer for a time on the replicated clock. The caller holds the lock.</summary>
+    private void Wait(ulong due, TimeSpan pause = default)
+    {
+        _set = due;
+        var wait = Math.Clamp(Left(due), (long)pause.TotalMilliseconds, (long)s_waitMax.TotalMilliseconds);
+        _timer.Change(TimeSpan.FromMilliseconds(wait), Timeout.InfiniteTimeSpan);
+    }
+
+    private long Left(ulong due) => (long)(due - Volatile.Read(ref _zero) - (ulong)_loop.Now);
+
+    private async Task TickAsync()
+    {
+        var status = _group.Status;
+        lock (_lock)
+        {
+            if (_isSending)
+            {
+                return;
+            }
+
+            _set = 0;
+            if (_due == 0)
+            {
+                return;
+            }
+
+            if (status.IsLeader && status.Term == _sentIn && Left(_due) > 0)
+            {
+                Wait(_due);
+                return;
+            }
+
+            _isSending = status.IsLeader;
+        }
+
+        var start = _loop.Time.GetTimestamp();
+        var outcome = status.IsLeader
+            ? await _loop.ProposeAsync(_group.Id, _tick, s_timeout).ConfigureAwait(false)
+            : Outcome.Dropped("this node is not the leader");
+        lock (_lock)
+        {
+            if (status.IsLeader)
+            {
+                // The timer may have fired meanwhile, without effect.
+                _isSending = false;
+                _set = 0;
+            }
+
+            if (outcome.Kind == OutcomeKind.Committed)
+            {
+                _sentIn = status.Term;
+                if (_due != 0)
+                {
+                    var took = _loop.Time.GetElapsedTime(start);
+                    Wait(_due, took < s_pauseMax ? took : s_pauseMax);
+                }
+
+                return;
+            }
+
+            // This node can become the leader. A timer that a command has set meanwhile stays.
+            if (_set == 0)
+            {
+                _timer.Change(s_retry, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+}

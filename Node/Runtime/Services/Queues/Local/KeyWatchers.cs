@@ -1,0 +1,102 @@
+using System.Collections;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>
+/// The requests that wait for a change of keys. A change looks up the prefixes of its key, so its cost does not depend on the number of
+/// other watchers. Safe for concurrent use.
+/// </summary>
+internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachine state, TimeProvider time)
+{
+    /// <summary>By the hashes of their prefixes. A collision costs only a look at the change log.</summary>
+    private readonly WaiterTable<ulong> _waiters = new(time);
+
+    /// <summary>The lengths of the prefixes since there was no waiter.</summary>
+    private readonly BitArray _lengths = new(QueueLimits.KeyNameBytesMax + 1);
+
+    /// <summary>Invariant: each waiter has been checked for the changes up to this revision.</summary>
+    private ulong _observed;
+
+    /// <summary>Waits until a key with a prefix has changed at a revision or later, or the time is over.</summary>
+    /// <returns>The revision from which on there can be such changes.</returns>
+    public async Task<ulong> WaitAsync(QueueQuery changes, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var prefix = changes.Key;
+        var from = changes.From;
+        var isNew = true;
+        await _waiters
+            .WaitAsync(loop.CallAsync(group, () => _waiters.Add(Register(prefix.Span), HasChanged)), timeout, cancellationToken)
+            .ConfigureAwait(false);
+        return Volatile.Read(ref from);
+
+        bool HasChanged()
+        {
+            Volatile.Write(ref from, isNew ? from : Math.Max(from, _observed + 1));
+            isNew = false;
+            return state.Current.IsQueued(prefix.Span, changes.Window.Token, changes.Window.Ahead) != true
+                && state.Current.HasChanges(prefix.Span, from);
+        }
+    }
+
+    /// <summary>Wakes requests after a command or a snapshot. Must be called on the machine's thread.</summary>
+    public void Observe(QueueMachine machine, bool isReplaced)
+    {
+        var log = machine.KeyChanges;
+        if (isReplaced || log.Forgotten > _observed)
+        {
+            _waiters.WakeAll();
+        }
+        else if (_waiters.HasWaiters && machine.Revision > _observed)
+        {
+            for (var index = log.Find(_observed + 1); log.At(index) is { } change; index++)
+            {
+                Wake(log.Read(change.Key));
+            }
+        }
+
+        _observed = machine.Revision;
+    }
+
+    /// <summary>A step of FNV-1a, which yields the hashes of all prefixes in one pass.</summary>
+    private static ulong Extend(ulong hash, byte next) => unchecked((hash ^ next) * 0x100000001b3);
+
+    private ulong Register(ReadOnlySpan<byte> prefix)
+    {
+        if (!_waiters.HasWaiters)
+        {
+            _lengths.SetAll(false);
+        }
+
+        _lengths[Math.Min(prefix.Length, QueueLimits.KeyNameBytesMax)] = true;
+        var hash = 0UL;
+        foreach (var next in prefix)
+        {
+            hash = Extend(hash, next);
+        }
+
+        return hash;
+    }
+
+    private void Wake(ReadOnlySpan<byte> key)
+    {
+        if (key.StartsWith(QueueLimits.ReservedNames))
+        {
+            return;
+        }
+
+        var hash = 0UL;
+        for (var length = 0; length <= key.Length; length++)
+        {
+            hash = length == 0 ? hash : Extend(hash, key[length - 1]);
+            if (_lengths[length])
+            {
+                _waiters.Wake(hash);
+            }
+        }
+    }
+}

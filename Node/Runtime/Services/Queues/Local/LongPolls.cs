@@ -1,0 +1,73 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>
+/// The requests that wait for this replica to get a message or a change of keys. Waiting writes nothing to the log. Each wait returns false
+/// after its timeout, and throws <see cref="WetwareException"/> if the node is stopping. Safe for concurrent use.
+/// </summary>
+internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine state, TimeProvider time)
+{
+    private readonly WaiterTable<QueueId> _consumers = new(time);
+    private readonly WaiterTable<QueueId> _readers = new(time);
+    private readonly WaiterTable<GroupId> _crawlers = new(time);
+    private QueueMachine? _machine;
+
+    public KeyWatchers Keys { get; } = new(loop, group, state, time);
+
+    /// <summary>Waits until a message can be leased, or the queue has left. Each new message wakes the longest waiting consumer.</summary>
+    public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _consumers.WaitAsync(loop.CallAsync(group, () => IsReady(queue) ? null : _consumers.Add(queue)), timeout, cancellationToken);
+
+    /// <summary>Waits until a lane without a lease is due, or the queue has left.</summary>
+    public Task<bool> AwaitIdleLaneAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        return _crawlers.WaitAsync(loop.CallAsync(group, () => _crawlers.Add(group, IsDue)), timeout, cancellationToken);
+
+        bool IsDue() => state.Current.HasIdleLane(queue);
+    }
+
+    /// <summary>Waits until a queue has had a message at an offset, or is deleted.</summary>
+    public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        return _readers.WaitAsync(loop.CallAsync(group, () => _readers.Add(queue, HasArrived)), timeout, cancellationToken);
+
+        bool HasArrived() => state.Current.Stats(queue) is not { } stats || stats.Accepted > offset;
+    }
+
+    /// <summary>Wakes requests after a command or a snapshot. Must be called on the machine's thread.</summary>
+    public void Observe(QueueMachine machine)
+    {
+        if (_machine != machine)
+        {
+            // The state was replaced, so any queue can have changed.
+            _consumers.WakeAll();
+            _readers.WakeAll();
+        }
+
+        for (var i = 0; _consumers.HasWaiters && i < machine.Changed.Count; i++)
+        {
+            // A deleted queue has no count, so all its consumers wake. They learn the reason from their next command.
+            _consumers.Wake(machine.Changed[i], machine.Stats(machine.Changed[i])?.Ready);
+        }
+
+        for (var i = 0; _readers.HasWaiters && i < machine.Changed.Count; i++)
+        {
+            _readers.Wake(machine.Changed[i]);
+        }
+
+        Keys.Observe(machine, isReplaced: _machine != machine);
+        if (_crawlers.HasWaiters)
+        {
+            _crawlers.Wake(group);
+        }
+
+        _machine = machine;
+    }
+
+    private bool IsReady(QueueId queue) => state.Current.Stats(queue)?.Ready > 0 || state.Current.HasLeft(queue);
+}

@@ -1,0 +1,236 @@
+using System.Buffers;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Host.Budget;
+using Wetware.Queue;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>
+/// Stores payloads as parts beside the log, where snapshots can refer to them. Other threads wait for the disk, so that the machine can
+/// give up if it hangs. Only one thread at a time may read.
+/// </summary>
+/// <param name="parts">The files.</param>
+/// <param name="patience">How long the machine waits for the disk before it says so.</param>
+/// <param name="logger">Learns when the disk is full or hangs.</param>
+internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger logger) : IPayloadFiles
+{
+    /// <summary>Files that wait to be written. Then the machine waits too, so that memory stays bounded.</summary>
+    private const int WaitingMax = 16;
+
+    /// <summary>The same in bytes, because a large payload is one chunk.</summary>
+    private const int WaitingBytesMax = 16 << 20;
+
+    /// <summary>How many times its patience a read can take. The machine cannot continue without it, so the consensus then stops.</summary>
+    private const int ReadWaitsMax = 30;
+
+    private readonly object _gate = new();
+    private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes)> _waiting = new();
+    private readonly Queue<(long Write, IStoredBytes? File)> _ended = new();
+    private PayloadReader? _reader;
+    private int _isReadingAhead;
+    private bool _isRunning;
+    private bool _isDisposed;
+    private bool _isFull;
+    private bool _isHung;
+
+    /// <summary>Learns why a file cannot be written, on any thread.</summary>
+    public Action<string>? Failed { get; init; }
+
+    /// <summary>Options with which machines store their payloads beside a log.</summary>
+    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger, MemoryBudget? budget = null) =>
+        In(log.Snapshots.Parts, cacheBytes, logger, budget: budget);
+
+    /// <summary>Options with which machines store their payloads as parts. Outside a node, the budget is that of the process.</summary>
+    public static PayloadOptions In(
+        PartStore parts,
+        long cacheBytes,
+        ILogger logger,
+        Action<string>? failed = null,
+        MemoryBudget? budget = null
+    )
+    {
+        var memory = budget ?? MemoryBudget.Process;
+        return new(Math.Min(cacheBytes, memory.PayloadCache), () =>
+            new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger) { Failed = failed }
+        )
+        {
+            HistoryBytes = Math.Min(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, memory.KeyHistory),
+        };
+    }
+
+    public void Write(long write, ReadOnlyMemory<byte> bytes)
+    {
+        lock (_gate)
+        {
+            Invariant.Check(write > 0 && !bytes.IsEmpty && !_isDisposed);
+            for (
+                var since = Stopwatch.GetTimestamp();
+                _waiting.Count >= WaitingMax || _waiting.Sum(static one => (long)one.Bytes.Length) >= WaitingBytesMax;
+
+            )
+            {
+                if (!_isHung && Stopwatch.GetElapsedTime(since) >= patience)
+                {
+                    _isHung = true;
+                    Log.PayloadsStay(logger, "the disk does not finish a write");
+                }
+
+                if (_isHung)
+                {
+                    _ended.Enqueue((write, null));
+                    return;
+                }
+
+                Monitor.Wait(_gate, patience);
+            }
+
+            _waiting.Enqueue((write, bytes));
+            Monitor.PulseAll(_gate);
+            if (!_isRunning)
+            {
+                _isRunning = true;
+                new Thread(Run) { IsBackground = true, Name = "wetware-payloads" }.UnsafeStart();
+            }
+        }
+    }
+
+    public bool TryEnd(out long write, out IStoredBytes? file)
+    {
+        lock (_gate)
+        {
+            var hasEnded = _ended.TryDequeue(out var ended);
+            (write, file) = ended;
+            return hasEnded;
+        }
+    }
+
+    /// <exception cref="LogFailedException">The disk does not answer.</exception>
+    public void Read(IStoredBytes file, long position, Memory<byte> destination)
+    {
+        Invariant.Check(position >= 0 && position + destination.Length <= file.Length);
+
+        // On a busy machine, the other thread would wait for a processor much longer than the read takes.
+        if (file.TryReadCached(position, destination.Span))
+        {
+            return;
+        }
+
+        if (_reader?.TryBegin(file, position, destination) != true)
+        {
+            _reader = new PayloadReader(file, position, destination);
+        }
+
+        // The waits are counted, so that a pause of the whole process is not taken for one of the disk.
+        for (var waits = 1; !_reader.Wait(patience); waits++)
+        {
+            if (waits == 2)
+            {
+                Log.PayloadsAwaited(logger, ReadWaitsMax * patience.TotalSeconds);
+            }
+            else if (waits == ReadWaitsMax)
+            {
+                throw new LogFailedException("the disk does not finish a read of queued messages", new TimeoutException());
+            }
+        }
+
+        if (_reader.Failure is { } failure)
+        {
+            throw new IOException($"queued messages cannot be read: {failure.Message}", failure);
+        }
+    }
+
+    public void Expect(IStoredBytes file)
+    {
+        if (Interlocked.Exchange(ref _isReadingAhead, 1) == 0)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(ReadAhead, file, preferLocal: false);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            _waiting.Clear();
+            while (_ended.TryDequeue(out var ended))
+            {
+                ended.File?.Dispose();
+            }
+        }
+    }
+
+    private void Run()
+    {
+        while (TryTake(out var work))
+        {
+            var file = TryWrite(work.Bytes.Span);
+            lock (_gate)
+            {
+                _isHung = false;
+                if (_isDisposed)
+                {
+                    file?.Dispose();
+                }
+                else
+                {
+                    _ended.Enqueue((work.Write, file));
+                }
+            }
+        }
+    }
+
+    private bool TryTake(out (long Write, ReadOnlyMemory<byte> Bytes) work)
+    {
+        lock (_gate)
+        {
+            Invariant.Check(_isRunning);
+            if (_waiting.Count == 0)
+            {
+                Monitor.Wait(_gate, patience);
+            }
+
+            Monitor.PulseAll(_gate);
+            return _isRunning = _waiting.TryDequeue(out work);
+        }
+    }
+
+    private IStoredBytes? TryWrite(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            var file = parts.Write(bytes);
+            _isFull = false;
+            return file;
+        }
+        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
+        {
+            if (!_isFull && !Volatile.Read(ref _isDisposed))
+            {
+                _isFull = true;
+                Failed?.Invoke(StorageFault.Explain(failure));
+                Log.PayloadsStay(logger, StorageFault.Explain(failure));
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Reads a file, so that the system has it in its cache. If that fails, the machine's own read says why.</summary>
+    private void ReadAhead(IStoredBytes file)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(1 << 18);
+        for (var at = 0L; at < file.Length; at += buffer.Length)
+        {
+            _ = PayloadReader.TryRead(file, at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - at)));
+        }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+        Volatile.Write(ref _isReadingAhead, 0);
+    }
+}

@@ -1,0 +1,13 @@
+using System.Buffers;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>The queue machine's state at one moment.</summary>
+internal sealed class QueueStateCapture(QueueCapture capture) : IStateCapture
+{
+    public void WriteTo(IBufferWriter<byte> output) => capture.Write(output);
+
+    public void Dispose() => capture.Release();
+}

@@ -1,0 +1,218 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Loops;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>The queues and keys of a group, as a state machine for Raft.</summary>
+/// <param name="payloads">Where the machine stores the payloads of its messages.</param>
+/// <param name="memory">Is charged for the state; null outside a node.</param>
+/// <param name="heap">Learns of garbage; null outside a node.</param>
+internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null) : IStateMachine, IDisposable
+{
+    /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
+    private const int IdleCallsMax = 100;
+
+    private QueueMachine _machine = new(payloads);
+    private MemoryUse _charged;
+    private int _idleCalls;
+    private long _held;
+    private bool _isShed;
+
+    /// <summary>Called on the machine's thread after each command and each replacement of the state.</summary>
+    public event Action<QueueMachine>? Observed;
+
+    /// <summary>The machine, which is replaced when a snapshot is loaded. Must be used on its thread.</summary>
+    public QueueMachine Current => _machine;
+
+    /// <summary>The number of keys with values. Any thread can read it.</summary>
+    public int Keys => _machine.KeyCount;
+
+    /// <summary>Grows when a key changes or a queue is created. Any thread can read it.</summary>
+    public ulong NamesVersion => _machine.Revision + _machine.LastQueue.Value;
+
+    public ulong Digest => _machine.Digest;
+
+    public int Level => _machine.Level;
+
+    public bool IsDigestComparable => _machine.IsDigestComparable;
+
+    public ulong Clock => _machine.Clock;
+
+    public ClockState Dates => _machine.Dates;
+
+    public long Bytes => _machine.SnapshotBytes;
+
+    public long SharedBytes => _machine.SharedBytes;
+
+    public long BytesHeld => _machine.BytesHeld;
+
+    public MemoryAlarms Alarms => memory?.Alarms ?? MemoryAlarms.None;
+
+    public string? MemoryRefusal => memory is { IsFull: true } ? memory.Refusal : null;
+
+    private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
+
+    /// <summary>The digest and the snapshot of an empty state at a level, with which a cluster is founded.</summary>
+    public static (ulong Digest, byte[] Snapshot) Blank(int level)
+    {
+        using var machine = new QueueMachine();
+        machine.Apply(new LogIndex(1), time: 0, GroupCalls.Encode(QueueCommand.RaiseLevel(level)).Span, new ArrayBufferWriter<byte>());
+        Invariant.Check(machine.Level == level);
+        var snapshot = new ArrayBufferWriter<byte>();
+        machine.Snapshot(snapshot);
+        return (machine.Digest, snapshot.WrittenSpan.ToArray());
+    }
+
+    public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    {
+        _machine.Apply(index, time, command, reply);
+        if (_machine.UnsupportedLevel > 0)
+        {
+            throw new UnsupportedLevelException(_machine.UnsupportedLevel, Protocol.Release.Current);
+        }
+
+        _idleCalls = 0;
+        Charge(Use);
+        Observed?.Invoke(_machine);
+    }
+
+    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command);
+
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
+
+    /// <summary>Answers a query from the current state. Must be called on the machine's thread.</summary>
+    public QueueAnswer Ask(QueueQuery query)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        var answer = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(query, bytes);
+        _machine.Query(bytes.WrittenSpan, answer);
+        return QueueCodec.DecodeAnswer(answer.WrittenMemory);
+    }
+
+    public bool Compact()
+    {
+        if (_isShed)
+        {
+            return false;
+        }
+
+        var hasMore = _machine.Compact();
+        if (++_idleCalls % IdleCallsMax == 0)
+        {
+            _machine.Trim();
+        }
+
+        Charge(Use);
+        ReportGarbage();
+        return hasMore;
+    }
+
+    public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
+
+    public void Dispose()
+    {
+        Charge(default);
+        _machine.Dispose();
+    }
+
+    /// <summary>Frees the state. Calls that are still on their way to the machine's thread find an empty one.</summary>
+    public void Clear()
+    {
+        _machine.Dispose();
+        _machine = new QueueMachine();
+        Charge(default);
+        ReportGarbage();
+    }
+
+    public void MakeRoom()
+    {
+        if (memory?.LacksRoomBeside(_charged) == true)
+        {
+            _machine.ShedPacked();
+            _isShed = true;
+            ReportGarbage();
+        }
+    }
+
+    public void Check(IStoredBytes snapshot)
+    {
+        if (memory?.LacksRoomBeside(_charged) == true)
+        {
+            // Its checksums must do. The load still compares its digest.
+            snapshot.Dispose();
+            return;
+        }
+
+        var loaded = Read(snapshot);
+        try
+        {
+            loaded.VerifyPayloads();
+        }
+        catch (IOException failure)
+        {
+            throw new InvalidDataException(failure.Message, failure);
+        }
+        finally
+        {
+            // The check has filled a cache of its own.
+            var held = loaded.BytesHeld;
+            loaded.Dispose();
+            heap?.Released(held);
+        }
+    }
+
+    public Action Load(IStoredBytes snapshot)
+    {
+        var loaded = Read(snapshot);
+        return () =>
+        {
+            _machine.Dispose();
+            _machine = loaded;
+            _isShed = false;
+            Charge(Use);
+            Observed?.Invoke(loaded);
+        };
+    }
+
+    /// <summary>An idle process does not collect by itself, so it must be told that the state has become smaller.</summary>
+    private void ReportGarbage()
+    {
+        (var before, _held) = (_held, _machine.BytesHeld);
+        if (_held < before)
+        {
+            heap?.Released(before - _held);
+        }
+    }
+
+    private void Charge(MemoryUse use)
+    {
+        if (use != _charged)
+        {
+            memory?.Change(_charged, use);
+            _charged = use;
+        }
+    }
+
+    private QueueMachine Read(IStoredBytes snapshot)
+    {
+        var loaded = new QueueMachine(payloads);
+        try
+        {
+            loaded.Restore(snapshot);
+        }
+        catch (Exception failure) when (failure is QueueSnapshotException or IOException)
+        {
+            loaded.Dispose();
+            throw new InvalidDataException(failure.Message, failure);
+        }
+
+        return loaded;
+    }
+}

@@ -1,0 +1,53 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>What the queues of a replica do without a request: they wake waiters, fire timers, and deliver outboxes. Created on the loop.</summary>
+internal sealed class QueueUpkeep : IDisposable
+{
+    private readonly ReplicaQueues _queues;
+    private readonly DueTimer _timer;
+    private readonly OutboxRelay _relay;
+
+    /// <param name="queues">The queues.</param>
+    /// <param name="others">The groups to which their outboxes deliver.</param>
+    /// <param name="logger">Learns why they cannot.</param>
+    public QueueUpkeep(ReplicaQueues queues, IGroupRouter others, ILogger logger)
+    {
+        var replica = queues.Replica;
+        _queues = queues;
+        _timer = new DueTimer(replica.Loop, replica.Group);
+        _relay = new OutboxRelay(replica.Group, others, replica.Loop.Jobs, logger, replica.Ended);
+        replica.Group.Waiters.IsCounted = true;
+        queues.State.Observed += Observe;
+        Observe(queues.State.Current);
+        ResumeDeliveries();
+    }
+
+    /// <inheritdoc cref="OutboxRelay.Conditions"/>
+    public IEnumerable<HealthCondition> Conditions => _relay.Conditions;
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Observe(QueueMachine machine)
+    {
+        _queues.WakeWaiters(machine);
+        _timer.Observe(machine);
+        _relay.Observe(machine, machine.Changed);
+    }
+
+    /// <summary>Runs on the loop after each change of the leader.</summary>
+    private void ResumeDeliveries()
+    {
+        _queues.Group.Leadership.UnsafeRegister(_ => _queues.Replica.Post(ResumeDeliveries), null);
+        if (_queues.Group.Status.IsLeader)
+        {
+            _relay.Observe(_queues.State.Current, [.. _queues.State.Ask(QueueQuery.Queues).Queues.Select(static queue => queue.Id)]);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>The queues and keys of one group, through this node's replica. Safe for concurrent use.</summary>
+/// <param name="replica">Replicates commands, and confirms reads.</param>
+/// <param name="state">The queues.</param>
+/// <param name="repair">Replaces damaged payloads.</param>
+internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine state, IPayloadRepair repair) : IGroupMachine
+{
+    /// <summary>
+    /// The <see cref="GroupRequest.Offset"/> of a wait for a message in a lane without a lease. A member before version 0.3.1 waits for any message.
+    /// </summary>
+    public const ulong IdleLane = 1;
+
+    /// <summary>How often all callers of <see cref="WhenChangedAsync"/> together can use the loop. On a busy node, they wait longer.</summary>
+    private const int KeyChecksPerSecondMax = 1000;
+
+    /// <summary>The reply to a wait for a message if there is one. Otherwise it is empty.</summary>
+    private static readonly byte[] s_yes = [1];
+
+    private readonly LongPolls _polls = new(replica.Loop, replica.Group.Id, state, replica.Loop.Time);
+    private readonly TokenBucketLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, replica.Loop.Time);
+
+    public GroupReplica Replica => replica;
+
+    public RaftGroup Group => replica.Group;
+
+    /// <summary>Must be used on the loop.</summary>
+    public QueueStateMachine State => state;
+
+    public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
+    {
+        if (request.Kind == RequestKind.Command)
+        {
+            return replica.ProposeAsync(request.Bytes, recipient, stop);
+        }
+
+        if (request.Kind == RequestKind.Query && Group.Id == GroupInfo.First && recipient.Reply is { } answer)
+        {
+            return AnswerInPlaceAsync(request.Bytes, answer, recipient.Resumption);
+        }
+
+        // The loop can read the query after its caller has stopped waiting.
+        var copy = request with { Bytes = request.Bytes.ToArray() };
+        return new(Group.Id == GroupInfo.First ? AnswerAsync(copy, stop) : AnswerOrDropAsync(copy, stop));
+    }
+
+    /// <summary>Answers a query of the node itself.</summary>
+    /// <param name="query">The query.</param>
+    /// <param name="isLinear">Whether the leader must confirm that the state is current.</param>
+    /// <exception cref="WetwareException">No leader confirmed the read in time, or it needs a payload of which there is no sound copy.</exception>
+    public async Task<byte[]> QueryAsync(ReadOnlyMemory<byte> query, bool isLinear)
+    {
+        var answer = PooledBuffer.Rent();
+        await ReadAsync(query, isLinear, answer, Resumption.Alone).ConfigureAwait(false);
+        var copy = answer.Written.ToArray();
+        answer.Return();
+        return copy;
+    }
+
+    /// <summary>Runs a function with the machine on the loop. It must not change the replicated state.</summary>
+    /// <exception cref="WetwareException">The loop has ended.</exception>
+    public Task<T> CallAsync<T>(Func<QueueMachine, T> call) => replica.Loop.CallAsync(GroupInfo.First, () => call(state.Current));
+
+    /// <summary>The cluster level that this replica has applied. Its status can be older.</summary>
+    public Task<int> LevelAsync() => CallAsync(static machine => machine.Level);
+
+    /// <summary>Waits until one of some keys has another revision. Unlike a watch, it sees reserved keys.</summary>
+    /// <exception cref="WetwareException">The node is stopping.</exception>
+    public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)
+    {
+        Group.Waiters.Enter();
+        try
+        {
+            for (var changed = Group.Changed; !await CallAsync(HasChanged).ConfigureAwait(false); changed = Group.Changed)
+            {
+                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                await _keyChecks.WaitAsync(1, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            Group.Waiters.Leave();
+        }
+
+        bool HasChanged(QueueMachine machine) => keys.Any(key => machine.RevisionOf(key.Key.Span) != key.Revision);
+    }
+
+    /// <summary>Called on the loop after each change of the state.</summary>
+    public void WakeWaiters(QueueMachine machine) => _polls.Observe(machine);
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> AnswerInPlaceAsync(ReadOnlyMemory<byte> query, PooledBuffer answer, Resumption resumption)
+    {
+        replica.RequireServing();
+        await ReadAsync(query, isLinear: true, answer, resumption).ConfigureAwait(false);
+
+        // The replica may have been deleted before it answered.
+        replica.RequireServing();
+        return Outcome.Committed(LogIndex.Zero, answer.Written);
+    }
+
+    /// <summary>Gives up when the replica or its leader goes, so that another member is asked.</summary>
+    private async Task<Outcome> AnswerOrDropAsync(GroupRequest request, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, replica.Ended, Group.Leadership);
+        try
+        {
+            return await AnswerAsync(request, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException { Reason: FailureReason.Unavailable } or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+
+            // A wait has no reason to fail: its caller only has to look again.
+            return request.Kind is RequestKind.AwaitReady or RequestKind.AwaitOffset
+                ? Outcome.Committed(LogIndex.Zero, default)
+                : Outcome.Dropped($"group {request.Group}: {(failure is WetwareException ? failure.Message : "its leader has changed")}");
+        }
+    }
+
+    private async Task<Outcome> AnswerAsync(GroupRequest request, CancellationToken stop)
+    {
+        replica.RequireServing();
+        var answering =
+            request.Kind == RequestKind.Query
+                ? QueryAsync(request.Bytes, isLinear: true).WaitAsync(stop)
+                : AnswerLocallyAsync(request, stop);
+        var reply = await answering.ConfigureAwait(false);
+
+        // The replica may have been deleted before it answered.
+        replica.RequireServing();
+        return Outcome.Committed(LogIndex.Zero, reply);
+    }
+
+    /// <summary>Answers a request that sees only this replica's state. Meanwhile, the leader sends each commit index at once.</summary>
+    private async Task<byte[]> AnswerLocallyAsync(GroupRequest request, CancellationToken stop)
+    {
+        var queue = new QueueId(request.Subject);
+        Group.Waiters.Enter();
+        try
+        {
+            return request.Kind switch
+            {
+                RequestKind.StaleQuery => await QueryAsync(request.Bytes, isLinear: false).WaitAsync(stop).ConfigureAwait(false),
+                RequestKind.AwaitReady when request.Offset == IdleLane => Reply(
+                    await _polls.AwaitIdleLaneAsync(queue, request.Wait, stop).ConfigureAwait(false)
+                ),
+                RequestKind.AwaitReady => Reply(await _polls.AwaitReadyAsync(queue, request.Wait, stop).ConfigureAwait(false)),
+                RequestKind.AwaitOffset => Reply(
+                    await _polls.AwaitOffsetAsync(queue, request.Offset, request.Wait, stop).ConfigureAwait(false)
+                ),
+                RequestKind.AwaitChanges => await AwaitChangesAsync(request, stop).ConfigureAwait(false),
+                _ => throw new WetwareException(FailureReason.Invalid, "the request is of an unknown kind"),
+            };
+        }
+        finally
+        {
+            Group.Waiters.Leave();
+        }
+
+        static byte[] Reply(bool hasMessage) => hasMessage ? s_yes : [];
+    }
+
+    /// <summary>Answers a query. Each damaged payload that it meets is repaired first, as long as there is time.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask ReadAsync(ReadOnlyMemory<byte> query, bool isLinear, PooledBuffer answer, Resumption resumption)
+    {
+        var started = replica.Loop.Time.GetTimestamp();
+        var asked = Pool<MachineQuery>.Rent();
+        asked.Request = (state, query, answer);
+        while (true)
+        {
+            if (isLinear)
+            {
+                await replica.ReadAsync(asked.Ask, resumption).ConfigureAwait(false);
+            }
+            else
+            {
+                await AskLocallyAsync(asked).ConfigureAwait(false);
+            }
+
+            if (asked.Damaged is not { } damaged)
+            {
+                asked.Request = default;
+                Pool<MachineQuery>.Return(asked);
+                return;
+            }
+
+            // The repair must not begin on the loop.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (!await repair.RepairForQueryAsync(this, damaged).ConfigureAwait(false))
+            {
+                throw new WetwareException(FailureReason.Storage, $"{damaged.Name} is damaged, and no member has provided a sound copy");
+            }
+
+            if (replica.Loop.Time.GetElapsedTime(started) > replica.Timeout)
+            {
+                throw new WetwareException(FailureReason.Unavailable, "the node is repairing the damaged payloads that the query needs");
+            }
+        }
+    }
+
+    private Task<bool> AskLocallyAsync(MachineQuery asked) => replica.Loop.CallAsync(Group.Id, () =>
+        {
+            asked.Ask();
+            return true;
+        });
+
+    private async Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
+    {
+        var changes = ReadChanges(request.Bytes);
+        if (request.WaitMilliseconds == 0)
+        {
+            return await QueryAsync(request.Bytes, isLinear: false).ConfigureAwait(false);
+        }
+
+        // The reply is the query without the revisions that cannot match.
+        var first = await _polls.Keys.WaitAsync(changes, request.Wait, stop).ConfigureAwait(false);
+        var narrowed = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(QueueQuery.Changes(changes.Key, first, changes.BytesMax) with { Window = changes.Window }, narrowed);
+        return narrowed.WrittenSpan.ToArray();
+    }
+
+    private static QueueQuery ReadChanges(ReadOnlyMemory<byte> query)
+    {
+        using var message = new MessageReader();
+        message.Open(query);
+        var wire = message.GetRoot<Wire.Query.Reader>();
+        return wire.Which == Wire.Query.Which.Changes
+            ? QueueQuery.Changes(
+                wire.Changes.Prefix.ToArray(),
+                wire.Changes.From,
+                (int)Math.Min(wire.Changes.Bytes, QueueLimits.ScanBytesMax)
+            ) with
+            {
+                Window = (wire.Changes.Token, wire.Changes.Ahead),
+            }
+            : throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
+    }
+}

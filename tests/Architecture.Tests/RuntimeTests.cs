@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+using Wetware.Architecture.Tests.Code;
+
+namespace Wetware.Architecture.Tests;
+
+/// <summary>The rules of ARCHITECTURE.md for the inside of a node.</summary>
+public class RuntimeTests
+{
+    [Fact]
+    public void Replication_knows_no_queue_and_no_other_service()
+    {
+        string[] above = ["Wetware.Queue", "Wetware.Protocol.Queues", "Wetware.Host.Services", "Wetware.Host.Machines"];
+        var replication = CodeGraph.Instance.TypeUses().Where(static type => type.Key.Namespace == "Wetware.Host.Replication").ToList();
+
+        Assert.NotEmpty(replication);
+        Assert.Empty(
+            from type in replication
+            from used in type.Value
+            where above.Any(name => used.Namespace?.StartsWith(name, StringComparison.Ordinal) == true)
+            select $"{type.Key.Name} uses {used.Name}"
+        );
+    }
+
+    [Fact]
+    public void One_place_tells_the_machines_apart() =>
+        Assert.Equal(["MachineKinds"], FilesWith(@"MachineRequest\.IsIn\b").Except(["MachineServer", "MachineReplica"]));
+
+    /// <summary>The two others are used without a node.</summary>
+    [Fact]
+    public void Only_the_options_name_the_clock_of_the_system() =>
+        Assert.Equal(
+            ["RuntimeOptions"],
+            FilesWith(@"TimeProvider\.System|\.UtcNow\b|TickCount|new Timer\(").Except(["BootFinder", "MulticastGroup"])
+        );
+
+    /// <summary>A pooled request is filled anew for each use.</summary>
+    [Fact]
+    public void No_part_is_wired_after_its_constructor() =>
+        Assert.Empty(FilesWith(@"= null!;|\b(Func|Action|Lazy)\b.*\{ get; (private )?set; \}").Except(["ReadIndexBatcher"]));
+
+    private static IEnumerable<string> FilesWith(string pattern) =>
+        from source in Sources.All
+        where
+            source.Path.StartsWith("Node/Runtime/", StringComparison.Ordinal)
+            && Regex.IsMatch(source.Text, pattern, RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10))
+        select Path.GetFileNameWithoutExtension(source.Path);
+}
