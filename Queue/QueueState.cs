@@ -219,7 +219,7 @@ internal sealed class QueueState : IDisposable
     /// <summary>Whether at least so many tickets of a lock precede a fencing token; null if a watch of that ticket needs all changes.</summary>
     /// <remarks>Below level 5, the watch could continue at a node that sends changes, and its client would have missed some.</remarks>
     public bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) =>
-        ahead > 0 && Level >= Protocol.ClusterLevel.Fifth && prefix.StartsWith("locks/"u8)
+        ahead is > 0 and <= QueueLimits.TicketsAheadMax && Level >= Protocol.ClusterLevel.Fifth && prefix.StartsWith("locks/"u8)
             ? Keys.Tickets.TokenAt(prefix, ahead) < token
             : null;
 }

@@ -16,11 +16,16 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
     /// <summary>By the hashes of their prefixes. A collision costs only a look at the change log.</summary>
     private readonly WaiterTable<ulong> _waiters = new(time);
 
+    private readonly QueuedTickets _queued = new();
+
     /// <summary>The lengths of the prefixes since there was no waiter.</summary>
     private readonly BitArray _lengths = new(QueueLimits.KeyNameBytesMax + 1);
 
     /// <summary>Invariant: each waiter has been checked for the changes up to this revision.</summary>
     private ulong _observed;
+
+    /// <summary>The last key of a waiter in <see cref="_queued"/>. Each has its own.</summary>
+    private ulong _lastKey;
 
     /// <summary>Waits until a key with a prefix has changed at a revision or later, or the time is over.</summary>
     /// <returns>The revision from which on there can be such changes.</returns>
@@ -29,17 +34,38 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
         var prefix = changes.Key;
         var from = changes.From;
         var isNew = true;
-        await _waiters
-            .WaitAsync(loop.CallAsync(group, () => _waiters.Add(Register(prefix.Span), HasChanged)), timeout, cancellationToken)
-            .ConfigureAwait(false);
+        var (hash, key) = (0UL, 0UL);
+        try
+        {
+            await _waiters.WaitAsync(loop.CallAsync(group, Add), timeout, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _queued.Remove(hash, changes, key);
+        }
+
         return Volatile.Read(ref from);
+
+        LinkedListNode<WaiterTable<ulong>.Waiter>? Add()
+        {
+            hash = Register(prefix.Span);
+            if (!IsQueued())
+            {
+                return _waiters.Add(hash, HasChanged);
+            }
+
+            key = ++_lastKey;
+            _queued.Add(hash, changes, key);
+            return _waiters.Add(key, () => !IsQueued());
+        }
+
+        bool IsQueued() => state.Current.IsQueued(prefix.Span, changes.Window.Token, changes.Window.Ahead) == true;
 
         bool HasChanged()
         {
             Volatile.Write(ref from, isNew ? from : Math.Max(from, _observed + 1));
             isNew = false;
-            return state.Current.IsQueued(prefix.Span, changes.Window.Token, changes.Window.Ahead) != true
-                && state.Current.HasChanges(prefix.Span, from);
+            return state.Current.HasChanges(prefix.Span, from);
         }
     }
 
@@ -96,6 +122,10 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
             if (_lengths[length])
             {
                 _waiters.Wake(hash);
+                while (_queued.TakeDue(hash, state.Current) is { } due)
+                {
+                    _waiters.Wake(due);
+                }
             }
         }
     }
