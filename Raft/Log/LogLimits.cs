@@ -48,6 +48,9 @@ public static class LogLimits
     /// </summary>
     public const int ScarceSegments = 4;
 
+    /// <summary>If the disk has room for fewer segments than this, the log keeps ballast. No program writes so much between two looks.</summary>
+    internal const int BallastSegments = 64;
+
     /// <summary>Mean bytes of a batch above which the next segment is not filled with zeros, because that would halve the rate.</summary>
     internal const int BulkBatchBytes = 48 << 10;
 

@@ -16,7 +16,7 @@ public sealed record LogOptions
     public bool StartsSmall { get; init; }
 
     /// <summary>
-    /// Whether the log keeps about a quarter of <see cref="SegmentBytes"/> in reserve, and continues in small segments on a full disk. Then it can
+    /// Whether the log keeps about a quarter of <see cref="SegmentBytes"/> in reserve on a disk that fills, and continues in small segments. Then it can
     /// be opened again while it lends or recycles its next segment. It needs format 4.
     /// </summary>
     public bool KeepsBallast { get; init; }

@@ -108,7 +108,7 @@ public sealed class LogRoom
         {
             // Without a next segment, commands need the rest of this one.
             var fits = _tail.NextBytes > 0 || oldest.LiveBytes + (_segmentBytes / 32) < ReserveBytes;
-            return oldest.Live == 0 ? oldest != _tail.Active : fits && MoveOldest(bytesMax);
+            return oldest != _tail.Active && (oldest.Live == 0 || (fits && MoveOldest(bytesMax)));
         }
         catch (DiskFullException)
         {

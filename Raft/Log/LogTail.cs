@@ -80,6 +80,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Whether it has lent the room of its next segment.</summary>
     public bool IsLending => _isLending;
 
+    private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
+
+    private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
+
     private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
     /// <summary>Payload bytes of the largest entry that fits.</summary>
@@ -197,7 +201,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         {
             var bytes = _isNextShrunk ? maker.Bytes : sizes.After(Active.Bytes, FreeBytes);
             _beganShort = FreeBytes < options.SegmentBytes;
-            Roll(payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full);
+            Roll(
+                payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full,
+                isForBulk: payload > options.BulkBatchBytes && !IsScarce
+            );
         }
 
         _building.Open(_active!, _position, _sequence);
@@ -219,14 +226,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         {
             maker.Look();
             FreeBytes = maker.FreeBytes;
-            if (
-                _isNextShrunk
-                && maker.IsReady
-                && sizes.Within(sizes.Full, RoomBytes - (2 * sizes.Smallest) + maker.SpareBytes) > maker.Bytes
-            )
+            if (sizes.KeepsBallast && !maker.IsWorking && !_isLending)
             {
-                maker.Discard();
-                FreeBytes = maker.FreeBytes;
+                DivideRoom();
             }
         }
         catch (IOException failure)
@@ -278,6 +280,25 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     public void EndLoan() => _isLending = false;
 
+    /// <summary>Adapts the ballast and the next segment to the room on the disk.</summary>
+    private void DivideRoom()
+    {
+        if (NeedsBallast && FreeBytes > options.SegmentBytes / 2 && (!IsScarce || NextBytes == sizes.Full))
+        {
+            maker.HoldBallast();
+        }
+
+        // A disk that has filled between two looks has no ballast. It comes out of the next segment.
+        var lacksBallast = NeedsBallast && !maker.HasBallast && NextBytes > sizes.Smallest;
+        var canGrow =
+            _isNextShrunk && maker.IsReady && sizes.Within(sizes.Full, RoomBytes - (2 * sizes.Smallest) + maker.SpareBytes) > NextBytes;
+        if (lacksBallast || canGrow)
+        {
+            maker.Discard();
+            FreeBytes = maker.FreeBytes;
+        }
+    }
+
     private void Seal(Segment segment)
     {
         try
@@ -310,8 +331,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             RemovePadding();
         }
 
-        var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
-        if ((IsPastBeginning || isScarce) && !maker.IsBusy && !_isLending)
+        if ((IsPastBeginning || IsScarce) && !maker.IsBusy && !_isLending)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
             var bytes = sizes.Within(wanted, Math.Max(FreeBytes, maker.SpareBytes));
@@ -319,8 +339,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             maker.Start(
                 _nextSegment,
                 bytes,
-                isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes,
-                holdsBallast: sizes.KeepsBallast
+                isForBulk: !IsScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes,
+                holdsBallast: NeedsBallast
             );
         }
     }
@@ -336,12 +356,12 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
     }
 
-    private void Roll(int bytes)
+    private void Roll(int bytes, bool isForBulk = false)
     {
         Segment made;
         try
         {
-            made = maker.Take(_nextSegment, bytes);
+            made = maker.Take(_nextSegment, bytes, isForBulk);
         }
         catch (IOException failure)
         {

@@ -22,6 +22,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     private Segment? _made;
     private ulong _number;
     private int _bytes;
+    private volatile bool _isHurried;
 
     /// <summary>The free bytes of the disk.</summary>
     public long FreeBytes => files.FreeBytes;
@@ -46,6 +47,16 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     /// <summary>Room for a small snapshot.</summary>
     public Ballast ForLoan => _forLoan;
+
+    /// <summary>Whether a start has room without the next segment.</summary>
+    public bool HasBallast => _forStart.Bytes > 0;
+
+    /// <summary>Completes the ballast on a disk with room. Not while it <see cref="IsWorking"/>.</summary>
+    public void HoldBallast()
+    {
+        _forStart.Hold(sizes.StartBallastBytes, sizes.StartBallastBytes);
+        _forLoan.Hold(sizes.LoanBallastBytes, sizes.LoanBallastBytes);
+    }
 
     /// <summary>Deletes the segment that is ready.</summary>
     public void Discard()
@@ -102,8 +113,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         (_number, _bytes) = (number, bytes);
         _work = files.Start(() =>
         {
-            // A young log on a large disk stays small.
-            if (holdsBallast && (bytes == sizes.Full || FreeBytes < sizes.Full))
+            if (holdsBallast)
             {
                 var beside = FreeBytes - (spare is null ? bytes : 0);
                 _forStart.Hold(sizes.Smallest, (int)Math.Clamp(beside, sizes.Smallest, sizes.StartBallastBytes));
@@ -119,8 +129,12 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     /// <summary>Waits for the prepared segment and returns it. It is made anew if it has less than <paramref name="bytes"/>.</summary>
     /// <exception cref="DiskFullException">There is no room. Another call tries again.</exception>
-    public Segment Take(ulong number, int bytes)
+    /// <param name="number">Its number.</param>
+    /// <param name="bytes">Its least size.</param>
+    /// <param name="isForBulk">Whether a large entry waits. Then no more zeros are written, which could take longer than an election.</param>
+    public Segment Take(ulong number, int bytes, bool isForBulk = false)
     {
+        _isHurried = isForBulk;
         if (_work is not null && _bytes < bytes)
         {
             // The new file replaces the unused one under its name.
@@ -177,6 +191,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         finally
         {
             _work = null;
+            _isHurried = false;
         }
 
         var made = _made!;
@@ -197,7 +212,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
             }
 
             // The room of a new file is reserved, and reads as zeros. Its last sector gives it its length.
-            Fill(file, number, isForBulk && spare is null ? bytes - sectorBytes : 0, bytes);
+            Fill(file, number, isForBulk && spare is null ? bytes - sectorBytes : 0, bytes, isNew: spare is null);
             files.Rename(temporary, FileNames.Segment(number));
             files.SyncFolder();
         }
@@ -230,10 +245,11 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         return files.Open(temporary);
     }
 
-    private void Fill(IFile file, ulong number, int from, int bytes)
+    private void Fill(IFile file, ulong number, int from, int bytes, bool isNew)
     {
         for (var at = from; at < bytes; at += ChunkBytes)
         {
+            at = isNew && _isHurried ? bytes - sectorBytes : at;
             file.WriteAt(Zeros.AsSpan(0, Math.Min(ChunkBytes, bytes - at)), at);
             if (at / ChunkBytes % ChunksPerSync == ChunksPerSync - 1)
             {

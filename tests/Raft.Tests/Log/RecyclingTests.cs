@@ -16,10 +16,11 @@ public sealed class RecyclingTests
     [InlineData(30)]
     [InlineData(140)]
     [InlineData(350)]
-    public void Small_batches_outlast_the_segment(int percent)
+    [InlineData(140, 1_000)]
+    public void Small_batches_outlast_the_segment(int percent, int segments = 20)
     {
         var disk = new SimulatedDisk(1) { IsPrompt = true };
-        using var log = Fill(disk, percent);
+        using var log = Fill(disk, percent, segments);
         var kept = Logs.Dump(log.Group(new(1)));
         for (var batch = 0; batch < 1_000; batch++)
         {
@@ -82,8 +83,9 @@ public sealed class RecyclingTests
         Assert.Equal((last, LogSpace.Short), (again.Group(new(1)).LastIndex, again.Room.Space));
     }
 
-    private static WriteAheadLog Fill(SimulatedDisk disk, int percent)
+    private static WriteAheadLog Fill(SimulatedDisk disk, int percent, int segments = 20)
     {
+        disk.Capacity = segments * Segment;
         var files = new BoundedDisk(disk);
         var log = WriteAheadLog.Open(files, s_options);
         log.RaiseFormat(SegmentSizes.FormatMin + 1);
