@@ -108,6 +108,32 @@ public class TroubleTests
             Assert.Equivalent(members.Except([filling]).ToArray(), (await groups.ListAsync())[1].Voters.ToArray(), strict: true);
         });
 
+    [Fact]
+    public Task A_queue_drains_through_power_losses_while_all_disks_are_full() =>
+        RunAsync(static async cluster =>
+        {
+            const int Jobs = 1_500;
+            await cluster.StartNodesAsync(3);
+            await using var client = await cluster.ConnectAsync();
+            var queue = await client.Session.Queues.OpenAsync("jobs");
+            await queue.PublishBatchAsync([.. Enumerable.Repeat<ReadOnlyMemory<byte>>(new byte[1_000], Jobs)]);
+            await Task.Delay(5_000);
+            cluster.Nodes.ToList().ForEach(static host => host.FreeDiskBytes = 0);
+            await Task.Delay(5_000);
+
+            await foreach (var (done, lease) in queue.ConsumeAsync(new() { Prefetch = 1 }).Take(Jobs).Index())
+            {
+                await lease.AckAsync();
+                if (done % 500 == 250)
+                {
+                    cluster.Nodes[done / 500].PowerOff();
+                    cluster.Nodes[done / 500].Start();
+                }
+            }
+
+            Assert.Equal((ulong)Jobs, (await queue.StatsAsync()).Acked);
+        });
+
     private static Task<NodeId> IdOfAsync(SimulatedHost host) => host.RunAsync(static node => Task.FromResult(node.Groups[0].Node));
 
     private static Task<bool> ShowsAsync(SimulatedHost host, ConditionKind kind) =>
