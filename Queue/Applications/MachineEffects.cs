@@ -184,6 +184,8 @@ internal sealed class MachineEffects : MachineContext
         }
     }
 
+    internal override void RejectReply(string reason) => Rejection ??= reason;
+
     internal override void RejectUnreadable()
     {
         base.RejectUnreadable();

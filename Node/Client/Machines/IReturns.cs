@@ -1,8 +1,11 @@
-using System.Diagnostics.CodeAnalysis;
+using System.ComponentModel;
 
 namespace Wetware.Client;
 
-/// <summary>Declares the reply type of a machine's command or query, so that its caller needs no cast.</summary>
-/// <typeparam name="TResult">The reply type of the contract, or one that derives from it. That of the contract can be <see cref="object"/>.</typeparam>
-[SuppressMessage("Design", "CA1040", Justification = "The compiler infers the result of a call from it.")]
-public interface IReturns<TResult>;
+/// <summary>An <see cref="IReturns{TResult}"/> of any type.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public interface IReturns
+{
+    /// <summary>Says why a reply is not of the declared type; null if it is.</summary>
+    internal string? FindMismatch(object? reply);
+}

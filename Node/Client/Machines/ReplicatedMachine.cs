@@ -59,12 +59,29 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
             return;
         }
 
-        contract.Replies.Serialize(Apply(context, typed), reply);
+        var result = Apply(context, typed);
+        if (typed is IReturns declared && declared.FindMismatch(result) is { } mismatch)
+        {
+            // The caller would misread it, and a serializer that does not know it would stop the machine.
+            context.RejectReply($"it took effect, but {mismatch}");
+            return;
+        }
+
+        contract.Replies.Serialize(result, reply);
     }
 
     /// <inheritdoc/>
-    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) =>
-        contract.Replies.Serialize(Query(contract.Queries.Deserialize(query)), answer);
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer)
+    {
+        var typed = contract.Queries.Deserialize(query);
+        var result = Query(typed);
+        if (typed is IReturns declared && declared.FindMismatch(result) is { } mismatch)
+        {
+            throw new InvalidCastException(mismatch);
+        }
+
+        contract.Replies.Serialize(result, answer);
+    }
 
     /// <inheritdoc/>
 #pragma warning disable CA1033 // A public member could collide with one of a derived class.

@@ -54,4 +54,7 @@ public abstract class MachineContext
     /// <summary>Rejects a command that this build cannot read, and of which the log does not say whether another build could.</summary>
     /// <remarks>Replies are replicated state, and the text of an exception may differ between builds.</remarks>
     internal virtual void RejectUnreadable() => Reject("its serializer cannot read it");
+
+    /// <summary>Rejects a command for its reply, unless the machine has given a reason of its own.</summary>
+    internal virtual void RejectReply(string reason) => Reject(reason);
 }

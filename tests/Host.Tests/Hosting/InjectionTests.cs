@@ -50,6 +50,8 @@ public sealed class InjectionTests : IDisposable
 
         var local = node.Services.GetRequiredService<ISeats>();
         var remote = client.Services.GetRequiredKeyedService<RemoteMachine<SeatCommand, CountSeats, object>>("seats");
+        var wrong = await Assert.ThrowsAnyAsync<Core.WetwareException>(() => remote.ExecuteAsync(new Book(-1), Stop));
+        Assert.EndsWith("the reply is Guid, and not the declared Booking", wrong.Message, StringComparison.Ordinal);
         Assert.Equal(3, (await local.ExecuteAsync(new Book(3), Stop))!.Seat);
         Assert.Null(await remote.ExecutePooledAsync(new Book(3), Stop));
         Assert.Equal(1, await remote.QueryAsync(new CountSeats(), Stop));

@@ -36,6 +36,8 @@ internal sealed class Seats() : ReplicatedMachine<SeatCommand, CountSeats, objec
     public override object Apply(MachineContext context, SeatCommand command) =>
         command switch
         {
+            // A bug for the tests: the serializer does not know this type.
+            Book { Seat: < 0 } => Guid.Empty,
             Book book when _taken.Add(book.Seat) => new Booking(book.Seat, context.Time),
             Cancel cancel => _taken.Remove(cancel.Seat),
             _ => null!,

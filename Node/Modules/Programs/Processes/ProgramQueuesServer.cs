@@ -35,7 +35,10 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
             async stop =>
             {
                 var name = NameOf(call.Params.Queue);
-                await _session.Queues.OpenAsync(name, new QueueOptions(Dedupe: call.Params.Dedupe), stop).ConfigureAwait(false);
+                var queue = await _session.Queues.OpenAsync(name, new QueueOptions(Dedupe: call.Params.Dedupe), stop).ConfigureAwait(false);
+
+                // A handle from the cache creates a deleted queue only when it is used.
+                await queue.BindAsync(stop).ConfigureAwait(false);
                 _known.Remove(name);
             },
             call.Cancellation

@@ -1,0 +1,11 @@
+namespace Wetware.Client;
+
+/// <summary>Declares the reply type of a machine's command or query, so that its caller needs no cast.</summary>
+/// <typeparam name="TResult">The reply type of the contract, or one that derives from it. That of the contract can be <see cref="object"/>.</typeparam>
+public interface IReturns<TResult> : IReturns
+{
+    string? IReturns.FindMismatch(object? reply) =>
+        reply is TResult || (reply is null && default(TResult) is null)
+            ? null
+            : $"the reply is {reply?.GetType().Name ?? "null"}, and not the declared {typeof(TResult).Name}";
+}
