@@ -326,6 +326,14 @@ internal class Model
             return Status(QueueStatus.QueueAcceptedFull, refused);
         }
 
+        foreach (var (operation, result) in operations.Zip(results))
+        {
+            if (result.Outcome is OperationOutcome.Duplicate or OperationOutcome.LimitReached)
+            {
+                ChargeLeftOut(operation, before.Find(t => t.Number == (int)operation.Queue.Value)!);
+            }
+        }
+
         var touched = operations.Select(operation => _queues.Find(t => t.Number == (int)operation.Queue.Value)).OfType<ModelQueue>();
         var full = touched.Select(queue => queue.Room).FirstOrDefault(room => room != QueueStatus.Ok);
         if (full != QueueStatus.Ok)
@@ -335,6 +343,17 @@ internal class Model
         }
 
         return new QueueReply { Clock = Clock, Outcomes = results };
+    }
+
+    /// <summary>A message needs room if only an earlier one of its transaction keeps it out.</summary>
+    private void ChargeLeftOut(QueueOperation operation, ModelQueue before)
+    {
+        var isKnown = operation.Key is { } key && before.Keys.Concat(before.OldKeys).Contains(Convert.ToHexString(key.Span));
+        if (!isKnown && (before.Options.AcceptedMax == 0 || before.NextOffset < before.Options.AcceptedMax))
+        {
+            var queue = _queues.Find(t => t.Number == before.Number)!;
+            queue.Moved = (queue.Moved.Messages - 1, queue.Moved.Bytes - (int)NewMessage(queue, operation).Bytes);
+        }
     }
 
     private QueueStatus Judge(QueueOperation operation, HashSet<(QueueId, ulong)> claimed)
