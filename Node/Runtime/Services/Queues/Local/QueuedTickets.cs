@@ -1,7 +1,7 @@
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
-namespace Wetware.Host.Services.Queues.Replication;
+namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
 /// The watches that wait for their turn at a semaphore, in the order of their tokens. A change looks only at the first ones. Safe for
