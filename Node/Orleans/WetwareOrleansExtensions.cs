@@ -20,6 +20,7 @@ public static class WetwareOrleansExtensions
         AddStore(silo.Services, configure);
         silo.Services.AddSingleton<IMembershipTable, MembershipTable>();
         silo.Services.AddSingleton<IReminderTable, ReminderTable>();
+        silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, ShutdownBarrier>());
         return silo.AddReminders().AddWetwareGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
     }
 

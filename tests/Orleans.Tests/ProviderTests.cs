@@ -2,6 +2,7 @@ using System.Text;
 using FsCheck.Fluent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Messaging;
 using Orleans.Storage;
 using Wetware.Core;
@@ -89,6 +90,26 @@ public class ProviderTests
             [new Uri("gwy.tcp://127.0.0.1:2/7")],
             await client.Services.GetRequiredService<IGatewayListProvider>().GetGatewaysAsync(Stop)
         );
+    }
+
+    [Fact]
+    [Long]
+    public async Task A_silo_stops_only_when_no_other_is_leaving()
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Stop);
+        using var silo = Providers.On(cluster.Session, static options => options.Timeout = TimeSpan.FromMinutes(2));
+        var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
+        ActivatorUtilities.CreateInstance<ShutdownBarrier>(silo.Services).Participate(lifecycle);
+        await lifecycle.OnStart(Stop);
+        await silo.Members.InsertRowAsync(Providers.Silo(2, SiloStatus.ShuttingDown), new TableVersion(1, "0"), Stop);
+        var stopping = lifecycle.OnStop(Stop);
+        await silo.Members.InsertRowAsync(Providers.Silo(4), (await silo.Members.ReadAllAsync(Stop)).Version.Next(), Stop);
+        var table = await silo.Members.ReadAllAsync(Stop);
+        Assert.False(stopping.IsCompleted);
+        Assert.True(
+            await silo.Members.UpdateRowAsync(Providers.Silo(2, SiloStatus.Dead), table.Members[0].Item2, table.Version.Next(), Stop)
+        );
+        await stopping.WaitAsync(TimeSpan.FromMinutes(1), Stop);
     }
 
     [Fact]
