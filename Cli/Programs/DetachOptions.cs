@@ -14,11 +14,12 @@ internal sealed class DetachOptions
         "number"
     );
 
-    private readonly Option<ulong> _folder = SharedOptions.Limit(
-        "--folder",
-        "Give each instance a private folder /data of this size. It survives restarts, and stays on its node.",
-        "size"
-    );
+    private readonly Option<long?> _folder = new("--folder")
+    {
+        Description = "Give each instance a private folder /data of this size; 0 for none. It survives restarts, and stays on its node.",
+        HelpName = "size",
+        CustomParser = static result => SharedOptions.Read("--folder", result, SizeText.Parse<long>),
+    };
 
     private readonly Option<ProgramRestart?> _restart = new("--restart")
     {
@@ -38,18 +39,23 @@ internal sealed class DetachOptions
 
     public Option[] All => [_count, _timeToLive, _restart, _folder];
 
-    /// <summary>Changes what the command line names. A query frees a program from its node, and so does a count if it has nothing there.</summary>
+    /// <summary>Changes what the command line names. A query or a count frees a program from its node.</summary>
     public ProgramSpec Apply(ParseResult parsed, ProgramSpec spec, string? on, string? at)
     {
+        if (!string.IsNullOrWhiteSpace(on) && !Protocol.Routing.QueryParser.TryParse(on, out _, out var error))
+        {
+            throw new UsageException($"--on has a bad query: {error.Message}.");
+        }
+
         var count = int.CreateSaturating(parsed.GetValue(_count));
         spec = spec with
         {
             Count = count > 0 ? count : spec.Count,
-            Node = on is not null || (count > 0 && spec.FolderBytes == 0 && spec.Anchor.Length == 0) ? "" : spec.Node,
+            Node = on is not null || count > 0 ? "" : spec.Node,
             Query = on ?? spec.Query,
             LockTimeToLive = parsed.GetValue(_timeToLive) ?? spec.LockTimeToLive,
             Restart = parsed.GetValue(_restart) ?? spec.Restart,
-            FolderBytes = parsed.GetValue(_folder) is > 0 and var bytes ? long.CreateSaturating(bytes) : spec.FolderBytes,
+            FolderBytes = parsed.GetValue(_folder) ?? spec.FolderBytes,
         };
         if (spec.Count == 0 && parsed.GetValue(_timeToLive) is not null)
         {

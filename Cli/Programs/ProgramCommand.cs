@@ -36,6 +36,11 @@ internal static class ProgramCommand
     {
         var program = await client.Session.Programs.WhenStartedAsync(name, stop);
         Print([program], json);
+        if (program.Instances.Any(static one => one.State is ProgramState.Restarting or ProgramState.Failed))
+        {
+            await Console.Error.WriteLineAsync($"ww: an instance has ended already; see 'ww program logs {name}'");
+        }
+
         if (program.Instances.FirstOrDefault(static one => one.State == ProgramState.Blocked) is { } blocked)
         {
             throw new CommandException($"program '{name}' {blocked.Reason}. The cluster keeps trying until 'ww program rm {name}'");

@@ -23,6 +23,10 @@ impl Group {
 
     pub fn start(&mut self, count: Option<usize>) -> Result<()> {
         let mut peers = self.members();
+        if let Some(down) = peers.iter().find(|peer| self.session.at(peer).is_err()) {
+            let advice = "start that node, or 'replace' the member. If a majority is gone for good, as after a restore, 'destroy' the group";
+            return Err(Error(format!("there is a group, and its node {} is down: {}", name_of(down), advice)));
+        }
         let (existing, free) = (peers.len(), self.free()?);
         let count = count.unwrap_or((existing + free.len()).min(3).max(existing));
         if count == 0 || count > existing + free.len() { return Err(Error(format!("a group can have 1 to {} members here", existing + free.len()))); }

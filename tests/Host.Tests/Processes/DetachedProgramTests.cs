@@ -33,7 +33,7 @@ public sealed class DetachedProgramTests
             await anchor.Process!.KillAsync();
         }
 
-        await SaysAsync(programs, "a", "run 1\nww: was killed\nrun 2");
+        await SaysAsync(programs, "a", "was killed\nrun 2");
         await programs.UpdateAsync("a", static old => old with { FolderBytes = 2 << 20 }, Roms.Padded(s_service, 600_000));
         await SaysAsync(programs, "a", "run 3");
         var module = Assert.Single(await session.Blobs.ListAsync()).Cid;

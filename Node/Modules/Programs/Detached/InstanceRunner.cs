@@ -197,7 +197,7 @@ internal sealed class InstanceRunner(
     private void Note(string text)
     {
         Log.ProgramChanged(node.Logger, slot.Name, text);
-        Write(text);
+        Write($"{node.Time.GetUtcNow():u} {text}");
     }
 
     private void Write(string text) => output.Add(Encoding.UTF8.GetBytes($"ww: {text}\n"));

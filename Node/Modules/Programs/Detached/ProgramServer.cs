@@ -78,7 +78,11 @@ internal sealed class ProgramServer(NodeParts node, Lazy<DetachedPrograms> progr
         catch (WetwareException failure)
         {
             // The client must not take it for the loss of this node.
-            throw new WetwareException(FailureReason.NotFound, $"the output is on node {NodeName.Of(peer)}: {failure.Message}", failure);
+            throw new WetwareException(
+                FailureReason.NotFound,
+                $"the output is on node {NodeName.Of(peer)}, which is down or does not answer",
+                failure
+            );
         }
     }
 

@@ -43,7 +43,9 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
 
     public void Wake() => _job.Wake();
 
-    public byte[] OutputOf(StoredProgram program, int index) => _outputs.GetValueOrDefault((program.Id, index))?.Read() ?? [];
+    public byte[] OutputOf(StoredProgram program, int index) =>
+        _outputs.GetValueOrDefault((program.Id, index))?.Read()
+        ?? [.. "ww: it has not run since its node started, and earlier output is lost\n"u8];
 
     /// <summary>Stops all instances and releases their locks, so that other nodes take over at once.</summary>
     public async ValueTask DisposeAsync()

@@ -56,11 +56,21 @@ internal sealed class ProgramSurvey(
 
         var node = slot.HasLock ? HolderOf(slot) : slot.Node;
         var reason =
-            NodesOf(slot.Program).Count == 0 ? (slot.Program.Node.IsNone ? "its query selects no peer" : "its node is down")
+            NodesOf(slot.Program).Count == 0
+                ? (
+                    slot.Program.Node.IsNone
+                        ? "its query selects no peer"
+                        : "its node is down; if that is for good, see 'ww program update --at'"
+                )
             : node.IsNone ? "it waits for a node"
             : slot.HasLock && state?.Node == node ? "it waits for the lock of its previous run to expire"
             : "its node has not started it yet";
-        return (state ?? new() { Index = slot.Index, Node = node }) with { State = ProgramState.Pending, Reason = reason };
+        return (state ?? new() { Index = slot.Index, Node = node }) with
+        {
+            State = ProgramState.Pending,
+            Reason = reason,
+            IsFolderFull = false,
+        };
     }
 
     private bool IsCurrent(Slot slot, ProgramInstance state) =>

@@ -14,8 +14,8 @@ internal sealed class SlotPlacement(PeerId self)
 
     private static readonly TimeSpan s_failoverStep = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Nodes learn of a new specification at different times.</summary>
-    private static readonly TimeSpan s_firstStep = TimeSpan.FromSeconds(2);
+    /// <summary>Nodes learn of a new specification at different times, and an election can delay their requests.</summary>
+    private static readonly TimeSpan s_firstStep = TimeSpan.FromSeconds(5);
 
     private Dictionary<(ulong Revision, int Index), TimeSpan> _freeSince = [];
 
