@@ -30,7 +30,7 @@ public class RuntimeTests
     public void Only_the_options_name_the_clock_of_the_system() =>
         Assert.Equal(
             ["RuntimeOptions"],
-            FilesWith(@"TimeProvider\.System|\.UtcNow\b|TickCount|new Timer\(").Except(["BootFinder", "MulticastGroup"])
+            FilesWith(@"TimeProvider\.System|\.UtcNow\b|TickCount|new Timer\(").Except(["BootFinder", "BootWatch"])
         );
 
     /// <summary>A pooled request is filled anew for each use.</summary>

@@ -158,7 +158,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
 
         _isClient = !answers;
-        _places.Add((target, BootSocket.Open(target, answers, scope)));
+        _places.Add((target, BootSocket.Open(target, answers, Jobs.Time, scope)));
     }
 
     /// <summary>Begins to look.</summary>

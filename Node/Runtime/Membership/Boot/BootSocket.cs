@@ -28,9 +28,10 @@ internal sealed class BootSocket : IDisposable
     /// <param name="answers">
     /// Whether other nodes must reach the socket: a crawl of a network asks the target's port at every address.
     /// </param>
+    /// <param name="time">The clock.</param>
     /// <param name="scope">Where the node listens; null for a client.</param>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>
-    public static BootSocket Open(BootTarget target, bool answers, BootScope? scope = null)
+    public static BootSocket Open(BootTarget target, bool answers, TimeProvider time, BootScope? scope = null)
     {
         var endPoint = target.EndPoint!;
         var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
@@ -38,7 +39,7 @@ internal sealed class BootSocket : IDisposable
         {
             if (target.Interface is { } name)
             {
-                return new BootSocket(socket, new MulticastGroup(socket, endPoint, name, scope));
+                return new BootSocket(socket, new MulticastGroup(socket, endPoint, name, scope, time));
             }
 
             var any = AnyAddress(socket);

@@ -16,13 +16,15 @@ internal sealed class MulticastGroup
     private readonly Socket _receiver;
     private readonly bool _isOnAll;
     private readonly BootScope? _scope;
+    private readonly TimeProvider _time;
     private NetworkInterface[] _interfaces = [];
-    private long _refreshAt;
+    private long _refreshedAt;
 
     /// <summary>Binds a borrowed socket, and joins the group.</summary>
     /// <exception cref="WetwareException">There is no such interface.</exception>
-    public MulticastGroup(Socket socket, IPEndPoint group, string interfaceName, BootScope? scope)
+    public MulticastGroup(Socket socket, IPEndPoint group, string interfaceName, BootScope? scope, TimeProvider time)
     {
+        _time = time;
         _socket = socket;
         _scope = scope;
         _isOnAll = interfaceName == BootTarget.AllInterfaces;
@@ -80,7 +82,7 @@ internal sealed class MulticastGroup
     /// <summary>Sends on each interface.</summary>
     public void Send(ReadOnlySpan<byte> datagram)
     {
-        if (_isOnAll && Environment.TickCount64 >= _refreshAt)
+        if (_isOnAll && _time.GetElapsedTime(_refreshedAt).TotalMilliseconds >= RefreshMs)
         {
             Refresh();
         }
@@ -129,7 +131,7 @@ internal sealed class MulticastGroup
 
     private void Refresh()
     {
-        _refreshAt = Environment.TickCount64 + RefreshMs;
+        _refreshedAt = _time.GetTimestamp();
         var all = NetworkInterface.GetAllNetworkInterfaces();
         var usable = Array.FindAll(all, one =>
             (IsLoopback(one) || one is { SupportsMulticast: true, OperationalStatus: OperationalStatus.Up or OperationalStatus.Unknown })
