@@ -1,7 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host;
-using Wetware.Host.Services.Machines;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 

@@ -1,9 +1,6 @@
-using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Bench.Start;
-using Wetware.Fuzz.Processes;
-using Wetware.Tooling;
 
 namespace Wetware.Bench.Footprint;
 

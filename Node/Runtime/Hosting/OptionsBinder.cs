@@ -30,6 +30,11 @@ internal static class OptionsBinder
             return;
         }
 
+        var isOfModule = name.StartsWith("Processes", StringComparison.OrdinalIgnoreCase) || Setting.IsSame(name, "PublishesPerSecondMax");
+        Require(
+            !isOfModule || options.BundledModules.Any(),
+            $"{section.Path}: this is an option of a module; set it on the ProgramsModule or EphemeralModule in Modules, or use Wetware.Host"
+        );
         var inner = section.GetChildren().ToArray();
         Require(
             inner.Length > 0,

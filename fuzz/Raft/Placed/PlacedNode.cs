@@ -8,7 +8,6 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.State;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

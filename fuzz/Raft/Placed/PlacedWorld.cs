@@ -5,8 +5,6 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.State;
 using Wetware.Protocol;

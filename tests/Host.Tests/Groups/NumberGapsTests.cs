@@ -1,6 +1,5 @@
 using Wetware.Host.Backup;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;

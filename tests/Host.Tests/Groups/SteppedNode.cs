@@ -1,5 +1,4 @@
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Groups;

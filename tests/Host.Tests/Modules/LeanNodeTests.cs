@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host.Backup;
 using Wetware.Host.Hosting;
 using Wetware.Host.Modules;
-using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Tests.Modules;
 
@@ -120,6 +119,14 @@ public sealed class LeanNodeTests : IDisposable
             );
             Assert.Contains(advice, failure.Message, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public void An_option_of_a_module_names_the_module()
+    {
+        var section = new ConfigurationBuilder().AddInMemoryCollection([new("Processes:CountMax", "1")]).Build();
+        var failure = Assert.Throws<WetwareOptionsException>(() => OptionsBinder.Bind(section, new RuntimeOptions()));
+        Assert.Contains("ProgramsModule", failure.Message, StringComparison.Ordinal);
     }
 
     private RuntimeOptions Lean(string name) => new() { DataFolder = Path.Combine(_folder, name) };

@@ -5,7 +5,6 @@ using Wetware.Host.Sessions;
 using Wetware.Protocol.Health;
 using Wetware.Rpc;
 using Wetware.Samples.Echo;
-using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Modules;
 

@@ -3,7 +3,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Queues.Local;
 
 namespace Wetware.Host.Tests.Queues;
 
