@@ -1,6 +1,5 @@
 using Wetware.Core;
 using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 

@@ -1,7 +1,6 @@
 using Wetware.Client.Identity;
 using Wetware.Host.Backup;
 using Wetware.Host.Storage;
-using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
