@@ -131,11 +131,10 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
-        bytes = _sizes.Within(
-            bytes,
-            Math.Max(files.FreeBytes - _sizes.StartBallastBytes, spareBytes),
-            bytesMin: repeated + (4 * _options.SectorBytes)
-        );
+
+        // A full segment must leave room for the ballast, and for others into which it can be emptied.
+        var room = Math.Min(files.FreeBytes - _sizes.StartBallastBytes, files.FreeBytes / 3 * 2);
+        bytes = _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
         var skipped = TakeSkipped(bytes);
         _spares.ForEach(Free);
 

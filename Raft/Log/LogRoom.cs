@@ -231,7 +231,9 @@ public sealed class LogRoom
         }
 
         _reused =
-            _recycling.IsRunning && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
+            _recycling.IsRunning
+            && !_tail.IsTight(_tail.RoomBytes)
+            && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
                 ? _leaving.Find(segment => segment.Bytes == _segmentBytes)
                 : null;
         _checkpoint.Prepare(_groups, _tail.Durable, _segments.Oldest.Number, kept.Number);

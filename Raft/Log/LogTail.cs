@@ -115,6 +115,12 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Continues in the next segment, so that the current one can be freed.</summary>
     public void Leave() => OpenBatch(0, leaves: true);
 
+    /// <summary>Whether the segments and some more room are too little for a ring with a full segment.</summary>
+    public bool IsTight(long room) =>
+        sizes.KeepsBallast
+        && room < 2L * sizes.Full
+        && room + segments.All.Sum(static segment => (long)segment.Bytes) < sizes.Full * 3L / 2;
+
     /// <summary>Whether the open batch has room for a record.</summary>
     public bool Fits(int payload) => _building.Fits(payload, Active.Bytes);
 
@@ -280,6 +286,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     public void EndLoan() => _isLending = false;
 
+    /// <summary>What the next segment can take of some room. A full one must leave others into which it can be emptied.</summary>
+    private long ShareOf(long room) => IsTight(room) ? Math.Min(room, sizes.Full / 2) : room;
+
     /// <summary>Adapts the ballast and the next segment to the room on the disk.</summary>
     private void DivideRoom()
     {
@@ -291,7 +300,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         // A disk that has filled between two looks has no ballast. It comes out of the next segment.
         var lacksBallast = NeedsBallast && !maker.HasBallast && NextBytes > sizes.Smallest;
         var canGrow =
-            _isNextShrunk && maker.IsReady && sizes.Within(sizes.Full, RoomBytes - (2 * sizes.Smallest) + maker.SpareBytes) > NextBytes;
+            _isNextShrunk
+            && maker.IsReady
+            && sizes.Within(sizes.Full, ShareOf(RoomBytes - (2 * sizes.Smallest)) + maker.SpareBytes) > NextBytes;
         if (lacksBallast || canGrow)
         {
             maker.Discard();
@@ -334,7 +345,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         if ((IsPastBeginning || IsScarce) && !maker.IsBusy && !_isLending)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
-            var bytes = sizes.Within(wanted, Math.Max(FreeBytes, maker.SpareBytes));
+            var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));
             _isNextShrunk = bytes < wanted;
             maker.Start(
                 _nextSegment,
