@@ -77,6 +77,7 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 
         _text += $" {word}";
         context.SetTimer(word, context.Time.AddYears(90));
+        context.SetDateTimer($"{word} on a date", context.Date.AddYears(90));
         context.Publish($"{word}/published", command);
     }
 

@@ -15,6 +15,7 @@ using (new FixtureSite())
 {
     var clock = new FixtureClock();
     var options = clock.Use(ServedItems.Options(data));
+    await RestoreQueueAsync(options);
     var node = await WetwareNode.StartAsync(options, cancellationToken: limit);
     await node.WhenReadyAsync(limit);
     // The machine founds the second group, which the queues then share.
@@ -31,16 +32,7 @@ using (new FixtureSite())
     await clock.SetAsync(7, node, [ConditionKind.ClockGap], limit);
     await clock.SetAsync(6.5, node, [ConditionKind.ClockGap, ConditionKind.ClockAhead], limit);
 
-    using (var copy = await node.Session.OpenBackupAsync(cancellationToken: limit))
-    {
-        await using var file = File.Create(backup);
-        while (file.Position < copy.Bytes)
-        {
-            await file.WriteAsync(await copy.ReadAsync(file.Position, 1 << 20, limit), limit);
-        }
-
-        await copy.FinishAsync(limit);
-    }
+    await BackUpAsync(node);
 
     await clock.SetAsync(0, node, [ConditionKind.ClockAhead], limit);
     await MachineItems.WriteAsync(node.Session, "log", limit);
@@ -71,6 +63,31 @@ Save(
 );
 Directory.Delete(scratch, recursive: true);
 Console.WriteLine($"recorded {fixture}");
+
+// The cluster begins as a restored one, so that a queue has a recovery.
+async Task RestoreQueueAsync(WetwareOptions options)
+{
+    await using (var former = await WetwareNode.StartAsync(ServedItems.Options(Path.Combine(scratch, "former")), cancellationToken: limit))
+    {
+        var queue = await former.Session.Queues.OpenAsync("restored", default, limit);
+        await queue.PublishAsync("before"u8.ToArray(), default, limit);
+        await BackUpAsync(former);
+    }
+
+    Restorer.Restore(backup, options);
+}
+
+async Task BackUpAsync(WetwareNode node)
+{
+    using var copy = await node.Session.OpenBackupAsync(cancellationToken: limit);
+    await using var file = File.Create(backup);
+    while (file.Position < copy.Bytes)
+    {
+        await file.WriteAsync(await copy.ReadAsync(file.Position, 1 << 20, limit), limit);
+    }
+
+    await copy.FinishAsync(limit);
+}
 
 void Save(string name, List<string> lines) => File.WriteAllLines(Path.Combine(fixture, name + ".txt"), lines);
 
