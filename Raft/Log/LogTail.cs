@@ -54,7 +54,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// Whether there is room for the next segment, and for one after it: a log that is opened again on a full disk needs the next one.
     /// </summary>
     public LogSpace Space =>
-        (!IsPastBeginning && !_beganShort) || (!maker.IsShort && FreeBytes >= options.SegmentBytes) ? LogSpace.Enough
+        (!IsPastBeginning && !_beganShort) || (!maker.IsShort && !_isNextShrunk && FreeBytes >= options.SegmentBytes - maker.BallastBytes)
+            ? LogSpace.Enough
         : _position < Active.Bytes / 2 ? LogSpace.Short
         : LogSpace.Full;
 
@@ -206,7 +207,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         if (isFresh)
         {
             var bytes = _isNextShrunk ? maker.Bytes : sizes.After(Active.Bytes, FreeBytes);
-            _beganShort = FreeBytes < options.SegmentBytes;
+            _beganShort = FreeBytes < options.SegmentBytes - maker.BallastBytes;
             Roll(
                 payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full,
                 isForBulk: payload > options.BulkBatchBytes && !IsScarce

@@ -34,6 +34,11 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
         {
             (_through, _firstWritten) = (through, tail.Active.Number + 1);
         }
+        else if (through > 0 && segments.Count > 1 && segments.Oldest.LiveBytes < Math.Min(segments.Oldest.Bytes, tail.ReserveBytes) / 2)
+        {
+            // The disk may be full only because of this segment.
+            (_through, _firstWritten) = (segments.Oldest.Number, tail.Active.Number + 1);
+        }
     }
 
     public void End()

@@ -48,6 +48,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>Room for a small snapshot.</summary>
     public Ballast ForLoan => _forLoan;
 
+    /// <summary>The room that the ballast holds.</summary>
+    public int BallastBytes => _forStart.Bytes + _forLoan.Bytes;
+
     /// <summary>Whether a start has room without the next segment.</summary>
     public bool HasBallast => _forStart.Bytes > 0;
 
