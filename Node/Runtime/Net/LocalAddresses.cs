@@ -24,13 +24,23 @@ internal static class LocalAddresses
 
     private static string ResolverHostName() => Dns.GetHostName();
 
-    private static IEnumerable<Multiaddr> OfMachine(IPEndPoint ip, PeerId peer) =>
-        NetworkInterface
-            .GetAllNetworkInterfaces()
-            .Where(network => network.OperationalStatus == OperationalStatus.Up)
-            .SelectMany(network => network.GetIPProperties().UnicastAddresses)
-            .Select(unicast => unicast.Address)
-            .Where(address => address.AddressFamily == ip.AddressFamily && !address.IsIPv6LinkLocal)
-            .OrderBy(IPAddress.IsLoopback)
-            .Select(address => Endpoints.FromEndPoint(new IPEndPoint(address, ip.Port), peer));
+    private static IEnumerable<Multiaddr> OfMachine(IPEndPoint ip, PeerId peer)
+    {
+        var all = NetworkInterface.GetAllNetworkInterfaces();
+        var addresses = AddressesOf(all.Where(static network => network.OperationalStatus == OperationalStatus.Up));
+
+        // A node can start before its link is up. Linux has the address by then, and takes local connections to it.
+        if (OperatingSystem.IsLinux() && addresses.All(IPAddress.IsLoopback))
+        {
+            addresses = AddressesOf(all);
+        }
+
+        return addresses.OrderBy(IPAddress.IsLoopback).Select(address => Endpoints.FromEndPoint(new IPEndPoint(address, ip.Port), peer));
+
+        IEnumerable<IPAddress> AddressesOf(IEnumerable<NetworkInterface> networks) =>
+            networks
+                .SelectMany(static network => network.GetIPProperties().UnicastAddresses)
+                .Select(static unicast => unicast.Address)
+                .Where(address => address.AddressFamily == ip.AddressFamily && !address.IsIPv6LinkLocal);
+    }
 }

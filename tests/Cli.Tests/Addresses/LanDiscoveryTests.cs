@@ -36,6 +36,16 @@ public sealed class LanDiscoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_starts_before_its_link_is_up_can_be_joined()
+    {
+        _net.SetLeftLink(isUp: false);
+        await StartAsync(_net.Left, ":8822", s_lan);
+        _net.SetLeftLink(isUp: true);
+        await StartAsync(_net.Middle, ":8822", s_lan);
+        await UntilMembersAsync(_net.Middle, 2);
+    }
+
+    [Fact]
     public async Task Two_clusters_that_were_founded_apart_become_one()
     {
         _net.SetLeftLink(isUp: false);
