@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
 using Wetware.Host.Replication;
@@ -35,7 +36,7 @@ internal sealed class GroupRecovery(
             FailureReason.Unsupported,
             "the recovery of one group needs cluster level 5; see 'ww recover --help'"
         );
-        var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
+        var survey = await SurveyAsync(id, drops, stop).ConfigureAwait(false);
         var place = survey.Places.Find(one => one.Id == id)
             ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {id}; 'ww group ls' lists them");
         if (place is { IsFounded: false, Epoch: > 0 } && place.IsEmptied == drops && survey.IsUp(place.Wanted[0]))
@@ -70,6 +71,21 @@ internal sealed class GroupRecovery(
             "the groups have changed meanwhile; try again"
         );
         return founder;
+    }
+
+    /// <summary>An operator starts the survivor just before the recovery, and it takes a moment to answer.</summary>
+    private async Task<ClusterSurvey> SurveyAsync(GroupId id, bool drops, CancellationToken stop)
+    {
+        var retry = new Retry(GroupPeers.Patience / 10, groups.Time) { Timeout = 2 * GroupPeers.Patience };
+        while (true)
+        {
+            var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
+            var lacksSurvivor = !drops && !survey.Replicas.Contains(id) && survey.Places.Exists(one => one.Id == id && one.IsFounded);
+            if (!lacksSurvivor || !await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                return survey;
+            }
+        }
     }
 
     private static void Require(bool holds, FailureReason reason, string otherwise)
