@@ -61,10 +61,10 @@ public sealed class ProcessTreeTests : IAsyncLifetime
         await RunsAsync(0, 1, 1);
         elsewhere.Kill();
         await RunsAsync(0, 0, 0);
-        // The anchor still contains the process, which has ended.
-        Assert.Equal(
-            ["<Process>"],
-            (await Ww.RunAsync("anchor", "get", "--join", _nodes[0].Address, $"/{_nodes[1].Peer}/job")).Succeeded().OutputLines
+        await Patience.Until(
+            () => Ww.RunAsync("anchor", "get", "--join", _nodes[0].Address, $"/{_nodes[1].Peer}/job"),
+            static get => get.Code == 4,
+            "the anchor of the ended process to be empty"
         );
     }
 

@@ -36,8 +36,11 @@ public sealed class AdmissionTests : IDisposable
         }
 
         await node.Session.Topics.PublishAsync("news", "secret"u8.ToArray(), Limit);
-        await stranger.PublishAsync("news", "lies");
         await stranger.TakePartAsync(100, static one => one.Heard.Contains("secret"));
+
+        // Only a message from the node shows that the stranger has a link on which to send.
+        await stranger.PublishAsync("news", "lies");
+        await stranger.TakePartAsync(20);
         await node.Session.Topics.PublishAsync("news", "end"u8.ToArray(), Limit);
 
         // An open cluster also accepts its false records, before or after the end.

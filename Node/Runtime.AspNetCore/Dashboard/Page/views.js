@@ -279,7 +279,7 @@ export const program = {
 };
 
 export const detached = {
-  title: () => "Detached programs",
+  title: () => "Detached",
   route: () => "detached",
   render: (rows) =>
     table({
