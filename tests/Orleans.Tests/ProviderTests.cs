@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Messaging;
 using Orleans.Storage;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Testing;
 
@@ -101,14 +102,17 @@ public class ProviderTests
         var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
         ActivatorUtilities.CreateInstance<ShutdownBarrier>(silo.Services).Participate(lifecycle);
         await lifecycle.OnStart(Stop);
-        await silo.Members.InsertRowAsync(Providers.Silo(2, SiloStatus.ShuttingDown), new TableVersion(1, "0"), Stop);
+        var keys = cluster.Session.Keys;
+        var revision = await keys.PutAsync("orleans/default/leaving/other", new byte[1], cancellationToken: Stop);
         var stopping = lifecycle.OnStop(Stop);
-        await silo.Members.InsertRowAsync(Providers.Silo(4), (await silo.Members.ReadAllAsync(Stop)).Version.Next(), Stop);
-        var table = await silo.Members.ReadAllAsync(Stop);
+        var changes = await keys.WatchAsync("orleans/", revision + 1, Stop)
+            .Take(2)
+            .ToListAsync(Stop)
+            .AsTask()
+            .WaitAsync(TimeSpan.FromMinutes(1), Stop);
+        Assert.Equal([KeyChangeKind.Put, KeyChangeKind.Deleted], changes.Select(static change => change.Kind));
         Assert.False(stopping.IsCompleted);
-        Assert.True(
-            await silo.Members.UpdateRowAsync(Providers.Silo(2, SiloStatus.Dead), table.Members[0].Item2, table.Version.Next(), Stop)
-        );
+        await keys.DeleteAsync("orleans/default/leaving/other", cancellationToken: Stop);
         await stopping.WaitAsync(TimeSpan.FromMinutes(1), Stop);
     }
 
