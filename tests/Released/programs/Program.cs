@@ -83,6 +83,16 @@ Check(app.Services.GetService<IDistributedCache>() is not null);
 using var http = new HttpClient();
 Check(await http.GetStringAsync(app.Urls.Single() + "/v1/keys/done") == "twice");
 #endif
+#if !V0_1 && !V0_2 && !V0_3
+var once = await ((IQueueClient)session.Queues).OpenAsync("once", Json.Numbers);
+for (var repeat = 0; repeat < 2; repeat++)
+{
+    Check((await once.PublishPooledAsync(1, new() { IdempotencyKey = "publish" })).Offset == 0);
+    Check(await sum.ExecutePooledAsync(2, "command") == 7);
+}
+
+Check(await sum.QueryPooledAsync(0) == 7 && ((WetwareRuntime)node).Conditions is not null);
+#endif
 await app.StopAsync();
 Check(node.Completion.IsCompletedSuccessfully);
 
