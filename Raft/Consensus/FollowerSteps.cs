@@ -99,7 +99,9 @@ internal static class FollowerSteps
 
     private static void HandleHeartbeat(RaftCore core, in Message message)
     {
-        if (message.Commit <= core.Log.Committed || message.Commit <= core.Agreed)
+        // An idle leader sends no append by itself. Until one ends the roll call, this member can neither lead nor vote.
+        var awaitsAppend = core.RollCall.IsOpen && message.Commit == core.Log.LastIndex;
+        if (!awaitsAppend && (message.Commit <= core.Log.Committed || message.Commit <= core.Agreed))
         {
             core.Log.CommitTo(message.Commit);
         }

@@ -187,7 +187,8 @@ internal static class LeaderSteps
         member.FlowPaused = false;
         if (member.Match < core.Log.LastIndex || member.State == ProgressState.Probe)
         {
-            Replication.MaybeSendAppend(core, member, sendIfEmpty: true);
+            // The follower may have all entries, and only its acknowledgement is lost.
+            Replication.MaybeSendAppend(core, member, sendIfEmpty: true, needsAnswer: true);
         }
 
         Reading.Acknowledge(core, member, message.Context);

@@ -67,7 +67,7 @@ internal static class Replication
     /// Sends the next entries to a follower, unless its flow control forbids it. A message without entries, which contains the commit
     /// index, is sent only if requested. Returns whether a message was sent.
     /// </summary>
-    public static bool MaybeSendAppend(RaftCore core, Progress member, bool sendIfEmpty)
+    public static bool MaybeSendAppend(RaftCore core, Progress member, bool sendIfEmpty, bool needsAnswer = false)
     {
         if (member.IsPaused)
         {
@@ -104,7 +104,7 @@ internal static class Replication
         message.Commit = log.Committed;
         // A follower that restarts in the meantime does not know which entries it has lost.
         message.RejectHint = member.RepairsUpTo;
-        if (core.Config.QuietCommits && batch.Entries.IsEmpty && mayCarryEntries && member.State == ProgressState.Replicate)
+        if (core.Config.QuietCommits && !needsAnswer && batch.Entries.IsEmpty && mayCarryEntries && member.State == ProgressState.Replicate)
         {
             message.Context = Message.NoAnswer;
         }

@@ -106,6 +106,19 @@ public sealed class LivenessTests
     }
 
     [Fact]
+    public void AnEntryWhoseAcknowledgementsAreLostCommitsWithoutAFurtherOne()
+    {
+        var cluster = Led(static config => config with { QuietCommits = true });
+        var leader = cluster[1].Raft;
+        cluster.Passes = static message => message.Type != MessageType.MsgAppResp;
+        cluster.Propose(1, "last");
+        Assert.True(leader.HardState.Commit < leader.LastIndex);
+        cluster.Heal();
+        cluster.Tick(2);
+        Assert.Equal(leader.LastIndex, leader.HardState.Commit);
+    }
+
+    [Fact]
     public void AFollowerThatDoubtsItsLogIsProbedAndAnswers()
     {
         var cluster = Led(static config => config with { QuietCommits = true });

@@ -73,6 +73,21 @@ public sealed class RestartTests
         Assert.All(cluster.Nodes, node => Assert.Equal(leader, node.Raft.SoftState.Leader.Value));
     }
 
+    [Fact]
+    public void AMemberThatRestartsInAnIdleClusterCanTakeTheLeadership()
+    {
+        var cluster = new TestCluster(3, static config => config with { AsksAfterRestart = true });
+        cluster.Elect(1);
+        cluster.Tick(2);
+        cluster.Restart(3);
+        cluster.Tick(2);
+
+        cluster[1].Raft.TransferLeader(new(3));
+        cluster.Settle();
+
+        Assert.Equal([3UL], cluster.Leaders);
+    }
+
     [Theory]
     [InlineData(9, true)]
     [InlineData(10, false)]

@@ -111,7 +111,7 @@ internal sealed class ModelFollower(ModelMember member)
             member.Restart.Claim(heartbeat.Term, heartbeat.Commit);
             Send(doubt with { Context = Message.LostEntries });
         }
-        else if (heartbeat.Commit > Math.Max(_agreed, Log.Commit))
+        else if (heartbeat.Commit > Math.Max(_agreed, Log.Commit) || (member.Restart.IsAsking && heartbeat.Commit == Log.Last))
         {
             Send(doubt with { Context = Message.Unsure });
         }

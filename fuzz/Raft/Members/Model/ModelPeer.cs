@@ -42,7 +42,7 @@ internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
         || (member.Config.InflightBytesMax is > 0 and var bytesMax && (ulong)_inflight.Sum(static sent => (long)sent.Bytes) >= bytesMax);
 
     /// <summary>Returns whether it has sent something.</summary>
-    public bool Replicate(bool evenEmpty)
+    public bool Replicate(bool evenEmpty, bool needsAnswer = false)
     {
         if (_isPaused || IsInstalling)
         {
@@ -61,7 +61,7 @@ internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
         }
 
         entries = Array.ConvertAll(entries, entry => IsWitness && entry.Type == EntryType.Normal ? entry with { Data = default } : entry);
-        var context = member.Config.QuietCommits && entries is [] && IsPipelined && !IsFull ? Message.NoAnswer : 0;
+        var context = member.Config.QuietCommits && !needsAnswer && entries is [] && IsPipelined && !IsFull ? Message.NoAnswer : 0;
         member.Send(
             id,
             new(MsgApp, _next - 1, term)
@@ -141,7 +141,7 @@ internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
         (IsActive, _isPaused) = (true, false);
         if (Match < Log.Last || !IsPipelined)
         {
-            Replicate(evenEmpty: true);
+            Replicate(evenEmpty: true, needsAnswer: true);
         }
     }
 
