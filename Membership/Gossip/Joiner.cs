@@ -23,6 +23,8 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     {
         if (!_seeds.Contains(seed))
         {
+            // The new seed is the next one.
+            _cursor = _seeds.Count - 1;
             _seeds.Add(seed);
             _retryAt = 0;
             _waitMs = options.SeedMs;
@@ -141,7 +143,8 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     {
         foreach (var own in record.Record.Profile.Addresses)
         {
-            if (own.Equals(address))
+            // A record can add its peer id to the address.
+            if (own.Equals(address) || (own.Bytes.StartsWith(address.Bytes) && !own.TrySplitCircuit(out _)))
             {
                 return true;
             }

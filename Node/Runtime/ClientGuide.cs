@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Membership;
 using Wetware.Protocol.Routing;
 using Wetware.Protocol.Wire;
@@ -15,13 +16,13 @@ namespace Wetware.Host;
 /// because a failover must not depend on the policy. Safe for concurrent use.
 /// </summary>
 /// <param name="group">The group, whose leader clients need.</param>
-/// <param name="all">All groups of this node.</param>
+/// <param name="loop">All groups of this node.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="certificate">Returns the membership certificate of this node.</param>
 /// <param name="authorities">The keys that have signed certificates.</param>
 internal sealed class ClientGuide(
     RaftGroup group,
-    RaftGroups all,
+    RaftLoop loop,
     TableView table,
     Func<ReadOnlyMemory<byte>> certificate,
     Authorities authorities
@@ -54,7 +55,7 @@ internal sealed class ClientGuide(
     {
         var status = group.Status;
         var own = new Lineage(group.Directory.Histories, isWritten: false);
-        var nodes = new List<(Multiaddr, PeerId)>();
+        var nodes = new List<(Multiaddr Address, PeerId Peer)>();
         foreach (ref readonly var record in table.Snapshot.Select(Query.All.Take(NodeDirections.NodesMax)))
         {
             if (own.To(record.Profile.Lineage ?? Lineage.None) is Kinship.Same or Kinship.Predecessor)
@@ -64,12 +65,18 @@ internal sealed class ClientGuide(
             }
         }
 
-        // Clients leave a node without a leader.
-        var serves = group.Refusal is null;
+        // After a start, gossip can take seconds to find the other members.
+        foreach (var member in group.Directory.Members.Where(member => !nodes.Exists(node => node.Peer == member.Peer)))
+        {
+            nodes.AddRange(member.Addresses.Take(AddressesEachMax).Select(address => (address, member.Peer)));
+        }
+
+        // Clients leave a node without a leader. One whose disk hangs applies nothing, so it can answer no call.
+        var serves = group.Refusal is null && loop.DiskFault != DiskFault.Stalled;
         return new NodeDirections(
             serves ? status.Leader : NodeId.None,
             serves && status.IsLeader,
-            all.All.Any(other => other != group && other.Status.IsLeader),
+            loop.Groups.All.Any(other => other != group && other.Status.IsLeader),
             own.Ids,
             [.. nodes.Take(NodeDirections.NodesMax)]
         );

@@ -60,7 +60,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             new KnownSenders(consensus.Loop, env.Time)
         );
         _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip);
-        _guide = new(consensus.Group, consensus.Loop.Groups, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
+        _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
 
         Modules = env.Own(new ModuleSet(env.Jobs));
         var parts = new NodeParts(node, hosts, Blobs, this);

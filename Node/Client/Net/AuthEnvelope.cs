@@ -28,6 +28,14 @@ internal static class AuthEnvelope
             .. Encoding.UTF8.GetBytes(ns),
         ];
 
+    /// <summary>The server that a challenge names; none if it is invalid.</summary>
+    public static PeerId ServerOf(ReadOnlySpan<byte> challenge) =>
+        challenge.Length > ServerAt
+        && challenge.Length > ServerAt + challenge[ServerAt]
+        && PeerId.TryFromBytes(challenge.Slice(ServerAt + 1, challenge[ServerAt]), out var server)
+            ? server
+            : PeerId.None;
+
     /// <summary>Answers a challenge, if it belongs to the expected server and connection.</summary>
     /// <param name="key">The key that answers.</param>
     /// <param name="challenge">The challenge from the other side.</param>

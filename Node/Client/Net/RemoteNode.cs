@@ -137,7 +137,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <exception cref="RpcException">The node refused or was lost.</exception>
     public async Task<HeldSession> NewSessionAsync(SessionRequest request, CancellationToken cancellationToken)
     {
-        using var answer = LogIn(_connection, _dialer, _secured, isPeer: false, request, cancellationToken);
+        using var answer = LogIn(_connection, _dialer, SignerFor(_dialer, _secured), isPeer: false, request, cancellationToken);
         return HeldSession.From((await answer.ConfigureAwait(false)).Session);
     }
 
@@ -156,10 +156,13 @@ internal sealed class RemoteNode : IAsyncDisposable
             ? $"it may not let peer {dialer.Key.Peer} in, whose key this is"
             : $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'";
 
+    private static SignerServer SignerFor(Dialer dialer, PeerConnection secured) =>
+        new(dialer.Key, secured.Peer, dialer.Namespace, secured.Binding);
+
     private static Answer<Terminal.LoginResults.Reader, Terminal.LoginResults.Pipeline> LogIn(
         RpcConnection connection,
         Dialer dialer,
-        PeerConnection secured,
+        SignerServer account,
         bool isPeer,
         SessionRequest request,
         CancellationToken cancellationToken
@@ -167,7 +170,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     {
         Answer<Terminal.LoginResults.Reader, Terminal.LoginResults.Pipeline> answer;
         using (var terminal = connection.Bootstrap<Terminal.Client>())
-        using (var signer = Signer.Client.Serve(new SignerServer(dialer.Key, secured.Peer, dialer.Namespace, secured.Binding)))
+        using (var signer = Signer.Client.Serve(account))
         {
             var login = terminal.LoginRequest();
             login.Params.SetAccount(signer);
@@ -199,9 +202,10 @@ internal sealed class RemoteNode : IAsyncDisposable
                 Memory = dialer.NewQuota?.Invoke(),
             }
         );
+        var signer = SignerFor(dialer, secured);
         try
         {
-            using var answer = LogIn(connection, dialer, secured, dialer.IsPeer, SessionRequest.Own, cancellationToken);
+            using var answer = LogIn(connection, dialer, signer, dialer.IsPeer, SessionRequest.Own, cancellationToken);
             var results = await answer.ConfigureAwait(false);
             if (Protocol.Release.IsLoginOfCommit11057b5(results.Raw))
             {
@@ -238,6 +242,15 @@ internal sealed class RemoteNode : IAsyncDisposable
 
             connection = null;
             return remote;
+        }
+        catch (RpcException failure) when (dialer.Security is PlainSecurity && !signer.Other.IsNone)
+        {
+            throw new OtherPeerException(
+                FailureReason.Unavailable,
+                $"cannot connect to {address}: {failure.Message}",
+                signer.Other,
+                failure
+            );
         }
         finally
         {

@@ -14,6 +14,9 @@ internal sealed class SignerServer(PeerKey key, PeerId expected, string ns, Chan
 {
     private int _isUsed;
 
+    /// <summary>The server that has asked in place of the dialed one; none otherwise. Without TLS, nothing else shows it.</summary>
+    public PeerId Other { get; private set; }
+
     public ValueTask SignAsync(CallContext<Signer.SignParams.Reader, Signer.SignResults.Builder> call)
     {
         if (Interlocked.Exchange(ref _isUsed, 1) != 0)
@@ -28,6 +31,8 @@ internal sealed class SignerServer(PeerKey key, PeerId expected, string ns, Chan
         }
         catch (InvalidDataException failure)
         {
+            var server = AuthEnvelope.ServerOf(call.Params.Challenge.Span);
+            Other = expected.IsNone || server == expected ? PeerId.None : server;
             throw new RpcException(failure.Message);
         }
     }

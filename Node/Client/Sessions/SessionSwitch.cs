@@ -112,15 +112,21 @@ internal sealed class SessionSwitch : ISessionSource
         State state;
         while ((state = _state) is { Target: null, HasEnded: false })
         {
-            var left = Math.Clamp((OutageMax - TimeProvider.System.GetElapsedTime(started)).TotalMilliseconds, 0, int.MaxValue);
-            try
+            // A timer can fire early. The caller would then have time left for a retry, which waits as long again.
+            var left = Math.Ceiling((OutageMax - TimeProvider.System.GetElapsedTime(started)).TotalMilliseconds);
+            if (left <= 0)
             {
-                await state.Replaced.Task.WaitAsync(TimeSpan.FromMilliseconds(left), cancellationToken).ConfigureAwait(false);
+                throw new WetwareException(
+                    FailureReason.Unavailable,
+                    $"waited {OutageMax.TotalSeconds:0.###} s, but {Reason}",
+                    new TimeoutException()
+                );
             }
-            catch (TimeoutException late)
-            {
-                throw new WetwareException(FailureReason.Unavailable, $"waited {OutageMax.TotalSeconds:0.###} s, but {Reason}", late);
-            }
+
+            await state
+                .Replaced.Task.WaitAsync(TimeSpan.FromMilliseconds(Math.Min(left, int.MaxValue)), cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
         }
 
         return state.Target;

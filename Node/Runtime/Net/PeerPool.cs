@@ -4,6 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Net;
@@ -19,6 +20,7 @@ internal sealed class PeerPool : IAsyncDisposable
 
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_directPauseMax = TimeSpan.FromSeconds(30);
     private readonly ConcurrentDictionary<PeerId, Slot> _slots = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Dialer _dialer;
@@ -239,6 +241,11 @@ internal sealed class PeerPool : IAsyncDisposable
             {
                 var remote = await pool.DialAsync(peer, addresses.Where(IsDialled).Concat(pool.Relayed(peer))).ConfigureAwait(false);
                 _pause = s_pauseMin;
+                if (remote.IsRelayed && addresses.All(static address => !address.TrySplitCircuit(out _)))
+                {
+                    _ = ReplaceRelayedAsync(remote, addresses);
+                }
+
                 return remote;
             }
             catch (WetwareException failure)
@@ -247,6 +254,34 @@ internal sealed class PeerPool : IAsyncDisposable
                 _failedAt = pool.Time.GetTimestamp();
                 _pause = _pause * 2 < s_pauseMax ? _pause * 2 : s_pauseMax;
                 throw;
+            }
+        }
+
+        /// <summary>A relayed connection is lost with a third node, so it lasts only until a direct one works.</summary>
+        private async Task ReplaceRelayedAsync(RemoteNode relayed, IReadOnlyList<Multiaddr> addresses)
+        {
+            var retry = new Retry(s_pauseMin, pool.Time) { DelayMax = s_directPauseMax };
+            while (await Task.WhenAny(relayed.Closed, retry.DelayAsync(CancellationToken.None)).ConfigureAwait(false) != relayed.Closed)
+            {
+                try
+                {
+                    var direct = await pool.DialAsync(relayed.Peer, addresses.Where(IsDialled)).ConfigureAwait(false);
+                    await (TryReplace(relayed, direct) ? relayed : direct).CloseAsync().ConfigureAwait(false);
+                }
+                catch (WetwareException failure)
+                {
+                    Log.DialFailed(pool._logger, relayed.Peer.ToString(), failure.Message);
+                }
+            }
+        }
+
+        private bool TryReplace(RemoteNode relayed, RemoteNode direct)
+        {
+            lock (_gate)
+            {
+                var isInUse = Living == relayed && !pool._stop.IsCancellationRequested;
+                _current = isInUse ? Task.FromResult(direct) : _current;
+                return isInUse;
             }
         }
     }

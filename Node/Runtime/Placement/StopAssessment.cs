@@ -105,8 +105,12 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
         // With a majority, a leader will come.
         return IsChanging(survey.LatestOf(place.Id)!)
             || (place.Holders.Contains(member) && planner.Relieve(place with { IsStuck = false }) is not null)
-            || (place.Leaving.Contains(member) && place.Coming.All(survey.IsUp));
+            || ((place.Leaving.Contains(member) || (place.IsMoving && IsNeeded(place.Id))) && place.Coming.All(survey.IsUp));
     }
+
+    /// <summary>The planner counts on the members of a move, which have no vote until it ends.</summary>
+    private bool IsNeeded(GroupId group) =>
+        survey.LatestOf(group)!.Voters is var voters && voters.Remove(member).Count(survey.CanStore) <= voters.Length / 2;
 
     /// <summary>A voter that has not applied the end of a change would still ask the member for its vote.</summary>
     private bool IsChanging(GroupStatus latest) =>

@@ -58,7 +58,8 @@ internal sealed class TerminalServer(
         {
             letIn(rights, call.Results.InitPeering());
         }
-        else if (!isForClient)
+
+        if (!isForClient)
         {
             welcome(call.Results);
         }

@@ -258,7 +258,7 @@ internal sealed class MemberJoiner(
         {
             try
             {
-                var (leader, note) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
+                var (leader, note, named) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
                 if (leader == NodeId.None)
                 {
                     // The node can be reached, and may know more when it is asked again. Another one may know why there is no leader.
@@ -268,9 +268,9 @@ internal sealed class MemberJoiner(
                 }
 
                 round = round.Heard(note) with { IsUnled = false };
-                foreach (var other in find(leader))
+                foreach (var other in find(leader).Concat(named))
                 {
-                    (_, note) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
+                    (_, note, _) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
                     return round.Heard(note);
                 }
 
@@ -297,7 +297,12 @@ internal sealed class MemberJoiner(
 
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
-    private async Task<(NodeId Leader, string? Note)> AskAtAsync(Dialer dialer, Multiaddr address, CancellationToken cancellationToken)
+    /// <summary>Also returns where that node knows its leader to be. Gossip cannot tell a node that others do not reach.</summary>
+    private async Task<(NodeId Leader, string? Note, Multiaddr[] Named)> AskAtAsync(
+        Dialer dialer,
+        Multiaddr address,
+        CancellationToken cancellationToken
+    )
     {
         var remote = await dialer.DialAsync(address, PeerId.None, cancellationToken).ConfigureAwait(false);
         await using (remote.ConfigureAwait(false))
@@ -318,7 +323,9 @@ internal sealed class MemberJoiner(
             try
             {
                 await learn(remote, limit.Token).ConfigureAwait(false);
-                return await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
+                var (leader, note) = await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
+                var named = remote.Directions.Nodes.Where(node => node.Peer != remote.Peer && MemberInfo.IsOf(leader, node.Peer));
+                return (leader, note, [.. named.Select(static node => Endpoints.ToPeer(node.Address, node.Peer))]);
             }
             catch (OperationCanceledException failure) when (limit.IsCancellationRequested)
             {

@@ -15,6 +15,12 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
 {
     public async Task RunAsync(int level, CancellationToken stop)
     {
+        if (level > ClusterLevel.First)
+        {
+            // A group is founded at level 1, whose commands have other results.
+            await this.ExecuteAsync(QueueCommand.RaiseLevel(level).In(place.Id), stop).ConfigureAwait(false);
+        }
+
         var gaps =
             place.Epoch > 0
                 ? NumberGaps.CreateCommandsAsync(groups, place.Id, level, stop)

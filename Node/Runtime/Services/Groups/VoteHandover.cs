@@ -81,6 +81,10 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
         {
             Warn(last, "no other member can take over");
         }
+        else if (!hasWaited)
+        {
+            await WarnIfNeededAsync(limit).ConfigureAwait(false);
+        }
     }
 
     /// <summary>A surge from one copy leaves two voters, and a scale-in more voters than copies. Their operator expects no outage.</summary>

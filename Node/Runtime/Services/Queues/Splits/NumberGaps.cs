@@ -60,12 +60,11 @@ internal static class NumberGaps
         // The queues of a split bring their numbers, which the new group must still have free.
         var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
         var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));
-        return level <= ClusterLevel.First
-            ? [skip.Encode(RequestKind.Command)]
-            :
-            [
-                GroupCalls.Encode(QueueCommand.RaiseLevel(level)),
-                (skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(RequestKind.Command),
-            ];
+        return
+        [
+            (level <= ClusterLevel.First ? skip : skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(
+                RequestKind.Command
+            ),
+        ];
     }
 }
