@@ -10,6 +10,7 @@ namespace Wetware.Host.Tests.Admission;
 
 /// <summary>Keys decide who belongs to a cluster, not network access. Tested with real nodes and with strangers.</summary>
 [Long]
+[Simulated]
 public sealed class AdmissionTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

@@ -10,6 +10,7 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Tests.Admission;
 
+[Simulated]
 public sealed class BlobOwnerTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Admission;
 
 [Long]
+[Simulated]
 public sealed class DeadLetterQuotaTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Admission;
 
 /// <summary>A client with few rights gets no further ones by a detour, and needs no further ones to survive its node.</summary>
 [Long]
+[Simulated]
 public sealed class DetourTests : IDisposable
 {
     private const string Policy = "[role.shop]\nqueues = [\"orders/*\"]\nprocesses = true";

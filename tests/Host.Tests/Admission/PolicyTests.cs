@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Admission;
 
 /// <summary>What clients may do by a policy, on real nodes.</summary>
 [Long]
+[Simulated]
 public sealed class PolicyTests : IDisposable
 {
     private const string Policy = """
@@ -307,6 +308,7 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
+    [Simulated(isOn: false)]
     public async Task A_policy_behind_a_link_is_read_again()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "links need a privilege");

@@ -8,6 +8,7 @@ namespace Wetware.Host.Tests.Admission;
 
 /// <summary>A security option that is left out by mistake stops the node, and opens nothing.</summary>
 [Long]
+[Simulated]
 public sealed class RememberedSecurityTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

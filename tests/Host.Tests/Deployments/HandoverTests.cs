@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Deployments;
 
 /// <summary>Copies come and go, and every group keeps its quorum.</summary>
 [Long]
+[Simulated]
 public sealed class HandoverTests : IAsyncDisposable
 {
     private readonly Copies _copies = new();

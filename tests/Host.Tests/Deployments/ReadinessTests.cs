@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Deployments;
 
 /// <summary>Ready means that the next copy may be stopped.</summary>
 [Long]
+[Simulated]
 public sealed class ReadinessTests : IAsyncDisposable
 {
     private readonly Copies _copies = new();

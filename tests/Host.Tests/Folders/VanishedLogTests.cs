@@ -8,6 +8,7 @@ namespace Wetware.Host.Tests.Folders;
 
 /// <summary>Folders that lose their log, while the node runs or while it is stopped.</summary>
 [Long]
+[Simulated]
 public sealed class VanishedLogTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

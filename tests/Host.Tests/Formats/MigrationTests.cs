@@ -16,6 +16,7 @@ namespace Wetware.Host.Tests.Formats;
 
 /// <summary>Data folders of format 2. <c>tests/Formats/Recorder/Format2</c> says what they contain.</summary>
 [Long]
+[Simulated]
 public sealed class MigrationTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(

@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Groups;
 
 /// <summary>Queues and keys in several placement groups, on real nodes.</summary>
 [Long]
+[Simulated]
 public sealed class GroupTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
@@ -138,7 +139,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_sleeping_group_refills_a_disk_from_before_it_and_leaves_a_removed_member()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         await cluster.FoundAsync();
         await cluster.StopAsync(2);
         var old = Directory.CreateDirectory(cluster.Data(3)).FullName;
@@ -260,7 +261,7 @@ public sealed class GroupTests
     [Fact]
     public async Task Queries_to_a_group_without_a_quorum_do_not_delay_those_to_other_groups()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default with { ProposalTimeout = TimeSpan.FromSeconds(40) });
+        await using var cluster = new LocalCluster(WetwareOptions.Default with { ProposalTimeout = TimeSpan.FromSeconds(40) });
         await cluster.FoundAsync();
         var session = cluster[0].Session;
         var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
@@ -287,7 +288,7 @@ public sealed class GroupTests
 
     private static async Task<LocalCluster> StartAsync(int nodes)
     {
-        var cluster = await LocalCluster.StartAsync(nodes, s_options);
+        var cluster = await LocalCluster.MeetAsync(nodes, s_options);
         await Task.WhenAll(cluster.Nodes.Select(static node => node.WhenReadyAsync(Limit))).WaitAsync(s_patience, Limit);
         await cluster.Nodes[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         return cluster;

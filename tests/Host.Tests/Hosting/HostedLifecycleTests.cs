@@ -14,6 +14,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Tests.Hosting;
 
 /// <summary>What a host sees of its node or client: before the start, while the cluster is down, after faults, and at the stop.</summary>
+[Simulated]
 public sealed class HostedLifecycleTests : IDisposable
 {
     private static readonly byte[] s_value = [1];
@@ -70,6 +71,7 @@ public sealed class HostedLifecycleTests : IDisposable
     }
 
     [Fact]
+    [Simulated(isOn: false)]
     public async Task A_call_says_what_it_waited_for()
     {
         using var host = Build(services =>

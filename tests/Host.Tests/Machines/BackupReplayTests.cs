@@ -3,6 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
+[Simulated]
 public sealed class BackupReplayTests : ShopCluster
 {
     [Fact]

@@ -5,6 +5,7 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>A single node gets another build of its machine.</summary>
+[Simulated]
 public sealed class CodeChangeTests : ShopCluster
 {
     [Fact]

@@ -3,6 +3,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Machines;
 
+[Simulated]
 public sealed class MachineAdminTests : ShopCluster
 {
     [Fact]

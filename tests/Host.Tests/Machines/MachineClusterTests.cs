@@ -7,9 +7,10 @@ namespace Wetware.Host.Tests.Machines;
 
 /// <summary>A state machine of the application on several nodes.</summary>
 [Long]
+[Simulated]
 public sealed class MachineClusterTests : IAsyncDisposable
 {
-    private readonly RestartedCluster _cluster = new(WetwareOptions.Default with { SnapshotEntries = 100 });
+    private readonly LocalCluster _cluster = new(WetwareOptions.Default with { SnapshotEntries = 100 });
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

@@ -11,9 +11,10 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>A machine on one node that is slow, has stopped or lacks memory.</summary>
+[Simulated]
 public sealed class MachineLimitTests : IAsyncDisposable
 {
-    private readonly RestartedCluster _cluster = new(
+    private readonly LocalCluster _cluster = new(
         WetwareOptions.Default with
         {
             RaftTick = TimeSpan.FromMilliseconds(20),

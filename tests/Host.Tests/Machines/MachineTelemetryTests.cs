@@ -12,7 +12,7 @@ namespace Wetware.Host.Tests.Machines;
 [Collection(nameof(MachineTelemetryTests))]
 public sealed class MachineTelemetryTests : IAsyncDisposable
 {
-    private readonly RestartedCluster _cluster = new(WetwareOptions.Default with { RaftTick = TimeSpan.FromMilliseconds(20) });
+    private readonly LocalCluster _cluster = new(WetwareOptions.Default with { RaftTick = TimeSpan.FromMilliseconds(20) });
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

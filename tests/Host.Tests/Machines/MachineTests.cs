@@ -12,9 +12,10 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>A state machine of the application on one node.</summary>
+[Simulated]
 public sealed class MachineTests : IAsyncDisposable
 {
-    private readonly RestartedCluster _cluster = new(
+    private readonly LocalCluster _cluster = new(
         WetwareOptions.Default with
         {
             RaftTick = TimeSpan.FromMilliseconds(20),

@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Machines;
 
 /// <summary>One of three replicas runs another build.</summary>
 [Long]
+[Simulated]
 public sealed class MixedBuildTests : ShopCluster
 {
     [Fact]

@@ -12,7 +12,7 @@ public abstract class ShopCluster : IAsyncDisposable
 {
     private protected static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    private protected RestartedCluster Nodes { get; } = new(WetwareOptions.Default with { SnapshotEntries = 100 });
+    private protected LocalCluster Nodes { get; } = new(WetwareOptions.Default with { SnapshotEntries = 100 });
 
     private protected WetwareSession Session => Nodes[0].Session;
 

@@ -3,6 +3,7 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>Save and Load disagree.</summary>
+[Simulated]
 public sealed class SnapshotCheckTests : ShopCluster
 {
     [Theory]

@@ -8,6 +8,7 @@ using Wetware.Testing;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>The examples of docs/guides/machine-changes.md.</summary>
+[Simulated]
 public sealed class VersionedCommandTests : ShopCluster
 {
     [Fact]

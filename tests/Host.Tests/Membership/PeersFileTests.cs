@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Membership;
 
 /// <summary>The file of known peers.</summary>
 [Long]
+[Simulated]
 public sealed class PeersFileTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -19,6 +20,7 @@ public sealed class PeersFileTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Simulated(isOn: false)]
     public async Task The_file_of_known_peers_is_private_and_includes_peers_that_left()
     {
         var data = Directory.CreateDirectory(Path.Combine(_folder, "1")).FullName;

@@ -10,6 +10,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Tests.Net;
 
 /// <summary>The connections between nodes.</summary>
+[Simulated]
 public sealed class PeerPoolTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -17,7 +18,7 @@ public sealed class PeerPoolTests
     [Fact]
     public async Task A_call_that_starts_on_a_replaced_connection_fails_as_disconnected()
     {
-        await using var cluster = await LocalCluster.StartAsync(1);
+        await using var cluster = await LocalCluster.MeetAsync(1);
         using var key = PeerKey.Create();
         await using var pool = PoolOf(key);
         var node = cluster.Nodes[0];
@@ -43,7 +44,7 @@ public sealed class PeerPoolTests
     [Long]
     public async Task One_connection_to_a_relay_leads_to_several_peers()
     {
-        await using var cluster = await LocalCluster.StartAsync(3);
+        await using var cluster = await LocalCluster.MeetAsync(3);
         using var key = PeerKey.Create();
         await using var pool = PoolOf(key);
         var relay = cluster.Nodes[0];

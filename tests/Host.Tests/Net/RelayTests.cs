@@ -11,6 +11,7 @@ using RelayLimits = Wetware.Host.Services.Relays.Limits;
 namespace Wetware.Host.Tests.Net;
 
 /// <summary>Connections through a relay, from a client that specifies the route.</summary>
+[Simulated]
 public sealed class RelayTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -21,7 +22,7 @@ public sealed class RelayTests
     [Long]
     public async Task A_client_reaches_a_node_through_a_relay_and_both_prove_their_identity(bool isInsecure)
     {
-        await using var cluster = await LocalCluster.StartAsync(2, WetwareOptions.Default with { Insecure = isInsecure });
+        await using var cluster = await LocalCluster.MeetAsync(2, WetwareOptions.Default with { Insecure = isInsecure });
         await using var client = await ConnectAsync(cluster.Nodes[0], cluster.Nodes[1].Peer, isInsecure);
         Assert.Equal(cluster.Nodes[1].Peer, client.Session.Peer);
 
@@ -39,7 +40,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_relay_leads_to_peers_of_its_cluster_only()
     {
-        await using var cluster = await LocalCluster.StartAsync(1);
+        await using var cluster = await LocalCluster.MeetAsync(1);
         using var stranger = Core.Identity.PeerKey.Create();
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => ConnectAsync(cluster.Nodes[0], stranger.Peer, isInsecure: false));
         Assert.Contains("no such peer in the cluster", failure.Message, StringComparison.Ordinal);
@@ -48,7 +49,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_relay_requires_permission()
     {
-        await using var cluster = await LocalCluster.StartAsync(1, WetwareOptions.Default with { SessionPolicy = new WithoutRelay() });
+        await using var cluster = await LocalCluster.MeetAsync(1, WetwareOptions.Default with { SessionPolicy = new WithoutRelay() });
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             ConnectAsync(cluster.Nodes[0], cluster.Nodes[0].Peer, isInsecure: false)
         );
@@ -58,7 +59,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_client_with_all_its_circuits_leaves_others_a_way_to_a_node_behind_the_relay()
     {
-        await using var cluster = await LocalCluster.StartAsync(1);
+        await using var cluster = await LocalCluster.MeetAsync(1);
         var relay = cluster.Nodes[0];
         var options = WetwareOptions.Default with
         {

@@ -6,6 +6,7 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Channels between nodes that communicate over sockets.</summary>
+[Simulated]
 public sealed class ChannelTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

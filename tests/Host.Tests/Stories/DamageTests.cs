@@ -10,6 +10,7 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Bits flip in the files of nodes. No node restarts, and at most the damaged message or value fails.</summary>
 [Long]
+[Simulated]
 public sealed class DamageTests
 {
     private const int Messages = 200;
@@ -28,7 +29,7 @@ public sealed class DamageTests
     [Fact]
     public async Task The_scrubber_heals_a_different_message_on_each_of_three_nodes()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -52,7 +53,7 @@ public sealed class DamageTests
     [Fact]
     public async Task Three_nodes_that_each_lack_another_entry_repair_their_logs_without_a_leader()
     {
-        await using var cluster = new RestartedCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new LocalCluster(s_options with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         for (var node = 0; node < 3; node++)
         {
@@ -84,7 +85,7 @@ public sealed class DamageTests
     [Fact]
     public async Task At_level_1_a_consumer_gets_every_message_although_each_node_lacks_another_one()
     {
-        await using var cluster = new RestartedCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new LocalCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -111,7 +112,7 @@ public sealed class DamageTests
     [Fact]
     public async Task A_read_waits_for_members_that_did_not_answer_a_moment_ago()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -130,7 +131,7 @@ public sealed class DamageTests
     public async Task On_a_single_node_only_the_damaged_message_and_value_fail_until_they_are_removed(int level)
     {
         const string Named = "message 100 of queue 'jobs' is damaged";
-        await using var cluster = new RestartedCluster(At(level));
+        await using var cluster = new LocalCluster(At(level));
         await cluster.StartAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
@@ -189,7 +190,7 @@ public sealed class DamageTests
     [Fact]
     public async Task A_running_node_replaces_a_damaged_snapshot_entry_and_block()
     {
-        await using var cluster = new RestartedCluster(s_options with { PayloadCacheBytes = 64 << 20 });
+        await using var cluster = new LocalCluster(s_options with { PayloadCacheBytes = 64 << 20 });
         await cluster.StartAsync(0);
         await FillAsync(cluster, 0);
         var snapshot = Snapshot(cluster, 0);
@@ -219,7 +220,7 @@ public sealed class DamageTests
     [Fact]
     public async Task A_single_node_corrects_a_bit_that_keeps_its_snapshot_from_loading()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         await cluster.StartAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
@@ -236,7 +237,7 @@ public sealed class DamageTests
     [InlineData(true)]
     public async Task An_entry_that_needs_a_damaged_block_fails_only_its_crawl(bool isRecovered)
     {
-        await using var cluster = new RestartedCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new LocalCluster(s_options with { ScrubInterval = TimeSpan.Zero });
         await cluster.StartAsync(0);
         await FillAsync(cluster);
         var (session, router) = (cluster[0].Session, cluster[0].Running!.Services.Router);
@@ -289,7 +290,7 @@ public sealed class DamageTests
     [Fact]
     public async Task A_verification_names_every_damaged_file()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         await cluster.StartAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);
         await cluster[0].Session.Blobs.PutAsync(new MemoryStream(Payload(0)), cancellationToken: Limit);
@@ -319,7 +320,7 @@ public sealed class DamageTests
     [Fact]
     public async Task The_scrubber_rewrites_the_identity_of_the_log_and_reports_a_damaged_key()
     {
-        await using var cluster = new RestartedCluster(s_options);
+        await using var cluster = new LocalCluster(s_options);
         using var logs = new Warnings();
         await using var node = await WetwareNode.StartAsync(cluster.Options(0), logs, Limit);
         await node.WhenReadyAsync(Limit);
@@ -345,11 +346,11 @@ public sealed class DamageTests
         return payload;
     }
 
-    private static string Snapshot(RestartedCluster cluster, int node) =>
+    private static string Snapshot(LocalCluster cluster, int node) =>
         Directory.GetFiles(cluster.Log(node), "*.snapshot").Max(StringComparer.Ordinal)!;
 
     /// <summary>Stores more than the caches hold. Further values keep the damaged one away from the index of the snapshot.</summary>
-    private static async Task FillAsync(RestartedCluster cluster, params int[] nodes)
+    private static async Task FillAsync(LocalCluster cluster, params int[] nodes)
     {
         await cluster.UntilAsync(0, static status => status.IsReady);
         var session = cluster[0].Session;

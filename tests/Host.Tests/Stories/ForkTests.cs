@@ -5,6 +5,7 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A node whose data is not that of its cluster serves no client, and keeps the data.</summary>
 [Long]
+[Simulated]
 public sealed class ForkTests
 {
     [Theory]
@@ -12,7 +13,7 @@ public sealed class ForkTests
     [InlineData(true)]
     public async Task A_member_with_writes_that_an_older_copy_has_voted_away_stays_apart(bool isCompacted)
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default with { SnapshotEntries = isCompacted ? 16UL : 1000 });
+        await using var cluster = new LocalCluster(WetwareOptions.Default with { SnapshotEntries = isCompacted ? 16UL : 1000 });
         await cluster.FoundAsync();
         await cluster.StopAsync(0, 1);
         var copy = Directory.CreateDirectory(cluster.Log(1) + ".copy").FullName;
@@ -59,7 +60,7 @@ public sealed class ForkTests
     [Fact]
     public async Task Nodes_that_know_of_a_recovery_refuse_clients_also_after_a_restart()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         await cluster.StopAsync(0, 1, 2);
         await RecoverAsync(cluster, 0);
@@ -73,7 +74,7 @@ public sealed class ForkTests
     }
 
     /// <summary>After its restart, node 2 does not know that it has diverged. It is the only one that can answer at first.</summary>
-    private static async Task RepairsFromItsOwnSideAsync(RestartedCluster cluster)
+    private static async Task RepairsFromItsOwnSideAsync(LocalCluster cluster)
     {
         var snapshot = Directory.GetFiles(cluster.Log(0), "*.snapshot").Max(StringComparer.Ordinal)!;
         var bytes = await File.ReadAllBytesAsync(snapshot);
@@ -90,7 +91,7 @@ public sealed class ForkTests
         await cluster.StopAsync(0, 1);
     }
 
-    private static async Task RecoverAsync(RestartedCluster cluster, int node)
+    private static async Task RecoverAsync(LocalCluster cluster, int node)
     {
         using (var recovery = ClusterRecovery.Open(cluster.Data(node), null, WetwareOptions.Default.Namespace))
         {
@@ -101,7 +102,7 @@ public sealed class ForkTests
         await cluster.UntilAsync(node, static status => status.IsReady);
     }
 
-    private static async Task RefusesAsync(RestartedCluster cluster, int node, string why)
+    private static async Task RefusesAsync(LocalCluster cluster, int node, string why)
     {
         var write = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.PutAsync(node, "refused"));
         var read = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.HasAsync(node, "whole"));

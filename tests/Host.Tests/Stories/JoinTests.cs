@@ -5,6 +5,7 @@ using Wetware.Core;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Joining a node that answers late, or not at all.</summary>
+[Simulated]
 public sealed class JoinTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -78,6 +79,7 @@ public sealed class JoinTests : IDisposable
     }
 
     [Fact]
+    [Simulated(isOn: false)]
     public async Task A_node_does_not_join_another_peer_than_the_address_names()
     {
         await using var one = await WetwareNode.StartAsync(Options("1"), cancellationToken: Limit);

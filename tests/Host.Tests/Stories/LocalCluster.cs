@@ -1,45 +1,41 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Fuzz.Processes;
+using Wetware.Protocol;
+
 namespace Wetware.Host.Tests.Stories;
 
-/// <summary>Real nodes over loopback, each with its own folder. All of them know each other.</summary>
-internal sealed class LocalCluster : IAsyncDisposable
+/// <summary>Nodes in the process of a test, which stop and start again with their folders and addresses.</summary>
+internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
-    private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;
-    private readonly List<WetwareNode> _nodes = [];
+    private readonly WetwareNode?[] _nodes = new WetwareNode?[count];
+    private readonly string[] _addresses = [.. Enumerable.Range(0, count).Select(static _ => $"/ip4/127.0.0.1/tcp/{Ports.Take()}")];
 
-    private LocalCluster() { }
+    public string Folder { get; } = Directory.CreateTempSubdirectory("ww-test-").FullName;
 
-    public IReadOnlyList<WetwareNode> Nodes => _nodes;
+    public IReadOnlyList<WetwareNode> Nodes => _nodes!;
 
-    public string Folder => _folder;
+    public WetwareNode this[int node] => _nodes[node]!;
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    /// <summary>Starts nodes and waits until they know each other. The first one founds the cluster, and the others join it.</summary>
-    /// <param name="count">How many.</param>
-    /// <param name="options">The common options of all nodes.</param>
-    /// <param name="othersVote">False if the first node is to be a majority by itself.</param>
-    public static async Task<LocalCluster> StartAsync(int count, WetwareOptions? options = null, bool othersVote = true)
+    /// <summary>Starts nodes, and waits until they know each other.</summary>
+    public static async Task<LocalCluster> MeetAsync(int count, WetwareOptions? options = null, bool othersVote = true)
     {
-        var cluster = new LocalCluster();
+        var cluster = new LocalCluster(options ?? WetwareOptions.Default, count);
         try
         {
-            for (var i = 0; i < count; i++)
+            for (var node = 0; node < count; node++)
             {
-                cluster._nodes.Add(
-                    await WetwareNode.StartAsync(
-                        (options ?? WetwareOptions.Default) with
-                        {
-                            Votes = i == 0 || othersVote,
-                            DataFolder = Path.Combine(cluster._folder, $"{i}"),
-                            Join = [.. cluster._nodes.Take(1).Select(node => node.Addresses[0].ToString())],
-                        },
-                        cancellationToken: Limit
-                    )
-                );
+                await cluster.StartAsync(node, cluster.Options(node) with { Votes = node == 0 || othersVote });
             }
 
-            await cluster.MeetAsync();
+            foreach (var node in cluster.Nodes)
+            {
+                await Eventually.TrueAsync(async () => (await node.Session.Anchors.ListAsync(cancellationToken: Limit)).Count == count);
+            }
+
             return cluster;
         }
         catch
@@ -49,31 +45,80 @@ internal sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
+    public string Data(int node) => Path.Combine(Folder, $"{node}");
 
-        Directory.Delete(_folder, recursive: true);
+    public string Log(int node) => Path.Combine(Data(node), "log");
+
+    public WetwareOptions Options(int node) =>
+        options with
+        {
+            DataFolder = Data(node),
+            Listen = [_addresses[node]],
+            FoundAfter = TimeSpan.Zero,
+            Join = node == 0 ? [] : [_addresses[0]],
+        };
+
+    public async Task FoundAsync()
+    {
+        await StartAsync([.. Enumerable.Range(0, count)]);
+        await WholeAsync();
     }
 
-    /// <summary>Waits until all know all.</summary>
-    private async Task MeetAsync()
+    /// <summary>Waits until all know that they are the voters, and that no change is in progress.</summary>
+    public async Task WholeAsync()
     {
-        foreach (var node in _nodes)
+        var ids = _nodes.Select(static node => node!.Groups[0].Node).ToHashSet();
+        for (var node = 0; node < _nodes.Length; node++)
         {
-            while (true)
-            {
-                var next = node.MembersChanged;
-                if ((await node.Session.Anchors.ListAsync(cancellationToken: Limit)).Count == _nodes.Count)
-                {
-                    break;
-                }
-
-                await next.WaitAsync(s_patience, Limit);
-            }
+            await UntilAsync(node, status => status.IsReady && ids.SetEquals(status.Voters));
         }
+
+        await PutAsync(0, "whole");
+        for (var node = 0; node < _nodes.Length; node++)
+        {
+            Assert.True(await HasAsync(node, "whole"));
+        }
+    }
+
+    public async Task StartAsync(params int[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            await StartAsync(node, Options(node));
+        }
+    }
+
+    public async Task StartAsync(int node, WetwareOptions own) =>
+        _nodes[node] = await WetwareNode.StartAsync(own, cancellationToken: Limit);
+
+    public Task StopAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => _nodes[node]?.StopAsync(Limit) ?? Task.CompletedTask));
+
+    public Task PutAsync(int node, string key) =>
+        this[node].Session.Keys.PutAsync(key, Encoding.UTF8.GetBytes(key), cancellationToken: Limit);
+
+    public async Task<bool> HasAsync(int node, string key) => await this[node].Session.Keys.GetAsync(key, Limit) is not null;
+
+    /// <summary>Polls, because a note changes without a signal.</summary>
+    public Task UntilAsync(int node, Predicate<GroupStatus> holds) =>
+        Eventually.TrueAsync(
+            () => holds(this[node].Groups[0] with { Note = this[node].Note }),
+            () => $"node {node}: {this[node].Groups[0]} {this[node].Note}"
+        );
+
+    /// <summary>Waits until a node that is starting refuses logins for a reason.</summary>
+    public Task UntilRefusedAsync(int node, string reason, Task start) =>
+        Eventually.TrueAsync(async () =>
+        {
+            Assert.False(start.IsCompleted);
+            var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
+                WetwareClient.ConnectAsync(Options(node).Listen, WetwareClientOptions.Default)
+            );
+            return refused.Message.Contains(reason, StringComparison.Ordinal);
+        });
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync([.. Enumerable.Range(0, count)]);
+        Directory.Delete(Folder, recursive: true);
     }
 }

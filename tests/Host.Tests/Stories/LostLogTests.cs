@@ -5,6 +5,7 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Files of a log are missing or damaged, so that its node cannot start with it.</summary>
 [Long]
+[Simulated]
 public sealed class LostLogTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -12,7 +13,7 @@ public sealed class LostLogTests
     [Fact]
     public async Task Each_loss_is_found_and_the_only_copy_stays()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.StartAsync(0);
         await cluster.PutAsync(0, "kept");
         await cluster.StopAsync(0);
@@ -41,7 +42,7 @@ public sealed class LostLogTests
     [Fact]
     public async Task A_node_replaces_itself_only_while_the_others_have_a_majority()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         await cluster.PutAsync(0, "kept");
         await cluster.StopAsync(1, 2);

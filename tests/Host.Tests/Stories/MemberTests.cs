@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>An operator changes the members of a real cluster, through any of its nodes.</summary>
 [Long]
+[Simulated]
 public sealed class MemberTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -15,7 +16,7 @@ public sealed class MemberTests
     [Fact]
     public async Task An_operator_sees_the_members_and_changes_them_through_any_node()
     {
-        await using var cluster = await LocalCluster.StartAsync(4);
+        await using var cluster = await LocalCluster.MeetAsync(4);
         var members = await UntilAsync(cluster.Nodes[0], members =>
             members.Count(IsVoter) == 3 && members.Count(member => member.IsLive) == 4
         );

@@ -14,6 +14,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Stories;
 
 [Long]
+[Simulated]
 public sealed class NodeTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

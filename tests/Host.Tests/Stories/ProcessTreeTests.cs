@@ -16,7 +16,7 @@ public sealed class ProcessTreeTests : IAsyncLifetime
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _cluster = await LocalCluster.StartAsync(3);
+    public async ValueTask InitializeAsync() => _cluster = await LocalCluster.MeetAsync(3);
 
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 

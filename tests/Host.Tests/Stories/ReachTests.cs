@@ -7,6 +7,7 @@ using Wetware.Host.Tests.Processes;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>The rights of a session on other nodes.</summary>
+[Simulated]
 public sealed class ReachTests
 {
     private const int SessionMax = 3;
@@ -16,9 +17,10 @@ public sealed class ReachTests
 
     [Fact]
     [Long]
+    [Simulated(isOn: false)]
     public async Task All_uses_of_a_nodes_session_share_one_budget()
     {
-        await using var cluster = await LocalCluster.StartAsync(2, Options(SessionPolicies.AllowAll));
+        await using var cluster = await LocalCluster.MeetAsync(2, Options(SessionPolicies.AllowAll));
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         var running = new List<RemoteProcess>();
         for (var i = 0; i < SessionMax; i++)
@@ -55,7 +57,7 @@ public sealed class ReachTests
     public async Task Through_another_node_a_session_gets_no_more_than_it_was_granted_itself()
     {
         var policy = new Guests();
-        await using var cluster = await LocalCluster.StartAsync(2, Options(policy));
+        await using var cluster = await LocalCluster.MeetAsync(2, Options(policy));
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         policy.Allow(one.Peer, two.Peer);
         await using var client = await WetwareClient.ConnectAsync([one.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);

@@ -7,6 +7,7 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Services that are provided on one node and found from another one.</summary>
+[Simulated]
 public sealed class RegistryTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

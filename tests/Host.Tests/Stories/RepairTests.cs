@@ -5,6 +5,7 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A damaged snapshot is replaced although no member can help at first.</summary>
 [Long]
+[Simulated]
 public sealed class RepairTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
@@ -14,7 +15,7 @@ public sealed class RepairTests
     [Fact]
     public async Task A_member_that_starts_later_helps_without_a_leader()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         // Node 1 must have the entry, but need not store that it is committed.
         await cluster.StopAsync(2);
@@ -33,7 +34,7 @@ public sealed class RepairTests
     [Fact]
     public async Task Members_with_damage_in_different_groups_repair_each_other()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         await cluster[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         for (var node = 0; node < 3; node++)
@@ -67,7 +68,7 @@ public sealed class RepairTests
     [Fact]
     public async Task A_node_keeps_an_unusable_log_while_a_group_has_no_majority_without_it()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
         await using (var node = await WetwareNode.StartAsync(fourth, null, Limit))

@@ -10,13 +10,14 @@ namespace Wetware.Host.Tests.Stories;
 
 /// <summary>What a running client holds when its cluster is restored never reaches another object, and never goes quiet.</summary>
 [Long]
+[Simulated]
 public sealed class RestoreTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
     private static readonly CrawlRequest s_crawl = new(["http://127.0.0.1:1/"]);
     private static readonly GroupId s_second = new(2);
 
-    private readonly RestartedCluster _cluster = new(WetwareOptions.Default);
+    private readonly LocalCluster _cluster = new(WetwareOptions.Default);
     private readonly CancellationTokenSource _limit = new(s_patience);
     private WetwareClient _client = null!;
 

@@ -7,6 +7,7 @@ namespace Wetware.Host.Tests.Troubles;
 
 /// <summary>No call reports success for a message that it has not stored.</summary>
 [Long]
+[Simulated]
 public sealed class DroppedOutcomeTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

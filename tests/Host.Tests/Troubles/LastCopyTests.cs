@@ -7,6 +7,7 @@ namespace Wetware.Host.Tests.Troubles;
 
 /// <summary>Sixteen bytes are damaged on a single node.</summary>
 [Long]
+[Simulated]
 public sealed class LastCopyTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

@@ -12,6 +12,7 @@ namespace Wetware.Host.Tests.Troubles;
 
 /// <summary>The members of one placement group are in trouble, and the others serve.</summary>
 [Long]
+[Simulated]
 public sealed class LostGroupTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -131,6 +132,10 @@ public sealed class LostGroupTests
         };
 
         var id = await session.Crawls.StartAsync(request, Limit);
+
+        // The nodes that stay must be a majority of group 1.
+        var learner = (await session.Members.ListAsync(Limit)).Single(static one => one.Role == Protocol.Members.MemberRole.Learner);
+        await session.Members.ReplaceAsync(cluster.Nodes[^1].Groups[0].Node, learner.Node, Patience, Limit);
 
         await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
 

@@ -16,6 +16,7 @@ namespace Wetware.Host.Tests.Troubles;
 
 /// <summary>A split of group 2 into group 3 has closed its queues, and one of the groups loses its majority.</summary>
 [Long]
+[Simulated]
 public sealed class LostSplitTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

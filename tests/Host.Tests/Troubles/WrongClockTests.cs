@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Troubles;
 
 /// <summary>All nodes start once with their clocks a month ahead.</summary>
 [Long]
+[Simulated]
 public sealed class WrongClockTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

@@ -8,6 +8,7 @@ namespace Wetware.Host.Tests.Upgrades;
 
 /// <summary>The state of a replica changes outside its log, as it does after a command that is not deterministic.</summary>
 [Long]
+[Simulated]
 public sealed class DivergenceTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -17,7 +18,7 @@ public sealed class DivergenceTests
     [Fact]
     public async Task A_leader_in_the_minority_sets_its_log_aside_and_gets_the_state_of_the_majority()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         var leader = Enumerable.Range(0, 3).First(node => cluster[node].Groups[0].Node == cluster[0].Groups[0].Leader);
         await SpoilAsync(cluster[leader], by: 1);
@@ -35,7 +36,7 @@ public sealed class DivergenceTests
     [Fact]
     public async Task Between_builds_or_without_a_majority_nothing_is_overwritten()
     {
-        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await using var cluster = new LocalCluster(WetwareOptions.Default);
         await cluster.StartAsync(0, 1);
         await cluster.StartAsync(2, cluster.Options(2) with { Release = Release.Current with { Commit = "other" } });
         await cluster.WholeAsync();

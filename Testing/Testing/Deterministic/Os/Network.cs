@@ -19,6 +19,9 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The usual time of a packet.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
 
+    /// <summary>Whether a local port that nothing has served just refuses. Otherwise, it is taken for a real service, and reported.</summary>
+    public bool AllowsClosedPorts { get; set; }
+
     public Computer Add(string name)
     {
         Computers.Add(new(kernel, name, Subnet + (uint)Computers.Count + 1));

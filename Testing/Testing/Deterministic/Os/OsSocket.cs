@@ -95,7 +95,10 @@ internal abstract class OsSocket(OsProcess process, bool isV6) : IDescriptor
 
     protected Computer? Route(Endpoint to)
     {
-        if (Kernel.Network.Find(Computer, to) is { } found && (!to.IsLocal || found.KnownPorts.Contains(to.Port)))
+        if (
+            Kernel.Network.Find(Computer, to) is { } found
+            && (!to.IsLocal || Kernel.Network.AllowsClosedPorts || found.KnownPorts.Contains(to.Port))
+        )
         {
             return found;
         }

@@ -117,20 +117,25 @@ internal sealed class Deployment(SimulatedCluster cluster)
         throw new HangException($"no node leads after {s_timeout}");
     }
 
+    public static async Task<byte[]> BackUpAsync(WetwareSession session)
+    {
+        using var backup = await session.OpenBackupAsync().ConfigureAwait(false);
+        var bytes = new List<byte>();
+        while (bytes.Count < backup.Bytes)
+        {
+            bytes.AddRange(await backup.ReadAsync(bytes.Count, 1 << 20).ConfigureAwait(false));
+        }
+
+        await backup.FinishAsync().ConfigureAwait(false);
+        return [.. bytes];
+    }
+
     public async Task<byte[]> BackUpAsync()
     {
         var client = await cluster.ConnectAsync().ConfigureAwait(false);
         await using (client.ConfigureAwait(false))
         {
-            using var backup = await client.Session.OpenBackupAsync().ConfigureAwait(false);
-            var bytes = new List<byte>();
-            while (bytes.Count < backup.Bytes)
-            {
-                bytes.AddRange(await backup.ReadAsync(bytes.Count, 1 << 20).ConfigureAwait(false));
-            }
-
-            await backup.FinishAsync().ConfigureAwait(false);
-            return [.. bytes];
+            return await BackUpAsync(client.Session).ConfigureAwait(false);
         }
     }
 
