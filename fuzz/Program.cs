@@ -14,7 +14,6 @@ Area[] areas =
     new(Wetware.Fuzz.LedgerArea.Command(), "--seed 1 --scenarios 20") { IsSimulated = true },
     new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),
     new(Wetware.Fuzz.GroupArea.Command(), "--seed 1 --runs 1") { IsSimulated = true },
-    new(Wetware.Fuzz.CopiesArea.Command(), "--seed 1 --runs 2") { IsSimulated = true },
     new(
         Wetware.Fuzz.Processes.OperatorFuzz.Command(Wetware.Fuzz.Rollouts.DeployFuzz.Command()),
         "--seed 1 --minutes 0.2",

@@ -10,11 +10,7 @@ namespace Wetware.Fuzz.EndToEnd;
 internal static class ClusterFuzz
 {
     public static Command Command() =>
-        Command(
-            "cluster",
-            "Real nodes, clients and web hosts under one seed, with all faults and operator steps.",
-            ClusterScenario.RunAsync
-        );
+        Command("cluster", "Real nodes, clients and web hosts under one seed, with all faults and operator steps.", DefaultMix.RunAsync);
 
     public static Command Detached() =>
         Command("detached", "Detached programs on real nodes under one seed, with all faults.", DetachedScenario.RunAsync);
@@ -29,6 +25,12 @@ internal static class ClusterFuzz
             Description = "Only these, on three nodes. [default: a mix that the seed draws]",
             AllowMultipleArgumentsPerToken = true,
         };
+        var drills = new Option<string[]>("--drills")
+        {
+            Description = "Only these drills, in turn.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        drills.AcceptOnlyFromAmong(DefaultMix.DrillNames);
         var replay = new Option<string>("--replay") { Description = "Repeats the run of a report." };
         var level = new Option<LogLevel>("--log")
         {
@@ -40,7 +42,17 @@ internal static class ClusterFuzz
         {
             Description = "Runs the seeds again, backwards and in other processes, and compares the schedules.",
         };
+        var coverage = new Option<bool>("--coverage")
+        {
+            Description = "Reports the lines that the seeds reach, and continues after a failure.",
+        };
         var command = new Command(name, description) { seed, runs, shrinks, faults, replay, level, survey, compare };
+        if (scenario == DefaultMix.RunAsync)
+        {
+            command.Add(drills);
+            command.Add(coverage);
+        }
+
         command.SetAction(
             (parsed, stop) =>
             {
@@ -51,11 +63,15 @@ internal static class ClusterFuzz
                     ShrinksMax = parsed.GetValue(shrinks),
                     Replay = parsed.GetValue(replay),
                     LogLevel = parsed.GetValue(level),
-                    Argument = string.Join(',', parsed.GetValue(faults) ?? []),
+                    Argument = parsed.GetValue(drills) is [_, ..] chosen
+                        ? string.Join(',', chosen)
+                        : string.Join(',', parsed.GetValue(faults) ?? []),
                     OnRun = Print,
                 };
                 Console.WriteLine($"fuzz {name} --seed {options.Seed} --runs {options.Runs}");
-                return RunAsync(scenario, options, parsed.GetValue(survey), parsed.GetValue(compare), stop);
+                return parsed.GetValue(coverage)
+                    ? MeasureAsync(options, stop)
+                    : RunAsync(scenario, options, parsed.GetValue(survey), parsed.GetValue(compare), stop);
             }
         );
         return command;
@@ -71,12 +87,11 @@ internal static class ClusterFuzz
     {
         try
         {
-            var seeds = Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);
             var passed = keepsGoing
-                ? await SurveyAsync(scenario, options, seeds, stop)
+                ? await SurveyAsync(scenario, options, SeedsOf(options), null, stop)
                 : await ClusterSimulator.RunAsync(scenario, options, stop);
             var different = compares
-                ? passed.Except(await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), stop)).ToList()
+                ? passed.Except(await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), null, stop)).ToList()
                 : [];
             different.ForEach(static run => Console.WriteLine($"FAILED: seed {run.Seed} had another schedule in the second process"));
             Console.WriteLine($"{passed.Count} runs passed, with {passed.Sum(static run => run.Elapsed.TotalMinutes):F0} virtual minutes");
@@ -89,21 +104,34 @@ internal static class ClusterFuzz
         }
     }
 
+    private static async Task<int> MeasureAsync(ClusterSimulatorOptions options, CancellationToken stop)
+    {
+        var coverage = new LineCoverage();
+        var passed = await SurveyAsync(LineCoverage.RunAsync, options, SeedsOf(options), coverage, stop);
+        coverage.Print();
+        return passed.Count < options.Runs ? 1 : 0;
+    }
+
+    private static IEnumerable<ulong> SeedsOf(ClusterSimulatorOptions options) =>
+        Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);
+
     /// <summary>Returns the runs that have passed.</summary>
     private static async Task<IReadOnlyList<ClusterRun>> SurveyAsync(
         Func<SimulatedCluster, Task> scenario,
         ClusterSimulatorOptions options,
         IEnumerable<ulong> seeds,
+        LineCoverage? coverage,
         CancellationToken stop
     )
     {
-        using var campaign = new ClusterCampaign(scenario, options, [], stop);
+        using var campaign = new ClusterCampaign(scenario, options, coverage?.Images ?? [], stop);
         var passed = new List<ClusterRun>();
         foreach (var plan in seeds.Select(static seed => new RunPlan(seed)))
         {
             var result = await campaign.RunAsync(plan);
             if (result.Problem is null)
             {
+                coverage?.Add(result.Output);
                 passed.Add(result.Run);
                 Print(result.Run);
             }

@@ -24,9 +24,6 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
     /// <summary>A usual run has a tenth of these steps.</summary>
     public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 500_000 };
 
-    public static Task RunAsync(SimulatedCluster cluster) =>
-        new ClusterScenario(cluster, Setup.Draw(cluster.Seed, cluster.Argument)).RunAsync();
-
     public async Task RunAsync()
     {
         cluster.Log($"{setup}");

@@ -61,8 +61,8 @@ internal static class ClusterMutants
             $"Wetware.{mutant.Project}.dll"
         );
         await File.WriteAllBytesAsync(image, MutantCompiler.Compile(mutant), stop);
-        using var mutated = new ClusterCampaign(ClusterScenario.RunAsync, ClusterScenario.Options, [image], stop);
-        using var original = new ClusterCampaign(ClusterScenario.RunAsync, ClusterScenario.Options, [], stop);
+        using var mutated = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, [image], stop);
+        using var original = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, [], stop);
         for (var seed = 1UL; seed <= seeds; seed++)
         {
             Console.Error.WriteLine($"{mutant.Name}: trying seed {seed}");

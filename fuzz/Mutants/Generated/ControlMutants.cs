@@ -8,10 +8,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>
-/// Measures <c>fuzz cluster</c> on generated mutants of the control plane and the client's retries. Runs without a mutant show which
-/// seeds reach which. A mutant changes behaviour if it changes the schedule of such a seed.
-/// </summary>
+/// <summary>Measures <c>fuzz cluster</c> on generated mutants of the control plane and the client's retries.</summary>
 internal static class ControlMutants
 {
     private static readonly (MutationScope Scope, double Share)[] s_scopes =
@@ -24,24 +21,24 @@ internal static class ControlMutants
     {
         var seed = new SeedOption();
         var count = new CountOption("--count", 100, "The size of the sample.", min: 5);
-        var seeds = new CountOption("--seeds", 200, "The seeds that run without a mutant.", min: 1);
-        var tries = new CountOption("--tries", 20, "The most seeds for each mutant, of those that reach it.", min: 1);
+        var drills = new CountOption("--drills", 200, "The seeds with drills that a mutant must pass to survive.");
+        var web = new CountOption("--web", 100, "The same for seeds with web hosts, which take longer.");
         var command = new Command("control", "Generated mutants of the control plane and of retries, against 'fuzz cluster'.")
         {
             seed,
             count,
-            seeds,
-            tries,
+            drills,
+            web,
         };
         command.SetAction(
-            (parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(count), parsed.GetValue(seeds), parsed.GetValue(tries), stop)
+            (parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(count), parsed.GetValue(drills), parsed.GetValue(web), stop)
         );
         return command;
     }
 
-    private static async Task RunAsync(ulong sample, int count, int seeds, int tries, CancellationToken stop)
+    private static async Task RunAsync(ulong sample, int count, int drills, int web, CancellationToken stop)
     {
-        Console.WriteLine($"fuzz mutants control --seed {sample} --count {count} --seeds {seeds} --tries {tries}");
+        Console.WriteLine($"fuzz mutants control --seed {sample} --count {count} --drills {drills} --web {web}");
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", "control")).FullName;
         var mutants = new List<Mutation>();
         var images = Array.ConvertAll(s_scopes, part =>
@@ -51,60 +48,47 @@ internal static class ControlMutants
             return new FileInfo(schemata.Image).CopyTo(Path.Combine(folder, $"{part.Scope.Assembly}.dll"), overwrite: true).FullName;
         });
         using var campaign = new ClusterCampaign(RunMutatedAsync, ClusterScenario.Options, images, stop);
-        var baselines = new List<RunResult>();
-        for (var seed = 1; seed <= seeds; seed++)
+        var hunt = new ControlHunt(campaign, mutants);
+        var seeds = Enumerable.InfiniteSequence(1UL, 1UL);
+        foreach (
+            var seed in seeds.Where(DefaultMix.IsDrill).Take(drills).Concat(seeds.Where(static one => !DefaultMix.IsDrill(one)).Take(web))
+        )
         {
-            baselines.Add(await campaign.RunAsync(new((ulong)seed), "-1"));
+            Console.Error.WriteLine($"trying seed {seed}, after {hunt.Killed.Count} kills");
+            await hunt.TryAsync(seed);
         }
 
-        Console.WriteLine($"{baselines.RemoveAll(static run => run.Problem is not null)} seeds fail without a mutant, and are left out");
-        var ends = new List<End>();
-        foreach (var (number, mutant) in mutants.Index())
-        {
-            ends.Add(await TryAsync(campaign, number, baselines.Where(run => run.Output[number] == '1').Take(tries)));
-            Console.WriteLine($"{ends[^1], -10} {mutant}");
-        }
-
-        Console.WriteLine(string.Join(", ", ends.CountBy(static end => end).Select(static one => $"{one.Key}: {one.Value}")));
+        Report(mutants, hunt);
     }
 
-    private static async Task<End> TryAsync(ClusterCampaign campaign, int number, IEnumerable<RunResult> baselines)
+    private static void Report(List<Mutation> mutants, ControlHunt hunt)
     {
-        var end = End.NotReached;
-        foreach (var baseline in baselines)
+        var labels = Label.ReadAll();
+        var equivalent = 0;
+        foreach (var (number, mutant) in mutants.Index().Where(one => !hunt.Killed.Contains(one.Index)))
         {
-            var result = await campaign.RunAsync(new(baseline.Run.Seed), $"{number}");
-            if (result.Problem is not null)
-            {
-                return End.Killed;
-            }
-
-            end = end == End.Survived || result.Run != baseline.Run ? End.Survived : End.NoChange;
+            var label = labels.GetValueOrDefault(mutant.Id);
+            equivalent += label is { IsEquivalent: true } ? 1 : 0;
+            Console.WriteLine($"{label?.Kind ?? (hunt.Reached.Contains(number) ? "survived" : "not reached"), -11} {mutant}");
         }
 
-        return end;
+        Console.WriteLine($"killed {hunt.Killed.Count} of {mutants.Count - equivalent}; {equivalent} more are labelled as equivalent");
     }
 
-    /// <summary>In the worker. The argument is the number of the mutant, and the output has a digit for each that says if it was reached.</summary>
+    /// <summary>In the worker. The argument has the numbers of the active mutants, and the output a digit for each that says if it was reached.</summary>
     private static async Task RunMutatedAsync(SimulatedCluster cluster)
     {
-        var number = int.Parse(cluster.Argument, CultureInfo.InvariantCulture);
+        var numbers = Array.ConvertAll(cluster.Argument.Split(' ', StringSplitOptions.RemoveEmptyEntries), static text =>
+            int.Parse(text, CultureInfo.InvariantCulture)
+        );
         var reached = new List<byte[]>();
         foreach (var (scope, _) in s_scopes)
         {
-            reached.Add((byte[])Assembly.Load(scope.Assembly).GetType("MutantSwitch")!.GetMethod("Activate")!.Invoke(null, [number])!);
-            number -= reached[^1].Length;
+            reached.Add((byte[])Assembly.Load(scope.Assembly).GetType("MutantSwitch")!.GetMethod("Activate")!.Invoke(null, [numbers])!);
+            numbers = Array.ConvertAll(numbers, number => number - reached[^1].Length);
         }
 
-        await new ClusterScenario(cluster, Setup.Draw(cluster.Seed, faults: "")).RunAsync();
+        await DefaultMix.RunOnlyAsync(cluster, only: "");
         cluster.Output = string.Concat(reached.SelectMany(static flags => flags));
-    }
-
-    private enum End
-    {
-        NotReached,
-        NoChange,
-        Survived,
-        Killed,
     }
 }

@@ -5,7 +5,7 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// <param name="Paths">The starts of the paths of its files, below that folder.</param>
 internal sealed record MutationScope(string Project, params string[] Paths)
 {
-    public static MutationScope Raft { get; } = new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/");
+    public static MutationScope Raft { get; } = new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/") { UsesMax = 50_000_000 };
 
     public static MutationScope ControlPlane { get; } =
         new(
@@ -30,6 +30,9 @@ internal sealed record MutationScope(string Project, params string[] Paths)
             "Sessions/KnownNodes",
             "Sessions/SessionSwitch"
         );
+
+    /// <summary>A mutant that runs more often in one trial is in an endless loop. An exception ends that sooner than a timeout.</summary>
+    public int UsesMax { get; private init; } = 2_000_000;
 
     public string Assembly => $"Wetware.{Path.GetFileName(Project)}";
 

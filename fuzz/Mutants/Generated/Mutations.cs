@@ -7,8 +7,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>
-/// The mutations of a library: negated conditions, dropped statements and guards, and changed bounds and operands. Assertions, exceptions and
-/// texts are left alone, because they do nothing in a correct run.
+/// The mutations of a library: negated conditions, dropped statements and guards, and changed bounds and operands. Assertions, exceptions,
+/// texts, logging and metrics are left alone.
 /// </summary>
 internal static class Mutations
 {
@@ -44,7 +44,22 @@ internal static class Mutations
         || node is MethodDeclarationSyntax { Identifier.Text: nameof(ToString) }
         // A static field is set once, and could not be switched afterwards.
         || (node is FieldDeclarationSyntax field && field.Modifiers.Any(SyntaxKind.StaticKeyword))
-        || (node is ExpressionStatementSyntax && node.ToString().StartsWith("Invariant.", StringComparison.Ordinal));
+        || (node is ExpressionStatementSyntax && node.ToString().StartsWith("Invariant.", StringComparison.Ordinal))
+        || IsReport(node);
+
+    /// <summary>Whether it only builds a text, logs, or counts a metric.</summary>
+    private static bool IsReport(SyntaxNode node) =>
+        node switch
+        {
+            InterpolatedStringExpressionSyntax or LiteralExpressionSyntax { Token.Value: string } => true,
+            BinaryExpressionSyntax { OperatorToken.Text: "+" } sum => IsReport(sum.Left) || IsReport(sum.Right),
+            ConditionalExpressionSyntax choice => IsReport(choice.WhenTrue) && IsReport(choice.WhenFalse),
+            ExpressionStatementSyntax { Expression: InvocationExpressionSyntax call } => call.GetFirstToken().Text == "Metrics"
+                || (call.GetFirstToken().Text == "Log" && $"{call.ArgumentList}".Contains("logger", StringComparison.Ordinal)),
+            BlockSyntax block => block.Statements.Count > 0 && block.Statements.All(IsReport),
+            IfStatementSyntax branch => IsReport(branch.Statement) && (branch.Else is null || IsReport(branch.Else.Statement)),
+            _ => false,
+        };
 
     /// <summary>The changes of a node by what it is.</summary>
     private static Mutation[] Replacements(SyntaxNode node) =>
@@ -91,10 +106,10 @@ internal static class Mutations
     private static Mutation Fix(SyntaxNode node, bool value) =>
         value
             ? new(node, "true", static (number, _, original) =>
-                $"(MutantSwitch.Active == {number} || MutantSwitch.Pick({number}, {original}, true))"
+                $"(MutantSwitch.IsActive({number}) || MutantSwitch.Pick({number}, {original}, true))"
             )
             : new(node, "false", static (number, _, original) =>
-                $"(MutantSwitch.Active != {number} && MutantSwitch.Pick({number}, {original}, false))"
+                $"(!MutantSwitch.IsActive({number}) && MutantSwitch.Pick({number}, {original}, false))"
             );
 
     private static Mutation Replace<T>(T node, Func<T, string> change)

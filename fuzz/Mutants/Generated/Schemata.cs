@@ -17,9 +17,6 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
 {
     public const string Assembly = "Wetware.Raft";
 
-    /// <summary>A mutant that runs more often in one trial is in an endless loop. An exception ends that sooner than a timeout.</summary>
-    private const int UsesMax = 50_000_000;
-
     /// <summary>Takes the first mutations of the seed's order that compile. A build of the same ones in the folder is used again.</summary>
     /// <param name="scope">What is mutated.</param>
     /// <param name="seed">Decides the order.</param>
@@ -29,7 +26,7 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     {
         var library = MutantCompiler.Load(scope.Project);
         var all = Mutations.Shuffled(library, scope, seed);
-        library = library.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length)));
+        library = library.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length, scope.UsesMax)));
         var inputs = string.Concat(library.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
         var image = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(inputs)), 0, 8) + ".dll");
         var list = Path.ChangeExtension(image, "txt");
@@ -87,20 +84,27 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
         return MutantCompiler.Parse(tree.FilePath, root.ToFullString());
     }
 
-    private static string Switch(int count) =>
+    private static string Switch(int count, int usesMax) =>
         $$"""
             internal static class MutantSwitch
             {
-                public static int Active = -1;
+                private static readonly bool[] Active = new bool[{{count}}];
                 private static readonly byte[] Reached = new byte[{{count}}];
                 private static int s_uses;
 
-                public static byte[] Activate(int number)
+                public static byte[] Activate(int[] numbers)
                 {
-                    (Active, s_uses) = (number, 0);
+                    for (var number = 0; number < Active.Length; number++)
+                    {
+                        Active[number] = Array.IndexOf(numbers, number) >= 0;
+                    }
+
+                    s_uses = 0;
                     Array.Clear(Reached);
                     return Reached;
                 }
+
+                public static bool IsActive(int number) => Active[number] && On(number);
 
                 public static bool On(int number) => Pick(number, false, true);
 
@@ -112,8 +116,8 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
                     }
 
                     Reached[number] = 1;
-                    return Active != number ? original
-                        : ++s_uses < {{UsesMax}} ? mutated
+                    return !Active[number] ? original
+                        : ++s_uses < {{usesMax}} ? mutated
                         : throw new TimeoutException("no progress: a loop does not end");
                 }
             }

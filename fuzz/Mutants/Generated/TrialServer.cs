@@ -28,7 +28,7 @@ internal static class TrialServer
         Console.SetOut(TextWriter.Null);
         while (Console.ReadLine()?.Split(' ') is [var mutant, .. var trial])
         {
-            var reached = (byte[])activate.Invoke(null, [int.Parse(mutant, CultureInfo.InvariantCulture)])!;
+            var reached = (byte[])activate.Invoke(null, [new[] { int.Parse(mutant, CultureInfo.InvariantCulture) }])!;
             var failure = trial is ["seed", var seed]
                 ? Simulate(ulong.Parse(seed, CultureInfo.InvariantCulture))
                 : tests.Value.Run(trial[0]);

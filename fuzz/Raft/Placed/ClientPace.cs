@@ -31,7 +31,7 @@ internal static class ClientPace
         }
     }
 
-    public static Task PauseAsync(this INodeWorld world, long meanMicros)
+    public static Task PauseAsync(this PlacedWorld world, long meanMicros)
     {
         var over = new TaskCompletionSource();
         world.Agenda.After(meanMicros, over.SetResult);

@@ -26,7 +26,7 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
 {
     private const long TickMicros = 50_000;
 
-    private readonly INodeWorld _world;
+    private readonly PlacedWorld _world;
     private readonly WriteAheadLog _log;
     private readonly LogWriter _writer;
     private readonly PeerQueues _links;
@@ -34,7 +34,7 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
     private readonly Dictionary<GroupId, GroupState?> _machines = [];
     private readonly List<(Proposal Proposal, Action<Outcome> Then)> _proposals = [];
 
-    public PlacedNode(INodeWorld world, NodeId id, SimulatedDisk disk)
+    public PlacedNode(PlacedWorld world, NodeId id, SimulatedDisk disk)
     {
         (_world, Id) = (world, id);
         _log = WriteAheadLog.Open(
@@ -71,33 +71,6 @@ internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
     public Replicas Replicas { get; }
 
     private Agenda Agenda => _world.Agenda;
-
-    /// <summary>Starts the group that has all members. Only a world whose members change needs it.</summary>
-    /// <param name="founder">This node, if it founds the cluster.</param>
-    /// <param name="policy">The rules for replacing members.</param>
-    public RaftGroup StartFirstGroup(MemberInfo? founder, MemberPolicy policy)
-    {
-        var (id, stored) = (GroupInfo.First, _log.Group(GroupInfo.First));
-        ConsensusStore.Mend(_log, stored, "the simulated disk");
-        var core = new RawNode(ConsensusStore.Configure(stored, Id, Agenda.Random.Next()));
-        var settings = new GroupSettings(SnapshotEntries: 200, ReadRetryMilliseconds: 500, Agenda.Random.Next()) { Members = policy };
-        var group = new RaftGroup(id, core, _machines[id] = _host.First, new(), _links, _writer, settings, NullLogger.Instance);
-        if (stored.LatestSnapshot is { } snapshot)
-        {
-            _writer.ReadSnapshot(id, snapshot, state => group.Start(snapshot, state));
-        }
-        else if (founder is not null)
-        {
-            var members = new MemberDirectory { Histories = [1] };
-            members.Set(founder);
-            _writer.StoreSnapshot(id, new(new(1), new(1), ConfState.OfVoters(Id)), members.Save, first => core.TryFound(first!));
-        }
-
-        Groups.Add(group);
-        return group;
-    }
-
-    public void Admit(MemberInfo member) => Turn([new(RaftEventKind.Join, GroupInfo.First) { Subject = member }]);
 
     /// <summary>Whether the log still has entries or a state of a group.</summary>
     public bool Stores(GroupId group) => !VacantStorage.IsVacant(_log.Group(group));

@@ -20,7 +20,7 @@ namespace Wetware.Fuzz.Raft.Placed;
 /// Placement groups that move and split while clients publish across them, power fails and the network is cut, in virtual time. The
 /// places are a table here, which nodes read late. Throws <see cref="SimulationFailure"/> at the first forbidden event.
 /// </summary>
-internal sealed class PlacedWorld : IGroupRouter, INodeWorld
+internal sealed class PlacedWorld : IGroupRouter
 {
     private const int NodeCount = 6;
     private const long Second = 1_000_000;

@@ -1,0 +1,116 @@
+using Wetware.Fuzz.EndToEnd.Drills;
+using Wetware.Testing;
+
+namespace Wetware.Fuzz.EndToEnd;
+
+/// <summary>Every third seed runs web hosts under generated faults. The others take turns at the drills.</summary>
+internal static class DefaultMix
+{
+    private static readonly Func<Drill, Task>[] s_drills =
+    [
+        ClientDrills.LostLeaderAsync,
+        ClientDrills.LostFollowerAsync,
+        ClientDrills.FrozenNodeAsync,
+        ClientDrills.RefusedQueryAsync,
+        ClientDrills.DialsAsync,
+        ClientDrills.RestoreAsync,
+        ClientDrills.HostedSessionAsync,
+        ClientDrills.KeptNodeAsync,
+        ClientDrills.OutageAsync,
+        ClientDrills.SessionsAsync,
+        ClientDrills.EarlyCallsAsync,
+        DiskDrills.FullVoterAsync,
+        DiskDrills.FullMajorityAsync,
+        DiskDrills.HangingDiskAsync,
+        DiskDrills.DamageAsync,
+        DiskDrills.DamagedSnapshotsAsync,
+        FoundingDrills.JoiningAsync,
+        FoundingDrills.LostMajorityAsync,
+        FoundingDrills.SupersededAsync,
+        FoundingDrills.SecondClusterAsync,
+        FoundingDrills.OldCopyAsync,
+        FoundingDrills.FoundersCopyAsync,
+        FoundingDrills.FoundersCopyWithoutJoinAsync,
+        FoundingDrills.UpgradeAsync,
+        GroupDrills.MovesAsync,
+        GroupDrills.ManyGroupsAsync,
+        GroupDrills.SplitsAsync,
+        GroupDrills.FrozenReplicaAsync,
+        GroupDrills.RecoveryAsync,
+        GroupDrills.DropAsync,
+        GroupDrills.BackupAsync,
+        GroupDrills.LostBackupAsync,
+        GroupDrills.MemoryAlarmAsync,
+        JoinDrills.NoFounderAsync,
+        JoinDrills.NoQuorumAsync,
+        JoinDrills.SlowNetworkAsync,
+        JoinDrills.FormerVoterAsync,
+        JoinDrills.SameKeyAsync,
+        MachineDrills.FewHostsAsync,
+        MachineDrills.VersionsAsync,
+        MachineDrills.DivergenceAsync,
+        MemberDrills.GrowthAsync,
+        MemberDrills.MostVotersAsync,
+        MemberDrills.OrdersAsync,
+        MemberDrills.RemovalAsync,
+        MemberDrills.VoterDownAsync,
+        MemberDrills.DeadMemberAsync,
+        MemberDrills.NewDiskAsync,
+        MemberDrills.ZonesAsync,
+        MemberDrills.NonVoterAsync,
+        MemberDrills.WrongAddressAsync,
+        MemberDrills.RelayAsync,
+        PlacementDrills.RoomAsync,
+        PlacementDrills.FiveReplicasAsync,
+        PlacementDrills.PinnedAsync,
+        PlacementDrills.SuccessorAsync,
+        PlacementDrills.LeaveTogetherAsync,
+        PlacementDrills.LostReplicaAsync,
+        PlacementDrills.NoSurvivorAsync,
+        PlacementDrills.FailedFinalizationAsync,
+        PlacementDrills.CancelledSplitAsync,
+        PlacementDrills.StaleReadsAsync,
+        ServiceDrills.DeadLettersAsync,
+        ServiceDrills.StreamsAsync,
+        ServiceDrills.KeysAndLocksAsync,
+        ServiceDrills.TenantsAsync,
+        ServiceDrills.BlobsAsync,
+        StopDrills.RestartsAsync,
+        StopDrills.RestartsWithSpareAsync,
+        StopDrills.LeavingAsync,
+        StopDrills.StopBesideFailureAsync,
+        StopDrills.LeaveBesideFailureAsync,
+        StopDrills.UnsafeStopAsync,
+        StopDrills.FailedHandoverAsync,
+        StopDrills.StopDuringRepairAsync,
+    ];
+
+    public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);
+
+    public static bool IsDrill(ulong seed) => seed % 3 != 0;
+
+    public static Task RunAsync(SimulatedCluster cluster) => RunOnlyAsync(cluster, cluster.Argument);
+
+    /// <param name="cluster">The run.</param>
+    /// <param name="only">The names of some drills or of some faults, with commas; empty for all.</param>
+    public static async Task RunOnlyAsync(SimulatedCluster cluster, string only)
+    {
+        var name =
+            only.Length > 0 ? InTurn(only.Split(','), cluster.Seed)
+            : IsDrill(cluster.Seed) ? InTurn(DrillNames, cluster.Seed - (cluster.Seed / 3))
+            : "";
+        var index = Array.IndexOf(DrillNames, name);
+        if (index < 0)
+        {
+            await new ClusterScenario(cluster, Setup.Draw(cluster.Seed, only)).RunAsync();
+            return;
+        }
+
+        cluster.Log($"drill: {name}");
+        var drill = new Drill(cluster);
+        await s_drills[index](drill);
+        await FinalCheck.RunAsync(drill);
+    }
+
+    private static string InTurn(string[] names, ulong turn) => names[turn % (ulong)names.Length];
+}

@@ -1,0 +1,141 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Fuzz.Processes;
+using Wetware.Host;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>Disks fill, hang and are damaged.</summary>
+internal static class DiskDrills
+{
+    public static async Task FullVoterAsync(Drill drill)
+    {
+        drill.AddMachine();
+        await drill.StartAsync(4, groups: 3);
+        var full = drill.PickVoter();
+        full.Host.FreeDiskBytes = 100 << 20;
+        await Expect.UntilAsync(30, () => full.Groups.Count == 1);
+        await Task.Delay(3_000);
+        Expect.Equal(1, full.Groups.Count);
+        await FillAsync(drill, full);
+        await drill.ServeAsync(Drill.Failover, () => Expect.UntilAsync(10, () => !drill.Leader.Groups[0].Voters.Contains(full.Id)));
+        full.Host.FreeDiskBytes = long.MaxValue;
+        await drill.SettleAsync(seconds: 30);
+    }
+
+    public static async Task FullMajorityAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(drill.Pick(2, 3));
+        var queue = await drill.Session.Queues.OpenAsync("draining");
+        await queue.PublishAsync("one"u8);
+        var full = drill.Nodes[..^1];
+        await FillAsync(drill, full[0]);
+        await Expect.UntilAsync(5, () => drill.Leader != full[0]);
+        await Expect.FailsAsync(FailureReason.Conflict, drill.Session.Members.TransferAsync(full[0].Id, Drill.Timeout));
+        Expect.That(!(await drill.Session.Members.CanStopAsync(drill.Nodes[^1].Id)).CanStop);
+        await FillAsync(drill, full[^1]);
+        await Expect.UntilAsync(5, () => drill.Leader.HasAsync(ConditionKind.QuorumCannotStore));
+        await Expect.WithinAsync(5, Expect.FailsAsync(FailureReason.Exhausted, queue.PublishAsync("two"u8).AsTask()));
+        var term = drill.Leader.Groups[0].Term;
+        await foreach (var lease in queue.ConsumeAsync().Take(1))
+        {
+            await lease.AckAsync();
+        }
+
+        await Task.Delay(3_000);
+        Expect.Equal(term, drill.Leader.Groups[0].Term);
+        full.ForEach(static node => node.Host.FreeDiskBytes = long.MaxValue);
+        await drill.SettleAsync();
+        Expect.Equal(0UL, (await queue.StatsAsync()).Open);
+    }
+
+    public static async Task HangingDiskAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3, groups: 2);
+        var slow = drill.Leader;
+        slow.Host.DiskLatency = TimeSpan.FromSeconds(12);
+        await drill.ServeAsync(Drill.Failover, () =>
+            Expect.UntilAsync(5, async () => !slow.Leads && await slow.HasAsync(ConditionKind.DiskStalled))
+        );
+        slow.Host.DiskLatency = TimeSpan.FromMilliseconds(1);
+        await drill.SettleAsync(seconds: 150);
+    }
+
+    public static async Task DamageAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { ScrubInterval = TimeSpan.FromSeconds(1), PayloadCacheBytes = 1 << 20 };
+        drill.AddMachine();
+        await drill.StartAsync(3, groups: 2);
+        var queue = await drill.Session.Queues.OpenAsync("large");
+        var payloads = Enumerable.Range(0, 30).Select(static _ => RandomNumberGenerator.GetBytes(20_000)).ToList();
+        await Task.WhenAll(payloads.Select(payload => queue.PublishAsync(payload).AsTask()));
+        var node = drill.PickVoter();
+        for (var round = 0; round < 3; round++)
+        {
+            if (drill.Coin())
+            {
+                await node.BackUpAsync();
+            }
+
+            node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
+            await node.RestartAsync();
+            await Task.Delay(4_000);
+            await drill.SettleAsync(seconds: 90);
+            var stored = await node.Host.RunAsync(static async own =>
+                await (await own.Session.Queues.FindAsync("large"))
+                    .ScanAsync()
+                    .Select(static one => Crc32C.Append(0, one.Payload.Span))
+                    .ToListAsync()
+            );
+            Expect.Same(payloads.Select(static payload => Crc32C.Append(0, payload)), stored);
+        }
+    }
+
+    /// <summary>Each node has a damaged snapshot of another group, so they must help each other.</summary>
+    public static async Task DamagedSnapshotsAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3, groups: 3);
+        foreach (var (index, node) in drill.Nodes.Index())
+        {
+            await node.BackUpAsync();
+            node.BeforeStart = () =>
+            {
+                var snapshot = Directory.GetFiles($"{DrillNode.Folder}/log", $"{index + 1:x16}-*.snapshot").Max(StringComparer.Ordinal)!;
+                var bytes = File.ReadAllBytes(snapshot);
+                bytes[^1] ^= 1;
+                File.WriteAllBytes(snapshot, bytes);
+                if (index == 2)
+                {
+                    Array.ForEach(Directory.GetFiles($"{DrillNode.Folder}/log", $"{index + 1:x16}-*.snapshot"), File.Delete);
+                }
+            };
+        }
+
+        var ids = drill.Nodes.ConvertAll(static node => node.Id);
+        await Task.WhenAll(drill.Nodes.Select(static node => node.RestartAsync()));
+        await drill.SettleAsync(seconds: 90);
+        Expect.Same(ids, drill.Nodes.Select(static node => node.Id));
+    }
+
+    /// <summary>A node notices a full disk when its log has grown.</summary>
+    private static Task FillAsync(Drill drill, DrillNode node)
+    {
+        node.Host.FreeDiskBytes = 0;
+        return Expect.UntilAsync(20, async () =>
+        {
+            await Expect.FailureOfAsync(drill.Session.Keys.PutAsync("filler", new byte[30_000].AsMemory()));
+            return await node.HasAsync(ConditionKind.DiskFull);
+        });
+    }
+}

@@ -1,0 +1,191 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>A cluster on which an operator follows the manual, and whose state afterwards is known exactly.</summary>
+internal sealed class Drill(SimulatedCluster cluster)
+{
+    /// <summary>The seconds that a call may take while the cluster changes as planned, and after the loss of a node.</summary>
+    public const double Planned = 3;
+    public const double Failover = 8;
+
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private const string KeyFile = $"{DrillNode.Folder}/identity.pem";
+
+    private Prng _random = new(cluster.Seed);
+    private PeerKey? _authority;
+
+    public SimulatedCluster Cluster => cluster;
+
+    public ref Prng Random => ref _random;
+
+    /// <summary>For the next nodes.</summary>
+    public WetwareOptions Options { get; set; } =
+        WetwareOptions.Default with
+        {
+            DataFolder = DrillNode.Folder,
+            Open = true,
+            Insecure = true,
+            Release = Release.Current with { Commit = "" },
+        };
+
+    /// <summary>The nodes that are to be the members when the cluster has settled.</summary>
+    public List<DrillNode> Nodes { get; } = [];
+
+    public WetwareClient Client
+    {
+        get => field ?? throw new InvalidOperationException("the drill has no cluster yet");
+        set;
+    }
+
+    public WetwareSession Session => Client.Session;
+
+    public Traffic Traffic { get; } = new();
+
+    public DrillNode Leader => Nodes.Find(static node => node.Leads) ?? throw new Violation("no node leads");
+
+    public DrillNode Learner => Nodes.Find(static node => !node.Votes) ?? throw new Violation("all nodes vote");
+
+    /// <summary>The connections that clients have opened, or tried to.</summary>
+    public int Dials => cluster.Self.Computer.LastPort;
+
+    /// <summary>Whether a disk or a majority is lost, or a node is refused. Otherwise, a warning about that is a false alarm.</summary>
+    public bool HasTrouble { get; set; }
+
+    /// <summary>The voters of each placement group.</summary>
+    public int Replicas { get; set; } = 3;
+
+    public bool Coin() => _random.Chance(0.5);
+
+    public T Pick<T>(params IEnumerable<T> choices) => choices.MinBy(_ => _random.Next())!;
+
+    public DrillNode PickFollower() => Pick(Nodes.Where(static node => node is { Votes: true, Leads: false }));
+
+    public DrillNode PickVoter() => Coin() ? Leader : PickFollower();
+
+    public DrillNode NodeOf(NodeId id) => Nodes.Single(node => node.Id == id);
+
+    public List<DrillNode> Besides(params DrillNode[] some) => [.. Nodes.Except(some)];
+
+    public async Task<GroupInfo> GroupAsync(ulong id) => (await Session.Groups.ListAsync()).Single(group => group.Id.Value == id);
+
+    /// <summary>Gives the next nodes and clients certificates, and turns TLS on.</summary>
+    public void Close(PeerKey authority)
+    {
+        Options = Options with { Open = false, Insecure = false, Authority = authority.Peer.ToString() };
+        _authority = authority;
+        Certify("admin");
+    }
+
+    /// <summary>Gives the key of the calling host a role.</summary>
+    public void Certify(string role)
+    {
+        Directory.CreateDirectory(DrillNode.Folder);
+        using var key = IdentityFile.LoadOrCreate(KeyFile, KeyKind.Ecdsa);
+        var certificate = MembershipCertificate.Issue(_authority!, Options.Namespace, key.Peer, DateTimeOffset.UtcNow.AddYears(1), [role]);
+        File.WriteAllText(IdentityFile.CertificateOf(KeyFile), Convert.ToBase64String(certificate));
+    }
+
+    public void AddMachine() => Options = Options with { Machines = [new(Tally.Name, static () => new Tally(new(0, default, false)))] };
+
+    /// <summary>Founds the cluster, with a queue in each group.</summary>
+    public async Task StartAsync(int nodes, int groups = 1)
+    {
+        Options = Options with { SnapshotEntries = Pick(20UL, 100_000UL) };
+        while (Nodes.Count < nodes)
+        {
+            await AddAsync();
+        }
+
+        Client = await ConnectAsync(Pick(Nodes));
+        await Expect.WithinAsync(10, Session.Groups.GrowAsync(groups + Options.Machines.Count, Replicas, Timeout));
+        await Traffic.OpenAsync(Session);
+        await SettleAsync();
+    }
+
+    /// <summary>Starts a node that joins through one member.</summary>
+    public DrillNode Launch(WetwareOptions? options = null) =>
+        new(
+            cluster,
+            (options ?? Options) with
+            {
+                Join = Nodes.Count == 0 ? [] : [Pick(Nodes.Where(static node => node.Host.IsRunning)).Address],
+                FoundAfter = Nodes.Count == 0 ? TimeSpan.Zero : Options.FoundAfter,
+            }
+        )
+        {
+            BeforeStart = _authority is null ? null : () => Certify(MembershipCertificate.NodeRole),
+        };
+
+    public async Task<DrillNode> AddAsync(WetwareOptions? options = null)
+    {
+        var node = Launch(options);
+        Nodes.Add(node);
+        await Expect.UntilAsync(10, node.IsReadyAsync);
+        node.Options = node.Options with { FoundAfter = Options.FoundAfter };
+        return node;
+    }
+
+    public Task<WetwareClient> ConnectAsync(DrillNode node, double outageSeconds = 30) =>
+        WetwareClient.ConnectAsync(
+            [node.Address],
+            new()
+            {
+                Insecure = Options.Insecure,
+                IdentityFile = _authority is null ? null : KeyFile,
+                OutageMax = TimeSpan.FromSeconds(outageSeconds),
+            }
+        );
+
+    public async Task ReconnectAsync(DrillNode node)
+    {
+        await Client.DisposeAsync();
+        Client = await ConnectAsync(node);
+    }
+
+    /// <summary>Cuts a node off from the members, but not from clients.</summary>
+    public void Isolate(DrillNode node)
+    {
+        foreach (var other in Besides(node))
+        {
+            cluster.Cut(node.Host, other.Host);
+            cluster.Cut(other.Host, node.Host);
+        }
+    }
+
+    /// <summary>Takes a step while a client uses all groups, and no call may take longer than some seconds.</summary>
+    public async Task ServeAsync(double seconds, Func<Task> step)
+    {
+        var running = step();
+        do
+        {
+            await Expect.WithinAsync(seconds, Traffic.SendAsync(Session));
+        } while (await Task.WhenAny(running, Task.Delay(400)) != running);
+
+        await running;
+    }
+
+    /// <summary>Waits for the <see cref="SteadyState"/>. By default, it has as many voters as a cluster chooses by itself.</summary>
+    public async Task SettleAsync(int? voters = null, double seconds = 20, [CallerLineNumber] int line = 0)
+    {
+        cluster.Log($"settles at line {line}");
+        var state = new SteadyState(
+            this,
+            voters ?? (Nodes.Count(static node => node.Options.Votes) is var count && count < 3 ? count : Math.Min(7, (count - 1) | 1))
+        );
+        await Expect.PassesAsync(seconds, state.CheckAsync);
+    }
+}

@@ -1,0 +1,147 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Host;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+using Wetware.Testing.Deterministic.Scenarios;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>A node of a drill on its own host, over all its starts. A supervisor restarts it after a failure.</summary>
+internal sealed class DrillNode : ILoggerFactory, ILogger
+{
+    public const string Folder = "ww-data";
+
+    public DrillNode(SimulatedCluster cluster, WetwareOptions options)
+    {
+        Options = options;
+        Host = cluster.StartHost($"node{cluster.Hosts.Count}", RunAsync);
+    }
+
+    public SimulatedHost Host { get; }
+
+    /// <summary>For its next start.</summary>
+    public WetwareOptions Options { get; set; }
+
+    /// <summary>Runs once on its host, before its next start.</summary>
+    public Action? BeforeStart { get; set; }
+
+    public string Address => Deployment.AddressOf(Host);
+
+    public string Zone => Options.Meta.GetValueOrDefault("zone", "");
+
+    public NodeId Id { get; private set; }
+
+    public PeerId Peer { get; private set; }
+
+    /// <summary>Why a start has last failed.</summary>
+    public WetwareException? Refusal { get; private set; }
+
+    public List<(LogLevel Level, string Text)> Messages { get; } = [];
+
+    /// <summary>Its replicas; none while it is down.</summary>
+    public IReadOnlyList<GroupStatus> Groups => [.. Host.Node?.Consensus.Loop.Groups.All.Select(static group => group.Status) ?? []];
+
+    public bool Leads => Groups is [{ IsLeader: true }, ..];
+
+    public bool Votes => Groups is [var first, ..] && first.Voters.Contains(Id);
+
+    public int CountLogged(string text) => Messages.Count(one => one.Text.Contains(text, StringComparison.Ordinal));
+
+    public Task<bool> IsReadyAsync() => Host.RunAsync(static node => Task.FromResult(node.IsReady));
+
+    public Task<IReadOnlyList<HealthCondition>> GetConditionsAsync() => Host.RunAsync(static node => Task.FromResult(node.Conditions));
+
+    public async Task<bool> SaysAsync(ConditionKind kind, string text) =>
+        (await GetConditionsAsync()).Any(one => one.Kind == kind && one.Message.Contains(text, StringComparison.Ordinal));
+
+    public async Task<bool> HasAsync(ConditionKind kind) => (await GetConditionsAsync()).Any(one => one.Kind == kind);
+
+    /// <summary>This also makes the node store snapshots.</summary>
+    public Task<byte[]> BackUpAsync() => Host.RunAsync(static node => Deployment.BackUpAsync(node.Session));
+
+    public async Task RestartAsync(WetwareOptions? options = null)
+    {
+        await Host.StopAsync();
+        Options = options ?? Options;
+        Host.Start();
+    }
+
+    /// <summary>Copies its data folder during a restart. Returns what puts the copy back, as a <see cref="BeforeStart"/>.</summary>
+    public async Task<Action> CopyFolderAsync()
+    {
+        (string Path, byte[] Bytes, DateTime Written)[] files = [];
+        BeforeStart = () =>
+            files = Array.ConvertAll(Directory.GetFiles(Folder, "*", SearchOption.AllDirectories), static path =>
+                (path, File.ReadAllBytes(path), File.GetLastWriteTimeUtc(path))
+            );
+        await RestartAsync();
+        await Expect.UntilAsync(3, IsReadyAsync);
+        return () =>
+        {
+            foreach (var (path, bytes, written) in files)
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                PrivateFile.Write(path, "");
+                File.WriteAllBytes(path, bytes);
+                File.SetLastWriteTimeUtc(path, written);
+            }
+        };
+    }
+
+    public void LoseDisk()
+    {
+        Host.Kill();
+        Host.Wipe();
+    }
+
+    public override string ToString() => Host.Name;
+
+    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
+
+    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => ((ILogger)Host.Logs).IsEnabled(logLevel);
+
+    void ILogger.Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    )
+    {
+        Messages.Add((logLevel, formatter(state, exception)));
+        ((ILogger)Host.Logs).Log(logLevel, eventId, state, exception, formatter);
+    }
+
+    void IDisposable.Dispose() => Host.Logs.Dispose();
+
+    private async Task RunAsync(SimulatedHost host, CancellationToken stop)
+    {
+        BeforeStart?.Invoke();
+        BeforeStart = null;
+        try
+        {
+            host.Node = await WetwareNode.StartAsync(Options with { Listen = [Address] }, this, stop);
+        }
+        catch (WetwareException failure)
+        {
+            Refusal = failure;
+            throw;
+        }
+
+        await using var node = host.Node;
+        Id = node.Groups[0].Node;
+        Peer = node.Peer;
+        await node.Completion.WaitAsync(stop);
+    }
+}

@@ -1,0 +1,76 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>Expectations in virtual time, where a bound on a duration is exact.</summary>
+internal static class Expect
+{
+    public static void That([DoesNotReturnIf(false)] bool holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
+        Violation.Unless(holds, $"expected {what}");
+
+    public static void Equal<T>(T expected, T actual, [CallerArgumentExpression(nameof(actual))] string what = "") =>
+        Violation.Unless(EqualityComparer<T>.Default.Equals(expected, actual), $"{what} is {actual}, not {expected}");
+
+    /// <summary>The same items, in any order.</summary>
+    public static void Same<T>(
+        IEnumerable<T> expected,
+        IEnumerable<T> actual,
+        [CallerArgumentExpression(nameof(actual))] string what = ""
+    ) => Equal($"[{string.Join(' ', expected.Order())}]", $"[{string.Join(' ', actual.Order())}]", what);
+
+    public static async Task FailsAsync(FailureReason reason, Task call, [CallerArgumentExpression(nameof(call))] string what = "")
+    {
+        var failure = await FailureOfAsync(call);
+        Violation.Unless(
+            (failure as WetwareException)?.Reason == reason,
+            $"{what} must fail with {reason}: {(failure as WetwareException)?.Reason} {failure?.Message}"
+        );
+    }
+
+    public static async Task<Exception?> FailureOfAsync(Task call)
+    {
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return call.IsCanceled ? new OperationCanceledException() : call.Exception?.InnerException;
+    }
+
+    public static async Task WithinAsync(double seconds, Task call, [CallerArgumentExpression(nameof(call))] string what = "")
+    {
+        await call.WaitAsync(TimeSpan.FromSeconds(seconds)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Violation.Unless(call.IsCompleted, $"{what} takes over {seconds} s");
+        await call;
+    }
+
+    public static Task UntilAsync(double seconds, Func<bool> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
+        UntilAsync(seconds, () => Task.FromResult(holds()), what);
+
+    public static Task UntilAsync(double seconds, Func<Task<bool>> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
+        PassesAsync(seconds, async () => That(await holds(), what));
+
+    /// <summary>Repeats a check until the cluster has come to pass it.</summary>
+    public static async Task PassesAsync(double seconds, Func<Task> check)
+    {
+        var retry = new Retry(TimeSpan.FromMilliseconds(50))
+        {
+            DelayMax = TimeSpan.FromMilliseconds(500),
+            Timeout = TimeSpan.FromSeconds(seconds),
+        };
+        while (await FailureOfAsync(check()) is { } failure)
+        {
+            if (failure is not (Violation or WetwareException { IsTransient: true }) || !await retry.TryAgainAsync(CancellationToken.None))
+            {
+                throw new Violation($"after {retry.Elapsed.TotalSeconds:F1} s, {(failure is Violation ? failure.Message : failure)}");
+            }
+        }
+    }
+}
