@@ -48,6 +48,13 @@ impl Client {
         Ok(self.members.iter().zip(replies).filter_map(|((peer, _), reply)| Status::parse(peer, &reply?)).collect())
     }
 
+    /// Also finds a group of an earlier version.
+    pub fn require_no_group(&mut self) -> Result<()> {
+        self.find()?;
+        let replies = Client::ask(&self.members, "status", STATUS_TIME, false)?;
+        if replies.iter().any(Option::is_some) { Err(Error("a group is already running".into())) } else { Ok(()) }
+    }
+
     pub fn leader_status(&mut self) -> Result<Status> {
         // Only a leader with a majority answers a read.
         self.execute("get status")?;

@@ -5,10 +5,10 @@ use crate::cluster::{self, Program, ProgramStatus, Session};
 use crate::ww::{Error, Result};
 use std::time::{Duration, Instant};
 
-const MEMBER: &[u8] = include_bytes!(env!("RAFT_MEMBER"));
+pub const MEMBER: &[u8] = include_bytes!(env!("RAFT_MEMBER"));
 /// Room for a full log, and for the checkpoint that replaces it.
 const FOLDER_BYTES: u64 = 128 << 20;
-const START_TIME: Duration = Duration::from_secs(60);
+pub const START_TIME: Duration = Duration::from_secs(60);
 
 pub struct Group { session: Session, client: Client, programs: Vec<ProgramStatus>, pub transport: String }
 
@@ -23,6 +23,7 @@ impl Group {
 
     pub fn start(&mut self, count: Option<usize>) -> Result<()> {
         let mut peers = self.members();
+        if peers.is_empty() { self.client.require_no_group()?; }
         if let Some(down) = peers.iter().find(|peer| self.session.at(peer).is_err()) {
             let advice = "start that node, or 'replace' the member. If a majority is gone for good, as after a restore, 'destroy' the group";
             return Err(Error(format!("there is a group, and its node {} is down: {}", name_of(down), advice)));
@@ -153,7 +154,7 @@ impl Group {
 fn program_name(node: &str) -> String { format!("raft/{}", name_of(node)) }
 
 /// The name of a node is the end of its peer id, which is a number in base 58. A name stays as it is.
-fn name_of(node: &str) -> String {
+pub fn name_of(node: &str) -> String {
     const DIGITS: &str = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
     if node.len() <= address::NODE_BITS as usize / 4 { return node.to_lowercase(); }
     node_of(node.chars().fold(0u64, |number, digit| number.wrapping_mul(58).wrapping_add(DIGITS.find(digit).unwrap_or(0) as u64)))

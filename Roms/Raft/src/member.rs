@@ -1,4 +1,4 @@
-//! The inner program: one member, detached on its node. Its argument is the transport.
+//! The inner program: one member. Its argument is the transport. One that is not detached also gets its node, and has no folder.
 //!
 //! A value in the channel `request` is a command as data, whose reply goes to the channel `response`, or this struct:
 //!
@@ -32,7 +32,7 @@ const RETRY: &str = "retry at the leader";
 
 struct Member {
     store: Store,
-    disk: Disk,
+    disk: Option<Disk>,
     links: Links,
     response: Cap,
     /// The term and the client of each proposal, by index.
@@ -75,7 +75,7 @@ impl Member {
     }
 
     fn flush(&mut self) -> Result<()> {
-        if let Some(write) = self.store.work() { self.disk.write(write).map_err(disk_failure)?; }
+        if let (Some(write), Some(disk)) = (self.store.work(), &mut self.disk) { disk.write(write).map_err(disk_failure)?; }
         for (to, packet) in std::mem::take(&mut self.store.outbox) { self.links.send(to, packet)?; }
         for (index, term, reply) in std::mem::take(&mut self.store.applied) {
             if let Some((proposed, client)) = self.proposals.remove(&index) { self.links.reply(&client, if proposed == term { &reply } else { RETRY })?; }
@@ -89,9 +89,10 @@ impl Member {
 
 fn disk_failure(failure: std::io::Error) -> Error { Error(format!("{}: {}", disk::LOG, failure)) }
 
-fn open_store(node: &str) -> Result<Store> {
+fn open_store(node: &str, has_disk: bool) -> Result<Store> {
     let random = RandomState::new().build_hasher().finish();
-    match Disk::read().map_err(disk_failure)?.map(|bytes| wal::read(&bytes)) {
+    let stored = if has_disk { Disk::read().map_err(disk_failure)? } else { None };
+    match stored.map(|bytes| wal::read(&bytes)) {
         None => Ok(Store::new(random << address::NODE_BITS | u64::from_str_radix(node, 16).expect("the name of a node"), COMPACT_AFTER, random)),
         Some(Some(saved)) if address::node_of(saved.id) == node => Ok(Store::resume(saved, COMPACT_AFTER, random)),
         _ => Err(Error(format!("the log is damaged, or is of another node or version; run: ww run --grant all raft.wasm replace {0} {0}", node))),
@@ -106,8 +107,8 @@ fn open_channel(session: &Session, path: &str) -> Result<Cap> {
     Ok(new)
 }
 
-fn run(uses_topics: bool, node: &str) -> Result<()> {
-    let (session, store) = (Session::own()?, open_store(node)?);
+fn run(uses_topics: bool, node: &str, disk: Option<Disk>) -> Result<()> {
+    let (session, store) = (Session::own()?, open_store(node, disk.is_some())?);
     println!("version {}, term {}, snapshot {}, last entry {}", include_str!("../VERSION").trim(), store.raft.term, store.raft.snapshot.index, store.raft.log.last());
     let response = open_channel(&session, &address::channel(node, "response"))?;
     let requests = open_channel(&session, &address::channel(node, "request"))?;
@@ -116,7 +117,7 @@ fn run(uses_topics: bool, node: &str) -> Result<()> {
         let heard = heard.clone();
         cluster::subscribe(&session.topic(&links::topic(store.raft.id))?, move |bytes| heard.borrow_mut().push(bytes)).post()?;
     }
-    let mut member = Member { store, disk: Disk::default(), links: Links::new(session, uses_topics), response, proposals: BTreeMap::new() };
+    let mut member = Member { store, disk, links: Links::new(session, uses_topics), response, proposals: BTreeMap::new() };
     let (mut receiving, mut ticked) = (cluster::receive(&requests).post()?, Instant::now());
     loop {
         member.flush()?;
@@ -137,7 +138,8 @@ fn run(uses_topics: bool, node: &str) -> Result<()> {
 
 fn main() {
     cluster::main("member", |arguments| match (arguments, std::env::var("WW_NODE")) {
-        ([transport], Ok(node)) => run(*transport == "topics", &node),
+        ([transport], Ok(node)) => run(*transport == "topics", &node, Some(Disk::default())),
+        ([transport, node], _) => run(*transport == "topics", node, None),
         _ => Err(Error("raft.wasm starts this program".into())),
     })
 }

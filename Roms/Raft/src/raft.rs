@@ -1,5 +1,6 @@
 //! The outer program: the commands of ../README.md.
 mod address;
+mod attached;
 mod client;
 #[path = "../../../samples/Guest/rust/cluster.rs"]
 mod cluster;
@@ -28,11 +29,21 @@ fn require(grants: &[&str]) -> Result<()> {
 
 fn client() -> Result<Client> { require(&["anchors"]).and_then(|_| Client::new()) }
 
+fn require_for(starter: &str, transport: Option<&str>) -> Result<()> {
+    require(&["anchors", "channels", starter, "pubsub"][..if transport == Some("topics") { 4 } else { 3 }])
+}
+
 fn group(transport: Option<&str>) -> Result<Group> {
-    let require_for = |transport: Option<&str>| require(&["anchors", "channels", "detach", "pubsub"][..if transport == Some("topics") { 4 } else { 3 }]);
-    require_for(transport)?;
+    require_for("detach", transport)?;
     let group = Group::open(transport)?;
-    require_for(Some(&group.transport)).map(|_| group)
+    require_for("detach", Some(&group.transport)).map(|_| group)
+}
+
+fn start(count: Option<usize>, transport: Option<&str>) -> Result<()> {
+    let session = cluster::Session::own()?;
+    if session.is_granted("detach") || !session.is_granted("processes") { return group(transport)?.start(count); }
+    require_for("processes", transport)?;
+    attached::run(count, transport.unwrap_or("channels"))
 }
 
 fn status(mut client: Client) -> Result<()> {
@@ -62,9 +73,9 @@ fn bench(mut client: Client, puts: u32) -> Result<()> {
 
 fn main() {
     cluster::main("raft", |arguments| match arguments {
-        [] | ["start"] => group(None)?.start(None),
-        ["start", count] => group(None)?.start(Some(cluster::number(count)?)),
-        ["start", count, transport @ ("channels" | "topics")] => group(Some(transport))?.start(Some(cluster::number(count)?)),
+        [] | ["start"] => start(None, None),
+        ["start", count] => start(Some(cluster::number(count)?), None),
+        ["start", count, transport @ ("channels" | "topics")] => start(Some(cluster::number(count)?), Some(transport)),
         ["add", node] => group(None)?.add(node),
         ["remove", node] => group(None)?.remove(node),
         ["replace", old] => group(None)?.replace(old, None),

@@ -55,6 +55,41 @@ public sealed class DurableRaftRomTests
         TestContext.Current.TestOutputHelper!.WriteLine((await Ww.RunAsync("check", file, "--model", "map")).Succeeded().Output);
     }
 
+    [Theory]
+    [InlineData("channels", "")]
+    [InlineData("topics", ",pubsub")]
+    public async Task Without_the_grant_to_detach_the_group_lives_as_long_as_its_starter(string transport, string grant)
+    {
+        using var cluster = await Trio.StartAsync();
+        string[] start =
+        [
+            "run",
+            "--join",
+            cluster.Nodes[0].Address,
+            "--grant",
+            "anchors,channels,processes" + grant,
+            s_rom,
+            "start",
+            "3",
+            transport,
+        ];
+        using (var first = new WwWatch(start))
+        {
+            await first.SaysAsync("started", "");
+            await AskAsync(cluster, "put", "a", "gone");
+            Assert.Contains("already running", (await Ww.RunAsync(start)).Error, StringComparison.Ordinal);
+            await first.InterruptAsync();
+        }
+
+        using var second = new WwWatch(start);
+        await second.SaysAsync("started", "");
+        Assert.Equal("\n", await AskAsync(cluster, "get", "a"));
+        await AskAsync(cluster, "put", "a", "kept");
+        cluster.Nodes[2].Kill();
+        await second.SaysAsync("lost", cluster.Nodes[2].Peer);
+        Assert.Equal("kept\n", await AskAsync(cluster, "get", "a"));
+    }
+
     [Fact]
     public async Task Members_are_replaced_on_their_own_node_and_on_another()
     {
