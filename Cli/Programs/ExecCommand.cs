@@ -122,7 +122,9 @@ internal static class ExecCommand
                 )
             )
             .ConfigureAwait(false);
-        return codes.FirstOrDefault(static code => code != ExitCode.Success);
+        return codes.OfType<int>().ToArray() is [_, ..] ran
+            ? ran.FirstOrDefault(static code => code != ExitCode.Success)
+            : throw new CommandException("the query selects no peer that runs programs");
 
         async Task<ProcessRequest> RequestAsync(WetwareClient each) =>
             rom.Request(parsed, await rom.SessionAsync(parsed, each, each.Session, cancellationToken).ConfigureAwait(false));
@@ -161,7 +163,8 @@ internal static class ExecCommand
     /// <summary>
     /// Runs the program on one of several peers. Each line of output starts with the peer, and a failing peer does not end the others.
     /// </summary>
-    private static async Task<int> OnAsync(
+    /// <returns>The exit code; null if the peer lacks the programs module.</returns>
+    private static async Task<int?> OnAsync(
         Connector connector,
         ClusterRecord record,
         Rom program,
@@ -175,6 +178,12 @@ internal static class ExecCommand
         {
             await using var client = await connector.ConnectAsync(record, cancellationToken).ConfigureAwait(false);
             client.KeepNode();
+            if (!await client.Session.Processes.IsServedAsync(cancellationToken).ConfigureAwait(false))
+            {
+                await Console.Error.WriteLineAsync($"ww: {name}: skipped, because it lacks the programs module").ConfigureAwait(false);
+                return null;
+            }
+
             using var run = newRun(NodeName.Of(record.Peer));
             var asked = await request(client).ConfigureAwait(false);
             using var process = await program.StartAsync(client.Session, run.WithStreams(asked), cancellationToken).ConfigureAwait(false);

@@ -14,6 +14,9 @@ namespace Wetware.Cli.Programs;
 /// <summary><c>ww program</c>: the programs that <c>ww exec --detach</c> has started.</summary>
 internal static class ProgramCommand
 {
+    /// <summary>A program that fails within this time has not started.</summary>
+    private static readonly TimeSpan s_startTime = TimeSpan.FromSeconds(1);
+
     public static Command Create() =>
         new("program", "List, update and remove detached programs, and show their output. 'ww exec --detach' starts one.")
         {
@@ -31,12 +34,25 @@ internal static class ProgramCommand
             Remove(),
         };
 
-    /// <summary>Waits for the instances of a program, and prints them. Fails if one cannot start.</summary>
+    /// <summary>Waits for the instances of a program, and prints them. Fails if one cannot start, or fails at once.</summary>
     public static async Task ReportStartAsync(WetwareClient client, string name, bool json, CancellationToken stop)
     {
-        var program = await client.Session.Programs.WhenStartedAsync(name, stop);
+        var program = await client.Session.Programs.WhenStartedAsync(name, awaitsNodes: false, stop);
+        if (program.Instances.Any(static one => one is { State: ProgramState.Running, HasFailed: false }))
+        {
+            await Task.Delay(s_startTime, stop);
+            program = await client.Session.Programs.GetAsync(name, stop);
+        }
+
         Print([program], json);
-        if (program.Instances.Any(static one => one.State is ProgramState.Restarting or ProgramState.Failed))
+        if (program.Instances.FirstOrDefault(static one => one.HasFailed || one.State == ProgramState.Failed) is { } failed)
+        {
+            throw new CommandException(
+                $"program '{name}' {failed.Reason}; see 'ww program logs {name}'. It stays until 'ww program rm {name}'"
+            );
+        }
+
+        if (program.Instances.Any(static one => one.State == ProgramState.Restarting))
         {
             await Console.Error.WriteLineAsync($"ww: an instance has ended already; see 'ww program logs {name}'");
         }

@@ -83,6 +83,20 @@ public sealed class ProcessClient
             cancellationToken
         );
 
+    /// <summary>Whether the node has the programs module.</summary>
+    internal async Task<bool> IsServedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ListAsync(cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Unsupported or FailureReason.Denied)
+        {
+            return failure.Reason == FailureReason.Denied;
+        }
+    }
+
     /// <summary>The running programs, parents before their children.</summary>
     public Task<IReadOnlyList<ProcessInfo>> ListAsync(CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(

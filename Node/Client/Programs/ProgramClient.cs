@@ -59,7 +59,11 @@ public sealed class ProgramClient
     }
 
     /// <summary>Waits until no instance of a program is pending: each has started, or says why it cannot.</summary>
-    public async Task<ProgramStatus> WhenStartedAsync(string name, CancellationToken cancellationToken = default)
+    public Task<ProgramStatus> WhenStartedAsync(string name, CancellationToken cancellationToken = default) =>
+        WhenStartedAsync(name, awaitsNodes: true, cancellationToken);
+
+    /// <summary>The same, but it can fail at once if no node for the program is up.</summary>
+    internal async Task<ProgramStatus> WhenStartedAsync(string name, bool awaitsNodes, CancellationToken cancellationToken)
     {
         var retry = new Retry(s_pause) { DelayMax = 4 * s_pause, Timeout = _source.OutageMax };
         while (true)
@@ -70,7 +74,7 @@ public sealed class ProgramClient
                 return status;
             }
 
-            if (!await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))
+            if ((pending.HasNoNode && !awaitsNodes) || !await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))
             {
                 throw new WetwareException(
                     FailureReason.TimedOut,

@@ -56,6 +56,8 @@ internal static class ProgramCodec
         wire.SetReason(instance.Reason);
         wire.State = (ProgramService.State)instance.State;
         wire.IsFolderFull = instance.IsFolderFull;
+        wire.HasFailed = instance.HasFailed;
+        wire.HasNoNode = instance.HasNoNode;
         wire.Index = (uint)instance.Index;
         wire.Pid = (uint)instance.Process.Process;
         wire.Server = instance.Process.Node.Value;
@@ -73,6 +75,8 @@ internal static class ProgramCodec
             Reason = wire.Reason.ToString(),
             State = (ProgramState)wire.State,
             IsFolderFull = wire.IsFolderFull,
+            HasFailed = wire.HasFailed,
+            HasNoNode = wire.HasNoNode,
             Index = (int)wire.Index,
             Process = new(new(wire.Server), wire.Pid),
             Restarts = (int)wire.Restarts,

@@ -38,5 +38,11 @@ public sealed record ProgramInstance
     /// <summary>Short runs and failed starts in a row.</summary>
     internal int Failures { get; init; }
 
+    /// <summary>Whether its last end was another than an exit with code 0. A long run clears it.</summary>
+    internal bool HasFailed { get; init; }
+
+    /// <summary>Whether it is pending because no node that may run it is up.</summary>
+    internal bool HasNoNode { get; init; }
+
     internal bool IsFinished => State is ProgramState.Completed or ProgramState.Failed;
 }

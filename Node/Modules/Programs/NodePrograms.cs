@@ -82,7 +82,7 @@ internal sealed class NodePrograms : ModuleInstance
 
     private DetachedPrograms AssembleDetached()
     {
-        var store = new ProgramStore(_node.Replication.KeysOf(ProgramStore.Service));
+        var store = new ProgramStore(_node.Replication.KeysOf(ProgramStore.Service), new(_node.Hosts, _node.Time));
         var folders = new PrivateFolders(
             Path.GetFullPath(Path.Combine(_node.Options.DataFolder, ProgramStore.Service)),
             Options.FolderBytesMax

@@ -669,6 +669,12 @@ public static class ProgramService
             /// <summary>Short runs and failed starts in a row.</summary>
             public uint Failures => _raw.GetUInt32(12);
 
+            /// <summary>Whether its last end was another than an exit with code 0.</summary>
+            public bool HasFailed => _raw.GetBool(17);
+
+            /// <summary>Whether it is pending because no node that may run it is up.</summary>
+            public bool HasNoNode => _raw.GetBool(18);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -789,6 +795,20 @@ public static class ProgramService
             {
                 get => _raw.GetUInt32(12);
                 set => _raw.SetUInt32(12, value);
+            }
+
+            /// <summary>Whether its last end was another than an exit with code 0.</summary>
+            public bool HasFailed
+            {
+                get => _raw.GetBool(17);
+                set => _raw.SetBool(17, value);
+            }
+
+            /// <summary>Whether it is pending because no node that may run it is up.</summary>
+            public bool HasNoNode
+            {
+                get => _raw.GetBool(18);
+                set => _raw.SetBool(18, value);
             }
 
             /// <summary>A reader of the current content.</summary>

@@ -80,6 +80,12 @@ interface ProgramService @0xd7c41e9b52a3f068 {
 
     failures @11 :UInt32;
     # Short runs and failed starts in a row.
+
+    hasFailed @12 :Bool;
+    # Whether its last end was another than an exit with code 0.
+
+    hasNoNode @13 :Bool;
+    # Whether it is pending because no node that may run it is up.
   }
 
   struct Stored {

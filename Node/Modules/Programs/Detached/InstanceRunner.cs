@@ -136,7 +136,8 @@ internal sealed class InstanceRunner(
                 Ending.Exited => $"exited with code {end.ExitCode}",
                 Ending.Killed => "was killed",
                 _ => $"trapped: {end.Reason}",
-            }
+            },
+            hasFailed: !isSuccess
         );
     }
 
@@ -161,21 +162,21 @@ internal sealed class InstanceRunner(
                 return;
             }
 
-            _state = _state with { Failures = 0 };
+            _state = _state with { Failures = 0, HasFailed = false };
 
             // The name is lost if the node is cut off for long.
             naming = naming.IsCompleted ? TryAsync(launcher.NameAsync(slot, run, _lock)) : naming;
         }
     }
 
-    private void End(ProgramState state, string reason)
+    private void End(ProgramState state, string reason, bool hasFailed = false)
     {
         if ((state, reason) != (_state.State, _state.Reason))
         {
             Note(reason);
         }
 
-        Enter(_state with { State = state, Reason = reason, Failures = _state.Failures + 1 });
+        Enter(_state with { State = state, Reason = reason, Failures = _state.Failures + 1, HasFailed = hasFailed });
     }
 
     private void Enter(ProgramInstance state)

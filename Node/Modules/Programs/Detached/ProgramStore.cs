@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Detached;
 /// The keys of detached programs: their specifications, the states and locks of their instances, and a version that each change of a
 /// specification writes. Safe for concurrent use.
 /// </summary>
-internal sealed class ProgramStore(ReservedKeys keys)
+internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean)
 {
     public const string Service = "programs";
     public const string Version = "version";
@@ -20,6 +20,8 @@ internal sealed class ProgramStore(ReservedKeys keys)
     private const string Specs = "spec/";
 
     public ReservedKeys Keys => keys;
+
+    public LeanNodes Lean => lean;
 
     public async Task<ulong> VersionAsync() => (await keys.GetAsync(Version).ConfigureAwait(false))?.Revision ?? 0;
 
@@ -35,6 +37,7 @@ internal sealed class ProgramStore(ReservedKeys keys)
         var locks = await keys.ListAsync(Slot.Locks).ConfigureAwait(false);
         return new(
             nodes,
+            lean.Among(nodes),
             states.ToDictionary(static entry => entry.Key, static entry => (ReadState(entry), entry.Revision), StringComparer.Ordinal),
             locks.ToDictionary(static entry => entry.Key, SlotLock.HolderOf, StringComparer.Ordinal)
         );

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Wetware.Client;
 using Wetware.Host.Loops;
 using Wetware.Host.Modules;
 using Wetware.Host.Services.Processes;
@@ -33,7 +34,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     {
         _node = node;
         _store = store;
-        _replica = new(node.Replication.KeysOf(ProgramStore.Service, isLinear: false));
+        _replica = new(node.Replication.KeysOf(ProgramStore.Service, isLinear: false), store.Lean);
         _launcher = launcher;
         _sweeper = new(node, store, folders, Runs);
         _placement = new(node.Hosts.Self);
@@ -93,6 +94,10 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
         }
 
         var survey = await _replica.SurveyAsync(_node.Gossip.Table.Snapshot).ConfigureAwait(false);
+        var unstarted = _programs.Where(program =>
+            survey.SlotsOf(program).Any(slot => survey.Describe(slot).State == ProgramState.Pending)
+        );
+        _store.Lean.Ask(unstarted.SelectMany(survey.NodesOf), _node.Gossip.Table.Snapshot, stop);
         _conditions.Update(_programs, survey, now);
         lock (_lock)
         {

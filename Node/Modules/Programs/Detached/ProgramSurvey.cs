@@ -7,6 +7,7 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>The nodes, the reported states and the holders of locks at one moment, and what follows from them. Immutable.</summary>
 internal sealed class ProgramSurvey(
     RoutingSnapshot nodes,
+    HashSet<PeerId> lean,
     Dictionary<string, (ProgramInstance State, ulong Revision)> states,
     Dictionary<string, PeerId> holders
 )
@@ -21,7 +22,7 @@ internal sealed class ProgramSurvey(
         var found = new List<PeerId>();
         foreach (ref readonly var record in nodes.Select(program.Query))
         {
-            if (program.Node.IsNone || program.Node == record.Peer)
+            if ((program.Node.IsNone || program.Node == record.Peer) && !lean.Contains(record.Peer))
             {
                 found.Add(record.Peer);
             }
@@ -55,13 +56,9 @@ internal sealed class ProgramSurvey(
         }
 
         var node = slot.HasLock ? HolderOf(slot) : slot.Node;
+        var hasNoNode = NodesOf(slot.Program).Count == 0;
         var reason =
-            NodesOf(slot.Program).Count == 0
-                ? (
-                    slot.Program.Node.IsNone
-                        ? "its query selects no peer"
-                        : "its node is down; if that is for good, see 'ww program update --at'"
-                )
+            hasNoNode ? WhyNoNode(slot.Program)
             : node.IsNone ? "it waits for a node"
             : slot.HasLock && state?.Node == node ? "it waits for the lock of its previous run to expire"
             : "its node has not started it yet";
@@ -70,8 +67,14 @@ internal sealed class ProgramSurvey(
             State = ProgramState.Pending,
             Reason = reason,
             IsFolderFull = false,
+            HasNoNode = hasNoNode,
         };
     }
+
+    private string WhyNoNode(StoredProgram program) =>
+        program.Node.IsNone ? "its query selects no peer that runs programs"
+        : lean.Contains(program.Node) ? "its node lacks the programs module; see 'ww program update --at'"
+        : "its node is down; if that is for good, see 'ww program update --at'";
 
     private bool IsCurrent(Slot slot, ProgramInstance state) =>
         nodes.TryGet(state.Node, out var record)
