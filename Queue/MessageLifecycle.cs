@@ -156,6 +156,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             Discard(queue, slot);
         }
 
+        owner.Work += count;
         if (queue is not { Backlog: { } backlog, Live: 0 } || below < queue.Accepted)
         {
             return count;

@@ -54,6 +54,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The replicated clock in Unix milliseconds.</summary>
     public ulong Clock => _state.Clock;
 
+    /// <inheritdoc cref="QueueState.Work"/>
+    internal long Work => _state.Work;
+
     /// <inheritdoc cref="ClockState"/>
     internal ClockState Dates => _state.Dates;
 

@@ -83,6 +83,9 @@ internal sealed class QueueState : IDisposable
     /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
     public bool IsBounded => Level >= ClusterLevel.Second;
 
+    /// <summary>The items of due work and of purges that this replica has done. Not replicated.</summary>
+    public long Work { get; set; }
+
     /// <summary>The digest of all queues, messages and keys.</summary>
     public ulong Digest
     {

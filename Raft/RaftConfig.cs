@@ -108,6 +108,12 @@ public sealed record RaftConfig
     public LogIndex LostUpTo { get; init; }
 
     /// <summary>
+    /// A term that none of those entries exceeds; zero if it is unknown. With it, the node does vote for a log that is at least as up to
+    /// date as its own can have been. So one sound member can lead, and repair a damaged majority.
+    /// </summary>
+    public Term LostTermMax { get; init; }
+
+    /// <summary>
     /// Whether a member that has run before asks the other voters for the ends of their logs before it votes or campaigns without a leader.
     /// So it is safe to start it with an older copy of its disk, as long as a member with the missing entries answers.
     /// </summary>

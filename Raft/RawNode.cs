@@ -230,6 +230,25 @@ public sealed class RawNode
     }
 
     /// <summary>
+    /// In place of stepping <see cref="Ready.AfterApply"/> of the last Ready: reports that only its first committed entries were applied.
+    /// Later Readys have the others again. A host uses it when entries take long, so that it can handle ticks and messages in between.
+    /// </summary>
+    /// <param name="ready">The last Ready.</param>
+    /// <param name="count">The number of applied entries, at least 1.</param>
+    public void ReportApplied(Ready ready, int count)
+    {
+        ArgumentNullException.ThrowIfNull(ready);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        var applied = ready.CommittedEntries[..count];
+        if (count < ready.CommittedEntries.Length)
+        {
+            Core.Apply.Return(ready.CommittedEntries.Span, count);
+        }
+
+        _ = StepLocal(ready.AfterApply with { Entries = applied });
+    }
+
+    /// <summary>
     /// Reports that a message to a member could not be delivered, or that its process has ended. Ends the sleep of this member.
     /// </summary>
     public void ReportUnreachable(NodeId node) => Steps.Step(Core, new() { Type = MessageType.MsgUnreachable, From = node });

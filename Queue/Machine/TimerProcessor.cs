@@ -32,7 +32,11 @@ internal static class TimerProcessor
 
         state.AdvanceLanes(step / Limits.TreeItemCost);
         RunTimers(state, step);
+        var keys = state.Keys.Count;
         state.Keys.Expire(state.Clock, step / Limits.TreeItemCost);
+
+        // Keys or lanes that are still overdue have used their whole step.
+        state.Work += Times.HasPassed(state.NextDue, state.Clock) ? step : (keys - state.Keys.Count) * Limits.TreeItemCost;
         Retention.RemoveOld(state, step);
         return step;
     }
@@ -112,6 +116,7 @@ internal static class TimerProcessor
         var dies = message.State == MessageState.Leased && state.Lifecycle.IsLastAttempt(queue, slot);
         var cost = dies ? Limits.TreeItemCost + (queue.DeadLetters.Length > 0 ? message.Payload.Length / Limits.StepItemBytes : 0) : 1;
         state.Lifecycle.Due(queue, slot);
+        state.Work += cost;
         return cost;
     }
 }

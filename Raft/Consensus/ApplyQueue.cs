@@ -8,6 +8,9 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     private ulong _bytes;
     private bool _isPaused;
 
+    // Lowered when the host returns entries, so that they are not read again and again. It doubles with each batch.
+    private ulong _countMax = int.MaxValue;
+
     /// <summary>
     /// The highest index that was handed out to be applied. Invariant: between <see cref="Applied"/> and the log's commit index.
     /// </summary>
@@ -33,7 +36,9 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
 
         Invariant.Check(_bytes < bytesMax);
         var start = buffer.Count;
-        if (!log.TryRead(Applying.Next, Limit(log, allowUnstable).Next, bytesMax - _bytes, buffer))
+        var last = Applying + Math.Min(_countMax, Limit(log, allowUnstable) - Applying);
+        _countMax = Math.Min(2 * _countMax, int.MaxValue);
+        if (!log.TryRead(Applying.Next, last.Next, bytesMax - _bytes, buffer))
         {
             return default;
         }
@@ -53,6 +58,15 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
         Applying = Applying > Applied ? Applying : Applied;
         _bytes -= Math.Min(_bytes, bytes);
         _isPaused = _bytes >= bytesMax;
+    }
+
+    /// <summary>Takes back the last batch from a position on.</summary>
+    public void Return(ReadOnlySpan<Entry> batch, int from)
+    {
+        Invariant.Check(batch[^1].Index == Applying);
+        Applying = batch[from - 1].Index;
+        _bytes -= BytesOf(batch[from..]);
+        _countMax = 2 * (ulong)from;
     }
 
     /// <summary>The size of entries for the limit.</summary>

@@ -140,7 +140,12 @@ internal sealed class RaftCore
 
     /// <summary>Whether a vote for a log that ends so could cost others what this node has acknowledged and lost.</summary>
     public bool WouldForget(LogIndex last, Term lastTerm) =>
-        Config.LostUpTo > Log.LastIndex || !Debt.IsHeldBy(last, lastTerm) || !RollCall.Allows(last, lastTerm, Tracker);
+        (Config.LostUpTo > Log.LastIndex && !CoversDamage(last, lastTerm))
+        || !Debt.IsHeldBy(last, lastTerm)
+        || !RollCall.Allows(last, lastTerm, Tracker);
+
+    private bool CoversDamage(LogIndex last, Term lastTerm) =>
+        Config.LostTermMax != Term.Zero && (lastTerm > Config.LostTermMax || (lastTerm == Config.LostTermMax && last >= Config.LostUpTo));
 
     /// <summary>The last index of the missing entries that this node may have acknowledged; zero if there are none.</summary>
     public LogIndex RepairsUpTo =>

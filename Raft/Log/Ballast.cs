@@ -3,7 +3,9 @@ namespace Wetware.Raft.Log;
 /// <summary>A file that only takes room, for the time when the disk is full. Each start deletes it. One thread can hold it while another releases it.</summary>
 internal sealed class Ballast(IFileSystem files, string purpose)
 {
-    private readonly string _name = $"ballast-{purpose}{FileNames.Temporary}";
+    public const string Prefix = "ballast-";
+
+    private readonly string _name = $"{Prefix}{purpose}{FileNames.Temporary}";
 
     private volatile int _bytes;
 

@@ -106,6 +106,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         // them.
         files.SyncFolder();
         _state!.WriteAgain(_slots);
+        var kept = _sizes.KeepsBallast ? SnapshotBallast.AtOpen(names, LengthOf, _sizes) : 0;
+
         // The remains of a lost snapshot may be the only copy of the data.
         var isWhole = !log.Groups.Any(static group => group.LacksSnapshot);
         foreach (var name in _garbage.Where(name => isWhole || name.EndsWith(FileNames.Temporary, StringComparison.Ordinal)))
@@ -113,7 +115,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             files.Delete(name);
         }
 
-        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes < 2L * _sizes.Full)
+        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes - kept < 2L * _sizes.Full)
         {
             // The log never writes to this segment again.
             var written = _newest.AsSpan().LastIndexOfAnyExcept((byte)0) / _options.SectorBytes;
@@ -129,11 +131,13 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
-        var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
+        var free = files.FreeBytes;
+        free -= kept <= free ? kept : 0;
+        var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
 
         // A full segment must leave room for the ballast, and for others into which it can be emptied.
-        var room = Math.Min(files.FreeBytes - _sizes.StartBallastBytes, files.FreeBytes / 3 * 2);
+        var room = Math.Min(free - _sizes.StartBallastBytes, free / 3 * 2);
         bytes = _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
         var skipped = TakeSkipped(bytes);
         _spares.ForEach(Free);

@@ -64,6 +64,23 @@ public sealed class LogRoom
     public bool AwaitsSegment =>
         Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
 
+    /// <summary>About how much the largest snapshot would write now. With <see cref="LogOptions.KeepsBallast"/>, room is kept for it.</summary>
+    public long SnapshotBytes
+    {
+        get => _maker.ForState.SnapshotBytes;
+        set => _maker.ForState.SnapshotBytes = value;
+    }
+
+    /// <summary>By how much new snapshots of all groups would be larger than the stored ones.</summary>
+    public long SnapshotGrowthBytes
+    {
+        get => _maker.ForState.GrowthBytes;
+        set => _maker.ForState.GrowthBytes = value;
+    }
+
+    /// <summary>Whether a snapshot is being written.</summary>
+    public bool IsWritingSnapshot => _maker.ForState.IsInUse;
+
     private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
 
     /// <summary>Whether the log gets its room back after a snapshot of a group that takes so much more than the last one.</summary>
@@ -71,6 +88,7 @@ public sealed class LogRoom
     {
         ArgumentNullException.ThrowIfNull(group);
         var kept = 1 - ((double)group.Bytes / Math.Max(1, _groups.Sum(static one => one.Bytes)));
+        grownBytes -= _maker.ForState.Bytes;
         return grownBytes <= _maker.ForLoan.Bytes / 2 || _recycling.CanFreeAll(grownBytes - _maker.ForLoan.Bytes, kept);
     }
 
@@ -232,6 +250,7 @@ public sealed class LogRoom
 
         _reused =
             _recycling.IsRunning
+            && _maker.ForState.Bytes == 0
             && !_tail.IsTight(_tail.RoomBytes)
             && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
                 ? _leaving.Find(segment => segment.Bytes == _segmentBytes)

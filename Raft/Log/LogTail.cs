@@ -232,6 +232,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         try
         {
             maker.Look();
+            KeepRoomForSnapshot();
             FreeBytes = maker.FreeBytes;
             if (sizes.KeepsBallast && !maker.IsWorking && !_isLending)
             {
@@ -250,7 +251,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <inheritdoc cref="LogRoom.TryLend"/>
     public bool TryLend(long bytes)
     {
-        if (_isLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - NextBytes > FreeBytes)
+        if (_isLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - maker.ForState.Bytes - NextBytes > FreeBytes)
         {
             return false;
         }
@@ -290,6 +291,13 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>What the next segment can take of some room. A full one must leave others into which it can be emptied.</summary>
     private long ShareOf(long room) => IsTight(room) ? Math.Min(room, sizes.Full / 2) : room;
 
+    private void KeepRoomForSnapshot()
+    {
+        var next = maker.IsWorking ? maker.Bytes : NextBytes;
+        var ballast = sizes.StartBallastBytes + sizes.LoanBallastBytes - maker.BallastBytes;
+        maker.ForState.Adjust(segments, next, ballast);
+    }
+
     /// <summary>Adapts the ballast and the next segment to the room on the disk.</summary>
     private void DivideRoom()
     {
@@ -304,9 +312,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             _isNextShrunk
             && maker.IsReady
             && sizes.Within(sizes.Full, ShareOf(RoomBytes - (2 * sizes.Smallest)) + maker.SpareBytes) > NextBytes;
-        if (lacksBallast || canGrow)
+        var blocksSnapshot = maker.ForState.IsShort && NextBytes > sizes.Smallest;
+        if (lacksBallast || canGrow || blocksSnapshot)
         {
             maker.Discard();
+            KeepRoomForSnapshot();
             FreeBytes = maker.FreeBytes;
         }
     }
@@ -343,7 +353,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             RemovePadding();
         }
 
-        if ((IsPastBeginning || IsScarce) && !maker.IsBusy && !_isLending)
+        // A log that is short gets no entries, so it would never pass its beginning.
+        if ((IsPastBeginning || IsScarce || Space != LogSpace.Enough) && !maker.IsBusy && !_isLending)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
             var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));

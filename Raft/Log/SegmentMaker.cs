@@ -24,8 +24,8 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     private int _bytes;
     private volatile bool _isHurried;
 
-    /// <summary>The free bytes of the disk.</summary>
-    public long FreeBytes => files.FreeBytes;
+    /// <summary>The free bytes of the disk that the log can use.</summary>
+    public long FreeBytes => Math.Max(0, files.FreeBytes - ForState.WithheldBytes);
 
     /// <summary>Whether a segment is ready or being prepared.</summary>
     public bool IsBusy => _work is not null;
@@ -48,7 +48,10 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>Room for a small snapshot.</summary>
     public Ballast ForLoan => _forLoan;
 
-    /// <summary>The room that the ballast holds.</summary>
+    /// <summary>Room for a large one.</summary>
+    public SnapshotBallast ForState { get; } = new(files, sizes);
+
+    /// <summary>The room that the ballast for a start and a small snapshot holds.</summary>
     public int BallastBytes => _forStart.Bytes + _forLoan.Bytes;
 
     /// <summary>Whether a start has room without the next segment.</summary>

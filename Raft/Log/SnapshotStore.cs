@@ -10,9 +10,11 @@ namespace Wetware.Raft.Log;
 public sealed class SnapshotStore
 {
     private readonly IFileSystem _files;
+    private readonly SnapshotBallast? _ballast;
     private readonly List<Stored> _stored = [];
 
-    internal SnapshotStore(IFileSystem files) => (_files, Parts) = (files, new PartStore(files));
+    internal SnapshotStore(IFileSystem files, SnapshotBallast? ballast = null) =>
+        (_files, _ballast, Parts) = (files, ballast, new PartStore(files));
 
     /// <summary>The files to which snapshots can refer. Safe for concurrent use.</summary>
     public PartStore Parts { get; }
@@ -41,7 +43,9 @@ public sealed class SnapshotStore
         }
 
         var isPartial = at >= 0 && _stored[at].Writer is not { IsComplete: true };
+        _ballast?.Lend();
         var writer = new SnapshotWriter(_files, Parts, group, metadata, isPartial);
+        _ballast?.Await(writer);
         var stored = new Stored(group, index, term, IsPartial: true, null, writer);
         if (at >= 0)
         {

@@ -45,7 +45,7 @@ public sealed class WriteAheadLog : IDisposable
         _health = new(files);
         _tail = new(options, segments, sizes, _maker, _health);
         Room = new(files, segments, _tail, _health, new(state), _groups.Values, sizes, _maker);
-        Snapshots = new(files);
+        Snapshots = new(files, _maker.ForState);
         _metadata = new(files, options, sizes, state, Room, _health);
     }
 

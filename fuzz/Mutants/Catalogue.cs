@@ -222,8 +222,8 @@ internal static class Catalogue
         new(
             "ack-before-sync",
             "Node/Runtime/Consensus/RaftGroup.cs",
-            "            Apply(ready);\n            if (ready.NeedsAppend)",
-            "            Apply(ready);\n            foreach (ref readonly var early in ready.AfterAppend)\n            {\n"
+            "Apply(ready, effort);\n            if (ready.NeedsAppend)",
+            "Apply(ready, effort);\n            foreach (ref readonly var early in ready.AfterAppend)\n            {\n"
                 + "                if (early.To != _node.Id)\n                {\n                    _links.Send(Id, early);\n"
                 + "                }\n            }\n\n            if (ready.NeedsAppend)"
         ),

@@ -118,6 +118,34 @@ public sealed class MemberGuardTests
     }
 
     [Theory]
+    [InlineData(4, 2, true)]
+    [InlineData(5, 1, true)]
+    [InlineData(5, 2, false)]
+    [InlineData(4, 3, false)]
+    [InlineData(4, 0, false)]
+    public void ADamagedMajorityElectsOnlyALogThatCoversWhatItHasLost(ulong lostUpTo, ulong lostTerm, bool elects)
+    {
+        var isDamaged = false;
+        var cluster = new TestCluster(3, config =>
+            isDamaged ? config with { LostUpTo = new(lostUpTo), LostTermMax = new(lostTerm) } : config
+        );
+        cluster.Elect(2);
+        cluster[2].Raft.TransferLeader(new(1));
+        cluster.Settle();
+        var (second, third) = (cluster.BackUp(2), cluster.BackUp(3));
+        cluster.Propose(1, "x");
+        cluster.Restart(1);
+        isDamaged = true;
+        cluster.Restore(2, second);
+        cluster.Restore(3, third);
+
+        cluster.Tick(100);
+
+        Assert.Equal(elects ? [1UL] : [], cluster.Leaders);
+        Assert.Equal(elects ? 5UL : 3, cluster[2].Raft.HardState.Commit.Value);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void OnlyAnUnconfirmedDiskMayLackVotesAfterALongSilence(bool isConfirmed)

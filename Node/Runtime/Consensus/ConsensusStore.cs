@@ -136,7 +136,7 @@ internal static class ConsensusStore
 
     /// <summary>
     /// Prepares a recovered group for the start. Damaged entries are no problem: either a snapshot replaces them, or the node starts before
-    /// them, does not vote, and its peers send them again. But if the log has lost a vote or the end of the acknowledged entries, the node
+    /// them, and its peers send them again. But if the log has lost a vote or the end of the acknowledged entries, the node
     /// could break its promises, and cannot start. Its peers have all data, which it receives as a new member.
     /// </summary>
     /// <exception cref="StorageException">The log has lost more than its peers could send to this member.</exception>
@@ -185,6 +185,7 @@ internal static class ConsensusStore
             AsksAfterRestart = true,
             SkipsTerms = true,
             LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,
+            LostTermMax = stored.HardState.Term,
         };
 
     /// <summary>Makes this node the only voter of a cluster that continues another one. The log starts with a snapshot.</summary>

@@ -49,6 +49,9 @@ internal static class Limits
     /// <summary>The cost of applying an entry besides its payload, in bytes of payload.</summary>
     public const int EntryEffortBytes = 1 << 10;
 
+    /// <summary>The same for an item of <see cref="StateMachines.IStateMachine.Work"/>.</summary>
+    public const int ItemEffortBytes = 256;
+
     /// <summary>
     /// Bytes of old entries that the loop copies with a small batch, to free a segment. Small entries can have a sector each, so this can
     /// read a megabyte from the disk.

@@ -268,7 +268,7 @@ internal sealed class RaftGroup
             }
 
             _reads.Confirm(ready.ReadStates);
-            effort -= Apply(ready);
+            effort -= Apply(ready, effort);
             if (ready.NeedsAppend)
             {
                 _appendsInFlight++;
@@ -422,7 +422,7 @@ internal sealed class RaftGroup
         }
     }
 
-    private long Apply(Ready ready)
+    private long Apply(Ready ready, long effortMax)
     {
         if (!ready.NeedsApply)
         {
@@ -430,10 +430,11 @@ internal sealed class RaftGroup
         }
 
         var effort = 0L;
+        var count = 0;
         foreach (ref readonly var entry in ready.CommittedEntries.Span)
         {
             Invariant.Check(entry.Index == _applied.Next);
-            effort += Limits.EntryEffortBytes + entry.Data.Length;
+            var before = _machine.Work;
             if (entry.Type == EntryType.Normal)
             {
                 ApplyCommand(entry);
@@ -451,9 +452,18 @@ internal sealed class RaftGroup
             _applied = entry.Index;
             _appliedTerm = entry.Term;
             RecordDigest();
+            count++;
+
+            // The size of a batch bounds all other work.
+            var items = _machine.Work - before;
+            effort += Limits.EntryEffortBytes + entry.Data.Length + (items * Limits.ItemEffortBytes);
+            if (items > 0 && effort >= effortMax)
+            {
+                break;
+            }
         }
 
-        _ = _node.StepLocal(ready.AfterApply);
+        _node.ReportApplied(ready, count);
         return effort;
     }
 

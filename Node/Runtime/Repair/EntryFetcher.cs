@@ -10,7 +10,7 @@ namespace Wetware.Host.Repair;
 
 /// <summary>
 /// Repairs the entries that a start has found damaged, from any member. A leader would send them, but a member with such an entry does not
-/// vote, so there is none if a majority has one. The checksum of the stored record decides whether a copy is that entry.
+/// campaign, so there may be none. The checksum of the stored record decides whether a copy is that entry.
 /// </summary>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {

@@ -41,6 +41,8 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public bool IsDigestComparable => Queues.IsDigestComparable;
 
+    public long Work => Queues.Work;
+
     public int Level => Queues.Level;
 
     public ClockState Dates => Queues.Dates;

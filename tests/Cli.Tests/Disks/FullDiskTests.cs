@@ -168,6 +168,45 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task Dense_removals_go_on_although_a_snapshot_is_larger_than_a_segment()
+    {
+        using var disk = new SmallDisk(_folder.File("disk"), megabytes: 900);
+        using var node = new WwNode("node", disk.Path);
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        for (var batch = 0; batch < 100; batch++)
+        {
+            await CommitAsync(batch, static key => QueueOperation.Put(key, new byte[500]));
+        }
+
+        var log = new DirectoryInfo(Path.Combine(node.Data, "log"));
+        await Patience.Until(() => Task.FromResult(log.GetFiles("ballast-state-*").Length), static count => count >= 9, "the ballast");
+        await disk.FillAsync(Limit, freeBytes: 0);
+
+        // Keys that do not exist fill the log several times, and free nothing.
+        for (var batch = 500; batch >= 0; batch--)
+        {
+            await CommitAsync(batch, QueueOperation.Delete);
+            if (batch == 300)
+            {
+                node.Kill();
+                await node.StartAsync();
+            }
+        }
+
+        await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room for new keys");
+
+        async Task CommitAsync(int batch, Func<ReadOnlyMemory<byte>, QueueOperation> operation)
+        {
+            var keys = Enumerable
+                .Range(1_000 * batch, 1_000)
+                .Select(static i => System.Text.Encoding.ASCII.GetBytes($"{i:d6}".PadRight(1_000)));
+            var command = QueueCommand.Transact([.. keys.Select(key => operation(key))]);
+            Assert.Equal(QueueStatus.Ok, (await client.Session.Queues.Commands.ExecuteAsync(command, Limit)).Status);
+        }
+    }
+
+    [Fact]
     public async Task The_vote_in_the_first_group_leaves_a_full_disk()
     {
         using var disk = new SmallDisk(_folder.File("disk"));

@@ -45,6 +45,35 @@ public sealed class ReplayTests : IMessageTransport
         Assert.True(group.Status.IsReady);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Small_entries_with_much_work_are_replayed_in_turns(bool purges)
+    {
+        const int Steps = 100;
+        const int Step = 1_024;
+        var queue = new QueueId(1);
+        using var machine = new QueueStateMachine(PayloadOptions.InMemory);
+        var publish = QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, default, purges ? 9_000UL : 500), Step)]);
+        QueueCommand[] filling =
+        [
+            QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max),
+            QueueCommand.CreateQueue("q", default),
+            .. Enumerable.Repeat(publish, Steps),
+        ];
+        var backlog = Enumerable.Range(1, Steps).Select(i => purges ? QueueCommand.Purge(queue, (ulong)i * Step) : QueueCommand.Tick);
+        var (groups, logs, queues, group) = Restarted(machine, filling.Concat(backlog).Select(Encode), laterFrom: filling.Length);
+        var delayed = new List<long>();
+        for (var hasMore = true; hasMore; )
+        {
+            hasMore = groups.Turn(logs, queues, [Heartbeat()], isTick: false, now: 0);
+            delayed.Add((long)machine.Current.Stats(queue)!.Value.Delayed);
+        }
+
+        Assert.InRange(delayed.Zip(delayed.Skip(1), static (before, after) => before - after).Max(), Step, 10 * Step);
+        Assert.Equal((0, group.Status.Commit), (delayed[^1], group.Status.Applied));
+    }
+
     [Fact]
     public void Deleted_keys_release_their_memory_within_a_minute()
     {
@@ -94,11 +123,11 @@ public sealed class ReplayTests : IMessageTransport
             }
         );
 
-    private static byte[] Headed(byte[] command)
+    private static byte[] Headed(byte[] command, ulong time)
     {
         var entry = new byte[EntryHeader.Bytes + command.Length];
         new EntryHeader(1, 1).Write(entry);
-        EntryHeader.Stamp(entry, 1);
+        EntryHeader.Stamp(entry, time);
         command.CopyTo(entry, EntryHeader.Bytes);
         return entry;
     }
@@ -131,7 +160,8 @@ public sealed class ReplayTests : IMessageTransport
     /// <summary>A node that starts with a snapshot and many committed entries after it.</summary>
     private (RaftGroups Groups, MemoryLogs Logs, PeerQueues Queues, RaftGroup Group) Restarted(
         IStateMachine machine,
-        IEnumerable<byte[]> commands
+        IEnumerable<byte[]> commands,
+        int laterFrom = int.MaxValue
     )
     {
         var (state, logs, queues) = (new ArrayBufferWriter<byte>(), new MemoryLogs(), new PeerQueues(this));
@@ -146,7 +176,10 @@ public sealed class ReplayTests : IMessageTransport
         var storage = logs.Begin(s_group, snapshot);
         Entry[] entries =
         [
-            .. commands.Select((command, i) => new Entry(new Term(1), new LogIndex((ulong)i + 2), EntryType.Normal, Headed(command))),
+            .. commands.Select(
+                (command, i) =>
+                    new Entry(new Term(1), new LogIndex((ulong)i + 2), EntryType.Normal, Headed(command, i < laterFrom ? 1UL : 1_000))
+            ),
         ];
         storage.Append(entries);
         storage.SetHardState(new HardState(new Term(1), NodeId.None, entries[^1].Index));

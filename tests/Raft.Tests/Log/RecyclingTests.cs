@@ -83,6 +83,59 @@ public sealed class RecyclingTests
         Assert.Equal((last, LogSpace.Short), (again.Group(new(1)).LastIndex, again.Room.Space));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Room_that_returns_is_noticed_without_a_write(bool restarts)
+    {
+        for (var batches = 0; batches < 400; batches += 80)
+        {
+            var disk = new SimulatedDisk(1) { IsPrompt = true };
+            using var first = Fill(disk, 70);
+            for (var batch = 0; batch < batches; batch++)
+            {
+                Commit(first);
+            }
+
+            if (restarts)
+            {
+                first.Dispose();
+            }
+
+            using var second = restarts ? WriteAheadLog.Open(new BoundedDisk(disk), s_options) : null;
+            var room = (second ?? first).Room;
+            room.Look();
+            disk.Capacity = 1_000 * Segment;
+            for (var look = 0; look < 3; look++)
+            {
+                room.Look();
+            }
+
+            Assert.Equal(LogSpace.Enough, room.Space);
+        }
+    }
+
+    [Fact]
+    public void A_snapshot_of_several_segments_finds_room_that_new_data_does_not_get()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        using var log = Fill(disk, 70);
+        disk.Capacity += 10 * Segment;
+        log.Room.SnapshotBytes = 3 * Segment;
+        for (var look = 0; look < 4; look++)
+        {
+            log.Room.Look();
+        }
+
+        disk.Capacity -= new BoundedDisk(disk).FreeBytes;
+        log.Room.Look();
+        using var writer = log.Snapshots.Begin(new(1), new(new(70), new(1), ConfState.Empty));
+        log.Room.Look();
+        Assert.NotEqual(LogSpace.Enough, log.Room.Space);
+        writer.Write(new byte[Segment * 5 / 2]);
+        Assert.Equal(70UL, writer.Complete().Metadata.Index.Value);
+    }
+
     private static WriteAheadLog Fill(SimulatedDisk disk, int percent, int segments = 20)
     {
         disk.Capacity = segments * Segment;

@@ -17,6 +17,9 @@ internal interface IDiskState
     /// <inheritdoc cref="LogRoom.IsCramped"/>
     bool IsCramped => false;
 
+    /// <summary>Whether a snapshot is being written, or has just shortened the log.</summary>
+    bool IsMakingRoom => false;
+
     /// <summary>The room on the disk. Safe for concurrent use.</summary>
     long FreeBytes => long.MaxValue;
 }

@@ -53,6 +53,10 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
             : null;
     }
 
+    /// <summary>Whether a refused command is likely to pass in a moment, so that its client should retry.</summary>
+    public bool WillHaveRoom(ReadOnlyMemory<byte> command) =>
+        log.Trouble == DiskFault.Full && log.IsMakingRoom && machine.EffectOf(command) != SpaceEffect.Fills;
+
     /// <summary>Whether a follower has room for the entries of a message.</summary>
     public bool HasRoomFor(in Message message)
     {

@@ -97,7 +97,9 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
                 return false;
             }
 
-            proposal.Complete(Outcome.Refused(why) with { IsFull = reserve.IsFull });
+            proposal.Complete(
+                reserve.WillHaveRoom(proposal.Command) ? Outcome.Dropped(why) : Outcome.Refused(why) with { IsFull = reserve.IsFull }
+            );
             proposal.Release();
             return true;
         });

@@ -47,6 +47,9 @@ internal sealed class GroupSnapshots(
     private long _latestBytes;
     private long _stateBytes;
 
+    // The part of the last snapshot that is in its own file.
+    private long _writtenBytes;
+
     // Bytes of the log that only members which catch up need. Another snapshot would not remove them.
     private long _lentBytes;
     private LogIndex _appliedAtTick;
@@ -108,6 +111,8 @@ internal sealed class GroupSnapshots(
     {
         _stateBytes = machine.Bytes;
         _policy.SharedBytes = machine.SharedBytes;
+        var written = _stateBytes - _policy.SharedBytes;
+        log.ExpectSnapshot(id, written, written - _writtenBytes);
     }
 
     /// <summary>Lets the machine free memory and disk while it gets no commands, each of which would free some.</summary>
@@ -183,6 +188,7 @@ internal sealed class GroupSnapshots(
             place();
             _latest = snapshot.Metadata.Index;
             _latestBytes = bytes;
+            _writtenBytes = machine.Bytes - machine.SharedBytes;
             Measure();
             _policy.StoredStateBytes = _stateBytes;
             _stored = snapshot;
@@ -248,14 +254,9 @@ internal sealed class GroupSnapshots(
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var before = _latest;
         var captured = machine.Bytes;
+        var written = captured - machine.SharedBytes;
         var hasBorrowed =
-            HasFailed
-            && FreesRoom
-            && log.TryBorrowRoom(
-                id,
-                captured - machine.SharedBytes,
-                FreedBytesMin + Math.Min(captured - _latestBytes, captured - machine.SharedBytes)
-            );
+            HasFailed && FreesRoom && log.TryBorrowRoom(id, written, FreedBytesMin + Math.Min(captured - _latestBytes, written));
         _latest = applied;
         _isStoring = true;
         _members = node.ConfState;
@@ -279,6 +280,7 @@ internal sealed class GroupSnapshots(
             {
                 var needed = NeededNext();
                 _policy.StoredStateBytes = captured;
+                _writtenBytes = written;
                 _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
                 _lentBytes = needed != LogIndex.Zero && needed <= applied ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
                 _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;

@@ -49,6 +49,9 @@ internal interface IStateMachine
     /// <summary>Whether much of what it was given still waits for another thread. Then further entries wait in the log.</summary>
     bool IsBacklogged => false;
 
+    /// <summary>Counts the work that the sizes of commands do not show, in items such as a timer or a purged message.</summary>
+    long Work => 0;
+
     /// <summary>Applies a committed command.</summary>
     /// <param name="index">Its entry.</param>
     /// <param name="time">When its leader took it, in Unix milliseconds.</param>

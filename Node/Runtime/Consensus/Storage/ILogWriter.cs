@@ -70,4 +70,7 @@ internal interface ILogWriter : IDiskState
     bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) => false;
 
     void ReturnRoom(bool hasHelped) { }
+
+    /// <summary>Tells about how much the next snapshot of a group writes, so that a disk that fills keeps room for it.</summary>
+    void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) { }
 }

@@ -26,6 +26,7 @@ internal sealed class LogWriter : ILogWriter
     private readonly DiskMonitor _disk;
     private readonly Action _flush;
     private readonly Action _reclaim;
+    private readonly Dictionary<GroupId, (long Written, long Grown)> _snapshotBytes = [];
     private List<AppendJob> _waiting = [];
     private List<AppendJob> _flushing = [];
     private int _flushingBytes;
@@ -45,6 +46,7 @@ internal sealed class LogWriter : ILogWriter
     private uint _ticks;
     private uint _flushedAt;
     private uint? _toldAt;
+    private uint? _compactedAt;
 
     // The open batch must be written, although no job waits for it. A removal frees disk space only after it is on disk.
     private bool _isFlushDue;
@@ -70,6 +72,10 @@ internal sealed class LogWriter : ILogWriter
     public long ReserveBytes => _log.Room.UsableBytes;
 
     public bool IsCramped => _log.Room.IsCramped;
+
+    public bool IsMakingRoom => _log.Room.IsWritingSnapshot || _ticks - _compactedAt < 2 * LookTicks;
+
+    public void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) => _snapshotBytes[group] = (writtenBytes, grownBytes);
 
     public bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) =>
         _loanPause == 0 && _log.Room.CanAfford(_log.Group(group), grownBytes) && _log.Room.TryLend(writtenBytes);
@@ -149,6 +155,7 @@ internal sealed class LogWriter : ILogWriter
         if (keepFrom > log.FirstIndex && keepFrom <= log.LastIndex)
         {
             log.Compact(keepFrom.Previous);
+            _compactedAt = _ticks;
         }
 
         _log.Snapshots.Prune(log);
@@ -161,6 +168,7 @@ internal sealed class LogWriter : ILogWriter
     {
         group.Install(stored);
         _replaced.Enqueue(group);
+        _snapshotBytes.Remove(group.Id);
         _isFlushDue = true;
     }
 
@@ -293,6 +301,16 @@ internal sealed class LogWriter : ILogWriter
 
     private void Look()
     {
+        var largest = 0L;
+        var growth = 0L;
+        foreach (var (_, bytes) in _snapshotBytes)
+        {
+            largest = Math.Max(largest, bytes.Written);
+            growth += Math.Max(0, bytes.Grown);
+        }
+
+        _log.Room.SnapshotBytes = largest;
+        _log.Room.SnapshotGrowthBytes = growth;
         _log.Room.Look();
         _disk.Look(_log.Room.Space);
     }

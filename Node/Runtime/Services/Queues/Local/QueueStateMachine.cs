@@ -38,6 +38,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
 
     public ulong Digest => _machine.Digest;
 
+    public long Work => _machine.Work;
+
     public int Level => _machine.Level;
 
     public bool IsDigestComparable => _machine.IsDigestComparable;
