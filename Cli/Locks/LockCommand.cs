@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using Wetware.Cli.Connections;
 using Wetware.Cli.Parsing;
@@ -81,9 +82,13 @@ internal sealed class LockCommand
         var locks = client.Session.Locks.In(new GroupId(parsed.GetValue(_group)));
 
         // The client has the timeout of the command line.
-        await using var held = await locks
-            .TryAcquireAsync(name, wait, options with { Timeout = LockLimits.TimeoutMax }, stop)
-            .ConfigureAwait(false);
+        var acquiring = locks.TryAcquireAsync(name, wait, options with { Timeout = LockLimits.TimeoutMax }, stop);
+        if (wait == Timeout.InfiniteTimeSpan && parsed.GetResult("--timeout") is OptionResult { Implicit: false })
+        {
+            await ExplainTimeoutAsync(acquiring, connector.Timeout).ConfigureAwait(false);
+        }
+
+        await using var held = await acquiring.ConfigureAwait(false);
         if (held is null)
         {
             var holders = await locks.GetHoldersAsync(name, stop).ConfigureAwait(false);
@@ -104,5 +109,17 @@ internal sealed class LockCommand
 
         Console.WriteLine(JsonSerializer.Serialize(new { fencingToken = held.FencingToken, exitCode }));
         return exitCode;
+    }
+
+    /// <summary>In flock, the option limits the wait. Here, scripts rely on it to limit only the time without a cluster.</summary>
+    private static async Task ExplainTimeoutAsync(Task acquiring, TimeSpan timeout)
+    {
+        await acquiring.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!acquiring.IsCompleted)
+        {
+            await Console
+                .Error.WriteLineAsync("ww: still waiting; --timeout limits the wait for the cluster, and --wait that for the lock")
+                .ConfigureAwait(false);
+        }
     }
 }

@@ -31,8 +31,7 @@ internal static class Exposure
     }
 
     /// <summary>The warning about an address of <see cref="FindPublic"/>.</summary>
-    public static string Describe(string address) =>
-        $"this cluster is open: every machine that can reach {address} can join it; set an authority or an allow list to close it";
+    public static string Describe(string address) => $"this cluster is open: every machine that can reach {address} can join it";
 
     /// <summary>The first address at which other machines can reach a node without access control; null if there is none.</summary>
     public static string? FindPublic(RuntimeOptions options) =>

@@ -18,8 +18,15 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
         using var holder = new WwWatch(["lock", "job", "--ttl", "1h", .. Join, "--", "sh", "-c", Script]);
         Assert.Matches("^token [1-9][0-9]*$", await holder.SaysAsync("token", ""));
         (await Ww.RunAsync(["lock", "job", "--wait", "0", "--ttl", "1h", .. Join, "--", "true"])).Refused(1, "lock 'job' is held by ");
+        using var patient = new WwWatch(["lock", "job", "--timeout", "5", .. Join, "--", "true"]);
+        await Patience.Until(
+            () => Task.FromResult($"{patient.Error}"),
+            static text => text.Contains("--wait", StringComparison.Ordinal),
+            "the advice"
+        );
 
         Assert.Equal(9, await holder.InterruptAsync());
+        Assert.Equal(0, await patient.EndAsync());
         (await Ww.RunAsync(["lock", "job", .. Join, "--", "no-such-program", "--help"])).Refused(127, "cannot run 'no-such-program'");
     }
 
