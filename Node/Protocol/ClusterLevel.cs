@@ -21,9 +21,12 @@ public static class ClusterLevel
     /// <summary>The level of release 0.4.0: transactions drop no message, and the data folder has format 7.</summary>
     internal const int Fifth = 5;
 
+    /// <summary>The commands that manage queues take idempotency keys, and the data folder has format 8.</summary>
+    internal const int Sixth = 6;
+
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Fifth;
+    public static int Max => Sixth;
 }

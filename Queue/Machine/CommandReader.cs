@@ -79,7 +79,7 @@ internal readonly ref struct CommandReader
                 Session = raw.Session,
                 Sequence = raw.Sequence,
                 Account = raw.Account,
-                Idempotency = IdempotencyCodec.Read(raw.Idempotent),
+                Idempotency = IdempotencyCodec.Read(raw.Idempotent, level),
             }
             : Read(raw);
     }

@@ -15,7 +15,7 @@ internal sealed class IdempotencyRecords(QueueState state)
     public QueueStatus Check(scoped in CommandReader command, Idempotency key)
     {
         // Only with a session does the reply to a lease leave the payloads out.
-        var isSupported = command.Kind == CommandKind.Transact || (command.Kind == CommandKind.Lease && command.Session != 0);
+        var isSupported = Idempotency.Supports(command.Kind, state.Level) && (command.Kind != CommandKind.Lease || command.Session != 0);
         if (!isSupported || !key.Key.Span.StartsWith(QueueLimits.IdempotencyKeys))
         {
             return QueueStatus.Malformed;
@@ -44,18 +44,10 @@ internal sealed class IdempotencyRecords(QueueState state)
         return _keys.CheckPut(key.Key.Span, QueueLimits.SmallValueBytesMax, (ulong)key.Lifetime.TotalMilliseconds);
     }
 
-    /// <summary>Records the reply to the checked command, unless a repeat should be executed: after a full queue, or an empty lease.</summary>
+    /// <summary>Records the reply to the checked command, unless a repeat should be executed.</summary>
     public void Keep(CommandKind kind, Idempotency key, ReadOnlySpan<byte> encoded)
     {
-        var reply = QueueCodec.DecodeReply(encoded.ToArray());
-        var isFinal = reply.Status switch
-        {
-            QueueStatus.Ok when kind == CommandKind.Lease => reply.Messages.Count > 0,
-            QueueStatus.Ok => reply.Outcomes.Any(static one => one.Outcome != OperationOutcome.LimitReached),
-            QueueStatus.KeyChanged or QueueStatus.OffsetDiffers => !key.Provisional.Contains(reply.Failed),
-            _ => false,
-        };
-        if (isFinal && key.Lifetime > TimeSpan.Zero)
+        if (key.Lifetime > TimeSpan.Zero && key.IsFinal(kind, QueueCodec.DecodeReply(encoded.ToArray()), state.Level))
         {
             _keys.Put(key.Key.Span, IdempotencyCodec.EncodeRecord(key, encoded), (ulong)key.Lifetime.TotalMilliseconds, out _);
         }

@@ -43,6 +43,21 @@ public sealed class IdempotencyTests : IDisposable
         Assert.Equal(repeat, Apply(create));
     }
 
+    [Fact]
+    public void Commands_that_manage_a_queue_take_a_key_from_level_six_on()
+    {
+        QueueCommand[] commands = [QueueCommand.CreateQueue("q", default), QueueCommand.Purge(new(1), 1), QueueCommand.DeleteQueue(new(1))];
+        Apply(QueueCommand.RaiseLevel(ClusterLevel.Fifth));
+        Assert.All(commands, command => Assert.Equal(QueueStatus.Malformed, Apply(command with { Idempotency = s_key })));
+        Assert.Equal((QueueStatus.Ok, 0), (Apply(QueueCommand.Transact() with { Idempotency = s_key }), _machine.KeyCount));
+        Apply(QueueCommand.RaiseLevel(ClusterLevel.Sixth));
+        foreach (var command in commands.Append(QueueCommand.Transact()))
+        {
+            var keyed = command with { Idempotency = s_key with { Key = (byte[])[.. s_key.Key.Span, (byte)command.Kind] } };
+            Assert.Equal((QueueStatus.Ok, QueueStatus.Repeated), (Apply(keyed), Apply(keyed)));
+        }
+    }
+
     private QueueStatus Apply(QueueCommand command, ulong time = 1)
     {
         var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

@@ -2,8 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
-using System.Text;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -119,7 +117,7 @@ public sealed class RemoteMachine : IRemoteMachine
     internal static CommandTag TagOf(int version, string? idempotencyKey)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
-        return new(version, Needed: version, idempotencyKey is null ? UInt128.Zero : HashOf(idempotencyKey));
+        return new(version, Needed: version, idempotencyKey is null ? UInt128.Zero : Protocol.Queues.Idempotency.HashOf(idempotencyKey));
     }
 
     /// <summary>Sends a command or a query. <see cref="ReplyOf"/> reads the result.</summary>
@@ -166,22 +164,6 @@ public sealed class RemoteMachine : IRemoteMachine
         var result = MachineRequest.TryReadItem(ref results, out var reply, out var own) ? (own, reply.ToArray()) : (status, []);
         batch.Return();
         return result;
-    }
-
-    internal static UInt128 HashOf(string key)
-    {
-        if (key.Length is 0 or > MachineLimits.IdempotencyKeyCharsMax)
-        {
-            throw new WetwareException(
-                FailureReason.Invalid,
-                $"an idempotency key has 1 to {MachineLimits.IdempotencyKeyCharsMax} characters"
-            );
-        }
-
-        Span<byte> text = stackalloc byte[3 * MachineLimits.IdempotencyKeyCharsMax];
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(text[..Encoding.UTF8.GetBytes(key, text)], hash);
-        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
 
     private static MachineCall Begin(ReadOnlySpan<byte> command, in CommandTag tag, CancellationToken cancellationToken)

@@ -239,6 +239,12 @@ public sealed class QueueClient : IQueueClient
     )
     {
         QueueFailures.ThrowUnlessOk(await commands.DeleteAsync(id, progress, cancellationToken).ConfigureAwait(false), name);
+        await ForgetAsync(commands, id, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Removes the cached handle of a deleted queue, and the positions of its readers.</summary>
+    internal async Task ForgetAsync(PinnedCommands commands, QueueId id, string name, CancellationToken cancellationToken)
+    {
         commands.Opened.Remove(name, isDeleted: true);
         try
         {
@@ -438,7 +444,7 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>Asks only the first group, so that a group without a quorum stops no queue of another one.</summary>
-    private async Task<int> CountPartitionsAsync(string name, CancellationToken cancellationToken)
+    internal async Task<int> CountPartitionsAsync(string name, CancellationToken cancellationToken)
     {
         var first = await Commands.QueryAsync(QueueQuery.Queues, cancellationToken).ConfigureAwait(false);
         return PartitionNames.Count(name, first.Queues.Select(static queue => queue.Name)) is > 0 and var count

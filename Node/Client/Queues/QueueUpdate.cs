@@ -72,7 +72,8 @@ internal static class QueueUpdate
         }
     }
 
-    private static async Task<(QueueInfo Queue, QueueOptions Options)> PlanAsync(
+    /// <summary>Returns a partition, and its checked new options.</summary>
+    public static async Task<(QueueInfo Queue, QueueOptions Options)> PlanAsync(
         PinnedCommands commands,
         string name,
         Func<QueueOptions, QueueOptions> change,

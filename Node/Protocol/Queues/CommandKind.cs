@@ -48,6 +48,6 @@ public enum CommandKind
     /// <summary>Tells the machine what the members' clocks show. Only a leader gives it, from cluster level 5 on.</summary>
     SetDate = 14,
 
-    /// <summary>A transaction or a lease with an idempotency key. Needs cluster level 5.</summary>
+    /// <summary>Another command with an idempotency key. Needs cluster level 5.</summary>
     Idempotent = 15,
 }

@@ -1,3 +1,9 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The idempotency key of a command. See <c>Idempotent</c> in <c>queue.capnp</c> for the fields.</summary>
@@ -5,19 +11,67 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 {
     public const int HashBytes = 16;
 
-    /// <summary>Room for the ticket of a lock. A command with a larger note is malformed.</summary>
-    public const int NoteBytesMax = 2 << 10;
+    public const int KeyCharsMax = MachineLimits.IdempotencyKeyCharsMax;
+
+    /// <summary>How long a key is remembered. After it, the same request takes effect again.</summary>
+    public static TimeSpan DefaultLifetime => TimeSpan.FromHours(1);
 
     /// <summary>As long as the longest lease. A command with a longer one is malformed.</summary>
     public static TimeSpan LifetimeMax => TimeSpan.FromDays(1);
 
     public ReadOnlyMemory<byte> Note { get; init; }
 
-    public TimeSpan Lifetime { get; init; } = TimeSpan.FromHours(1);
+    public TimeSpan Lifetime { get; init; } = DefaultLifetime;
 
     public ulong Replaces { get; init; }
 
     public IReadOnlyList<int> Provisional { get; init; } = [];
 
     public uint Queue { get; init; }
+
+    /// <summary>Room for the summary of a queue, or below level 6 for the ticket of a lock. A command with a larger note is malformed.</summary>
+    public static int NoteBytesMax(int level) => level >= ClusterLevel.Sixth ? 16 << 10 : 2 << 10;
+
+    /// <summary>Whether a kind of command can have a key.</summary>
+    public static bool Supports(CommandKind kind, int level) =>
+        kind switch
+        {
+            CommandKind.Transact or CommandKind.Lease => true,
+            CommandKind.CreateQueue
+            or CommandKind.UpdateQueue
+            or CommandKind.DeleteQueue
+            or CommandKind.Purge
+            or CommandKind.Discard
+            or CommandKind.Redrive => level >= ClusterLevel.Sixth,
+            _ => false,
+        };
+
+    /// <summary>What the cluster stores of a caller's key, for queues and state machines alike.</summary>
+    /// <exception cref="WetwareException">The key is empty or too long.</exception>
+    public static UInt128 HashOf(string key)
+    {
+        if (key.Length is 0 or > KeyCharsMax)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"an idempotency key has 1 to {KeyCharsMax} characters");
+        }
+
+        Span<byte> text = stackalloc byte[3 * KeyCharsMax];
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(text[..Encoding.UTF8.GetBytes(key, text)], hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
+    }
+
+    /// <summary>Whether a reply becomes the record. Otherwise a repeat is executed, as after a full queue or an empty lease.</summary>
+    public bool IsFinal(CommandKind kind, QueueReply reply, int level) =>
+        (reply.Status, kind) switch
+        {
+            (QueueStatus.Ok, CommandKind.Lease) => reply.Messages.Count > 0,
+            (QueueStatus.Ok, CommandKind.Transact) when reply.Outcomes.Count == 0 => level >= ClusterLevel.Sixth,
+            (QueueStatus.Ok, CommandKind.Transact) => reply.Outcomes.Any(HadRoom),
+            (QueueStatus.Ok, _) => reply.Outcomes.All(HadRoom),
+            (QueueStatus.KeyChanged or QueueStatus.OffsetDiffers, _) => !Provisional.Contains(reply.Failed),
+            _ => false,
+        };
+
+    private static bool HadRoom(OperationResult result) => result.Outcome != OperationOutcome.LimitReached;
 }

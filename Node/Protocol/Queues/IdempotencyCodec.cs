@@ -39,13 +39,13 @@ internal static class IdempotencyCodec
     }
 
     /// <exception cref="DecodeException">A field exceeds its limit.</exception>
-    public static Idempotency Read(Generated.Idempotent.Reader wire)
+    public static Idempotency Read(Generated.Idempotent.Reader wire, int level)
     {
         var lifetime = TimeSpan.FromMilliseconds(wire.Lifetime);
         if (
             wire.Request.Span.Length != Idempotency.HashBytes
             || wire.Key.Span.Length > QueueLimits.KeyNameBytesMax
-            || wire.Note.Span.Length > Idempotency.NoteBytesMax
+            || wire.Note.Span.Length > Idempotency.NoteBytesMax(level)
             || wire.Provisional.Count > QueueLimits.OperationsMax
             || lifetime > Idempotency.LifetimeMax
         )
@@ -76,19 +76,13 @@ internal static class IdempotencyCodec
     {
         using var reader = new ScratchReader(command);
         var outer = reader.GetRoot<Generated.Command.Reader>();
-        var (key, inner) = (Read(outer.Idempotent), outer.Idempotent.Command);
-        if (
-            key.Key.Length != Idempotency.HashBytes
-            || inner.Which
-                is not (
-                    Generated.Command.Which.Tick
-                    or Generated.Command.Which.Transact
-                    or Generated.Command.Which.Across
-                    or Generated.Command.Which.Lease
-                )
-        )
+        var (key, inner) = (Read(outer.Idempotent, ClusterLevel.Max), outer.Idempotent.Command);
+        var isSupported =
+            inner.Which is Generated.Command.Which.Tick or Generated.Command.Which.Across
+            || Idempotency.Supports((CommandKind)inner.Which, ClusterLevel.Max);
+        if (key.Key.Length != Idempotency.HashBytes || !isSupported)
         {
-            throw new DecodeException("an idempotency key has 16 bytes, and is for a transaction or a lease");
+            throw new DecodeException("an idempotency key has 16 bytes, and is for a command that changes queues or keys");
         }
 
         using var message = new MessageBuilder();

@@ -125,7 +125,8 @@ struct Idempotent {
   # becomes the record: after an effect, or after a condition has failed. The session and the account are those of the outer command.
 
   command @0 :Command;
-  # A transaction or a lease. With a tick, the client's node only reads the record.
+  # A transaction or a lease; from cluster level 6 on, also a command that manages a queue.
+  # With a tick, the client's node only reads the record.
 
   key @1 :Data;
   # 16 bytes. The client's node replaces them by the name of the record, which is a reserved key.

@@ -42,9 +42,6 @@ internal static class HttpLimits
     /// <summary>Bytes of all bodies that the API is receiving or sending. Further requests get status 429.</summary>
     public const int BodiesBytesMax = 64 << 20;
 
-    /// <summary>Characters of an idempotency key. A longer one gets status 400.</summary>
-    public const int IdempotencyKeyCharsMax = 255;
-
     /// <summary>Characters of the tokens whose signatures need no second check. Beyond it, the least recently used are forgotten.</summary>
     public const int TokenCharsMax = 1 << 20;
 
@@ -56,9 +53,6 @@ internal static class HttpLimits
 
     /// <summary>The longest wait for a message or a lock. Proxies tend to end longer requests.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
-
-    /// <summary>How long an idempotency key is remembered. After it, the same request takes effect again.</summary>
-    public static readonly TimeSpan IdempotencyTime = TimeSpan.FromHours(1);
 
     /// <summary>The time for a read. It outlasts an election, and then the page says what is wrong.</summary>
     public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
-using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.Http;
@@ -12,6 +11,8 @@ namespace Wetware.Cli.Tests.Http;
 public abstract class ApiTests(ApiCluster cluster)
 {
     private protected WetwareSession Session => cluster.Nodes.Session;
+
+    private protected Host.WetwareNode Node => cluster.Nodes.Nodes[0];
 
     private protected ApiApp A => cluster.A;
 
@@ -135,21 +136,6 @@ public abstract class ApiTests(ApiCluster cluster)
         Assert.Contains((await B.ExpectAsync(200, "GET /queues"))["queues"].AsArray(), static queue =>
             $"{queue!["name"]} {queue["acked"]}" == "a/b 1"
         );
-    }
-
-    [Fact]
-    public async Task A_deletion_whose_response_was_never_stored_spares_the_next_queue_with_its_name()
-    {
-        var (router, stop) = (cluster.Nodes.Nodes[0].Running!.Services.Router, TestContext.Current.CancellationToken);
-        await A.ExpectAsync(200, "PUT /queues/spared");
-        var deleted = (await cluster.Nodes.Session.Queues.FindAsync("spared", stop)).Id;
-        await A.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
-
-        var record = await LoseResponseAsync(BitConverter.GetBytes((deleted.Group.Value << 32) | deleted.Value));
-        await A.ExpectAsync(200, "PUT /queues/spared");
-        await B.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
-        await B.ExpectAsync(200, "GET /queues/spared");
-        Assert.Equal(record.Value.ToArray(), (await router.AskAsync(QueueQuery.Get(record.Key), stop)).Keys[0].Value.ToArray());
     }
 
     [Fact]
@@ -389,21 +375,10 @@ public abstract class ApiTests(ApiCluster cluster)
     private static async Task<JsonArray> ReceiveAsync(ApiApp node, string queue, string query) =>
         (await node.ExpectAsync(200, $"POST /queues/{queue}/receive?{query}"))["messages"].AsArray();
 
-    /// <summary>Returns the newest record, and leaves what a node that dies would: the request's hash, status 0 and an intent.</summary>
-    private protected async Task<KeyValue> LoseResponseAsync(byte[] intent)
-    {
-        var (router, stop) = (cluster.Nodes.Nodes[0].Running!.Services.Router, TestContext.Current.CancellationToken);
-        var records = await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop);
-        var record = records.Keys.MaxBy(static key => key.Revision);
-        byte[] claim = [.. record.Value.Span[..16], 0, 0, .. intent];
-        await router.ExecuteAsync(QueueCommand.Transact(QueueOperation.Put(record.Key, claim)), stop);
-        return record;
-    }
-
     private IEnumerable<ApiApp> Both(int times) => Enumerable.Repeat(A, times).Concat(Enumerable.Repeat(B, times));
 
     /// <summary>Sends copies of a request at the same time, and one later. Only one may be executed.</summary>
-    private async Task<Answer> OnceAsync(int status, string line)
+    private protected async Task<Answer> OnceAsync(int status, string line)
     {
         var key = $"Idempotency-Key: {Guid.NewGuid()}";
         var answers = await Task.WhenAll(Both(2).Select(node => node.ExpectAsync(status, line, key)));

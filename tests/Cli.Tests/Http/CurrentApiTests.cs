@@ -21,4 +21,82 @@ public sealed class CurrentApiTests(ApiCluster cluster) : ApiTests(cluster), ICl
         await A.ExpectAsync(200, """PATCH /queues/capped {"accepted":2}""");
         await B.ExpectAsync(201, "POST /queues/capped/messages b", "Idempotency-Key: capped");
     }
+
+    [Theory]
+    [InlineData("stay", "")]
+    [InlineData("move", ",\"deadLetters\":\"letters\"")]
+    public async Task A_request_that_manages_a_queue_is_one_commit_with_its_key(string name, string settings)
+    {
+        // No leases of other tests expire in this cluster.
+        await using var own = new ApiCluster();
+        await own.InitializeAsync();
+        await own.A.ExpectAsync(200, "POST /machines/length/commands x");
+        await own.A.ExpectAsync(200, "PUT /queues/letters");
+        var (path, answers, commits) = ($"/queues/{name}", new List<(string Line, Answer First)>(), new List<ulong>());
+        var create = $$"""PUT {{path}} {"attempts":2{{settings}}}""";
+        Assert.Equal((await CommitAsync(200, create)).Text, (await own.A.ExpectAsync(200, create)).Text);
+        Assert.Equal(
+            (await CommitAsync(200, $$"""PATCH {{path}} {"attempts":1}""")).Text,
+            (await own.A.ExpectAsync(200, $"GET {path}")).Text
+        );
+        for (var i = 0; i < 4; i++)
+        {
+            await own.A.ExpectAsync(201, $"POST {path}/messages x");
+            await own.A.ExpectAsync(
+                204,
+                $"POST /receipts/{(await own.A.ExpectAsync(200, $"POST {path}/receive"))["messages"][0]!["receipt"]}/nack"
+            );
+        }
+
+        await CommitAsync(204, $"DELETE {path}/dead/0");
+        await CommitAsync(404, $"DELETE {path}/dead/9");
+        Assert.Equal(1, (int)(await CommitAsync(200, $"POST {path}/dead/retry?offset=2"))["retried"]);
+        Assert.Equal(2, (int)(await CommitAsync(200, $"POST {path}/dead/retry"))["retried"]);
+        Assert.Equal(3, (int)(await CommitAsync(200, $"POST {path}/purge"))["removed"]);
+        await CommitAsync(204, $"DELETE {path}");
+        Assert.All(commits, static count => Assert.Equal(1UL, count));
+
+        await own.A.ExpectAsync(200, $"PUT {path}");
+        await own.A.ExpectAsync(201, $"POST {path}/messages later");
+        foreach (var (i, (line, first)) in answers.Index())
+        {
+            var repeat = await own.B.ExpectAsync(first.Status, line, $"Idempotency-Key: {i}");
+            Assert.Equal((first.Text, true), (repeat.Text, repeat.Headers.Contains("Idempotent-Replayed")));
+            await own.B.ExpectAsync(422, "POST /queues/q/purge", $"Idempotency-Key: {i}");
+        }
+
+        Assert.Equal(1, (int)(await own.A.ExpectAsync(200, $"GET {path}"))["ready"]);
+
+        async Task<Answer> CommitAsync(int status, string line)
+        {
+            var before = await AppliedAsync();
+            answers.Add((line, await own.A.ExpectAsync(status, line, $"Idempotency-Key: {answers.Count}")));
+            commits.Add(await AppliedAsync() - before);
+            return answers[^1].First;
+        }
+
+        Task<LogIndex> AppliedAsync() => own.Nodes.Nodes[0].Consensus.Loop.ReadAsync(new(1), Programs.Patience.Limit, null);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 40)]
+    [InlineData(3, 4)]
+    public async Task Copies_of_a_purge_and_a_deletion_take_effect_once(int partitions, int thousands)
+    {
+        var name = $"copies{partitions}-{thousands}";
+        await OnceAsync(200, $$"""PUT /queues/{{name}} {"partitions":{{partitions}}}""");
+        var parts = (await Session.Queues.FindPartitionedAsync(name)).Partitions;
+        for (var i = 0; i < thousands; i++)
+        {
+            await parts[i % partitions].PublishBatchAsync(new ReadOnlyMemory<byte>[1_000]);
+        }
+
+        Assert.Equal(1_000 * thousands, (int)(await OnceAsync(200, $"POST /queues/{name}/purge"))["removed"]);
+        await A.ExpectAsync(201, $"POST /queues/{name}/messages x");
+        await A.ExpectAsync(200, $"POST /queues/{name}/purge", $"Idempotency-Key: {name}");
+        await OnceAsync(204, $"DELETE /queues/{name}");
+        await A.ExpectAsync(404, $"GET /queues/{name}");
+        Assert.Equal(1, (int)(await B.ExpectAsync(200, $"POST /queues/{name}/purge", $"Idempotency-Key: {name}"))["removed"]);
+    }
 }

@@ -4,6 +4,7 @@ using Wetware.Cli.Tests.Programs;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Hosting;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -20,6 +21,21 @@ public sealed class EarlierApiCluster : ApiCluster
 [Long]
 public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluster), IClassFixture<EarlierApiCluster>
 {
+    [Fact]
+    public async Task A_deletion_whose_response_was_never_stored_spares_the_next_queue_with_its_name()
+    {
+        var (router, stop) = (Node.Running!.Services.Router, TestContext.Current.CancellationToken);
+        await A.ExpectAsync(200, "PUT /queues/spared");
+        var deleted = (await Session.Queues.FindAsync("spared", stop)).Id;
+        await A.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
+
+        var record = await LoseResponseAsync(BitConverter.GetBytes((deleted.Group.Value << 32) | deleted.Value));
+        await A.ExpectAsync(200, "PUT /queues/spared");
+        await B.ExpectAsync(204, "DELETE /queues/spared", "Idempotency-Key: spared");
+        await B.ExpectAsync(200, "GET /queues/spared");
+        Assert.Equal(record.Value.ToArray(), (await router.AskAsync(QueueQuery.Get(record.Key), stop)).Keys[0].Value.ToArray());
+    }
+
     [Fact]
     public async Task An_acquisition_whose_response_was_never_stored_gets_its_own_lock()
     {
@@ -54,8 +70,10 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
         Assert.Null(await Session.Keys.GetAsync("early"));
     }
 
-    [Fact]
-    public async Task A_repeat_after_the_upgrade_gets_the_response_from_before()
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task A_repeat_after_the_upgrade_gets_the_response_from_before(int level)
     {
         using var folder = new Folder();
         var options = WetwareOptions.Default with
@@ -68,13 +86,14 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
         string[] lines =
         [
             "PUT /queues/q",
+            "POST /queues/q/purge",
             "POST /queues/q/messages x",
             "POST /queues/q/receive?visibility=1h",
             "PUT /keys/a x",
             "POST /locks/a?ttl=1h",
             "POST /machines/length/commands x",
         ];
-        Assert.Equal(await RunAsync(EarlierApiCluster.Earlier), await RunAsync(Release.Current));
+        Assert.Equal(await RunAsync(EarlierApiCluster.Earlier with { LevelMax = level }), await RunAsync(Release.Current));
 
         async Task<List<string>> RunAsync(Release release)
         {
@@ -99,5 +118,16 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
 
             return texts;
         }
+    }
+
+    /// <summary>Returns the newest record, and leaves what a node that dies would: the request's hash, status 0 and an intent.</summary>
+    private async Task<KeyValue> LoseResponseAsync(byte[] intent)
+    {
+        var (router, stop) = (Node.Running!.Services.Router, TestContext.Current.CancellationToken);
+        var records = await router.AskAsync(QueueQuery.List("ww/http/"u8.ToArray(), isReserved: true), stop);
+        var record = records.Keys.MaxBy(static key => key.Revision);
+        byte[] claim = [.. record.Value.Span[..16], 0, 0, .. intent];
+        await router.ExecuteAsync(QueueCommand.Transact(QueueOperation.Put(record.Key, claim)), stop);
+        return record;
     }
 }

@@ -1,5 +1,8 @@
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.AspNetCore;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Core;
+using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Http;
 
@@ -34,5 +37,33 @@ public sealed class NoQuorumTests
         );
         await watch.SaysAsync("", "voter");
         Assert.Equal(0, await watch.InterruptAsync());
+    }
+
+    [Fact]
+    public async Task A_request_for_a_lost_placement_group_names_it()
+    {
+        await using var cluster = await TestCluster.StartAsync(5);
+        var groups = cluster.Session.Groups;
+        await groups.GrowAsync(2, 3, Patience.Limit);
+        await groups.MoveAsync(new(2), [.. cluster.Nodes.Skip(2).Select(static node => node.Groups[0].Node)], Patience.Limit);
+        await cluster.Session.Queues.Placed(Client.QueuePlacement.In(new(2))).OpenAsync("far");
+        await using var web = await ApiApp.StartAsync(
+            services => services.AddSingleton(cluster.Nodes[0]),
+            static app => app.MapWetware(new() { AllowAnonymous = true })
+        );
+        await web.ExpectAsync(200, """PUT /queues/parts {"partitions":3}""");
+
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
+
+        string[] lines =
+        [
+            "GET /queues/parts",
+            "GET /queues/far",
+            "POST /queues/far/messages x",
+            "POST /queues/far/receive",
+            "DELETE /queues/far",
+        ];
+        var answers = await Task.WhenAll(lines.Select(line => web.ExpectAsync(503, line)));
+        Assert.All(answers, static answer => Assert.Contains("group 2", answer.Text, StringComparison.Ordinal));
     }
 }

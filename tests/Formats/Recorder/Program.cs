@@ -21,8 +21,9 @@ using (new FixtureSite())
     // The machine founds the second group, which the queues then share.
     await MachineItems.WriteAsync(node.Session, "snapshot", limit);
     await MachineItems.PrepareSnapshotAsync(node.Session, limit);
-    var first = new Workload(node.Session, "snapshot", limit);
+    var first = new Workload(node.Session, data, "snapshot", limit);
     await first.WriteLargeAsync();
+    await HttpWorkload.WriteAsync(node, options, "snapshot", limit);
     await first.WriteAsync();
 
     // The snapshot is from a grace period, which ends in the log.
@@ -36,7 +37,8 @@ using (new FixtureSite())
 
     await clock.SetAsync(0, node, [ConditionKind.ClockAhead], limit);
     await MachineItems.WriteAsync(node.Session, "log", limit);
-    await new Workload(node.Session, "log", limit).WriteAsync();
+    await HttpWorkload.WriteAsync(node, options, "log", limit);
+    await new Workload(node.Session, data, "log", limit).WriteAsync();
     groups = node.Groups;
 }
 

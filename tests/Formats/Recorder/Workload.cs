@@ -3,11 +3,12 @@ using Wetware.Core;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 using static Wetware.Formats.ItemText;
+using static Wetware.Formats.Polling;
 
 namespace Wetware.Formats;
 
 /// <summary>Stores a little of everything under a prefix. Whatever a release adds to its stored data belongs here too.</summary>
-internal sealed class Workload(WetwareSession session, string prefix, CancellationToken limit)
+internal sealed class Workload(WetwareSession session, string dataFolder, string prefix, CancellationToken limit)
 {
     private static readonly TimeSpan s_lifetime = TimeSpan.FromDays(90 * 365);
     private static readonly GroupId s_second = new(2);
@@ -68,13 +69,34 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
             Convert.FromHexString("0061736d0100000001040160000003020100070a01065f737461727400000a040102000b"),
             limit
         );
-        while ((await session.Programs.GetAsync(spec.Name, limit)).Instances[0].State != ProgramState.Completed)
-        {
-            await Task.Delay(100, limit);
-        }
+        await UntilAsync(async () => (await session.Programs.GetAsync(spec.Name, limit)).Instances[0].State == ProgramState.Completed);
 
-        // The lease of the node's process names expires.
-        await Task.Delay(TimeSpan.FromSeconds(7), limit);
+        // The lease of the node's process names must not expire in a test.
+        await UntilAsync(() => Task.FromResult(!HasReservedKey("ww/names/lease/")));
+    }
+
+    /// <summary>No session can read such a key, and the node has locked its log. So this reads a copy.</summary>
+    private bool HasReservedKey(string start)
+    {
+        var copy = Directory.CreateTempSubdirectory("ww-record-");
+        try
+        {
+            var log = copy.CreateSubdirectory("log").FullName;
+            foreach (
+                var file in new DirectoryInfo(Path.Combine(dataFolder, "log"))
+                    .GetFiles()
+                    .Where(static file => file is { Name: not "lock", Extension: not ".tmp" })
+            )
+            {
+                file.CopyTo(Path.Combine(log, file.Name));
+            }
+
+            return StoredItems.OfFolder(copy.FullName).Exists(item => item.StartsWith($"key '{start}", StringComparison.Ordinal));
+        }
+        finally
+        {
+            copy.Delete(recursive: true);
+        }
     }
 
     private async Task WriteStatesAsync()
@@ -325,14 +347,6 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         if (await session.Queues.Commands.ExecuteAsync(QueueCommand.Transact(operations), limit) is { Status: not QueueStatus.Ok } reply)
         {
             throw new InvalidOperationException($"a transaction has failed: {reply.Status}");
-        }
-    }
-
-    private async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        while (!await condition())
-        {
-            await Task.Delay(20, limit);
         }
     }
 }

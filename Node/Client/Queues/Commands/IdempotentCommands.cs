@@ -21,7 +21,7 @@ internal static class IdempotentCommands
 
     /// <summary>Whether a command only ends or extends leases. Their tokens already keep a repeat from doing harm.</summary>
     public static bool IsSettlement(QueueCommand command) =>
-        command.Kind == CommandKind.Transact
+        command is { Kind: CommandKind.Transact, Operations.Count: > 0 }
         && command.Operations.All(static one => one.Kind is OperationKind.Ack or OperationKind.Nack or OperationKind.Extend);
 
     /// <exception cref="KeyReusedException">The key belongs to another request.</exception>
@@ -32,7 +32,7 @@ internal static class IdempotentCommands
         CancellationToken stop
     )
     {
-        var isConsuming = command.Kind == CommandKind.Lease || IsSettlement(command);
+        var isConsuming = command.Kind is CommandKind.Lease or CommandKind.Purge || IsSettlement(command);
         try
         {
             var reply = await RouteAsync(commands, command, key, stop).ConfigureAwait(false);
@@ -43,7 +43,7 @@ internal static class IdempotentCommands
         }
         catch (WetwareException failure) when (isConsuming && failure.Reason == FailureReason.Exhausted)
         {
-            // Consumers are what frees room, so they go on without a record.
+            // Consumers and purges are what free room, so they go on without a record.
         }
 
         return await RouteAsync(commands, command, key with { Lifetime = TimeSpan.Zero }, stop).ConfigureAwait(false);

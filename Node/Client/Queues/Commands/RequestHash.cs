@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Wetware.Core;
-using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -25,14 +23,13 @@ internal sealed class RequestHash : IDisposable
         return new(OfKey(key), hash.Finish());
     }
 
-    /// <exception cref="WetwareException">The key is empty or too long.</exception>
-    public static ReadOnlyMemory<byte> OfKey(string key) =>
-        key.Length is > 0 and <= MachineLimits.IdempotencyKeyCharsMax
-            ? SHA256.HashData(Encoding.UTF8.GetBytes(key)).AsMemory(0, Idempotency.HashBytes)
-            : throw new WetwareException(
-                FailureReason.Invalid,
-                $"an idempotency key has 1 to {MachineLimits.IdempotencyKeyCharsMax} characters"
-            );
+    /// <inheritdoc cref="Idempotency.HashOf"/>
+    public static ReadOnlyMemory<byte> OfKey(string key)
+    {
+        var hash = new byte[Idempotency.HashBytes];
+        BinaryPrimitives.WriteUInt128LittleEndian(hash, Idempotency.HashOf(key));
+        return hash;
+    }
 
     public void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
 

@@ -1062,7 +1062,10 @@ internal static class Idempotent
         /// <summary>Whether command is set.</summary>
         public bool HasCommand => _raw.HasPointer(0);
 
-        /// <summary>A transaction or a lease. With a tick, the client's node only reads the record.</summary>
+        /// <summary>
+        /// A transaction or a lease; from cluster level 6 on, also a command that manages a queue.
+        /// With a tick, the client's node only reads the record.
+        /// </summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Reader Command => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Command.Reader>();
 
         /// <summary>Whether key is set.</summary>
@@ -1117,7 +1120,10 @@ internal static class Idempotent
         /// <summary>Whether command is set.</summary>
         public bool HasCommand => _raw.HasPointer(0);
 
-        /// <summary>A transaction or a lease. With a tick, the client's node only reads the record.</summary>
+        /// <summary>
+        /// A transaction or a lease; from cluster level 6 on, also a command that manages a queue.
+        /// With a tick, the client's node only reads the record.
+        /// </summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Builder Command => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Command.Builder>();
 
         /// <summary>Copies a struct in.</summary>

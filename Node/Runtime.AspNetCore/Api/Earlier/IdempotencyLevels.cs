@@ -1,23 +1,25 @@
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
 
-namespace Wetware.AspNetCore.Api.Level4;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
-/// Below cluster level 5, commands cannot record their replies, and a repeat can reach a node of release 0.3. So this folder keeps the
-/// protocols of that release. From level 5 on, they only answer for the records that they have written.
+/// Until an upgrade is finalized, a command may be unable to record its reply, and a repeat can reach a node of an earlier release. So
+/// this folder keeps the protocols of releases 0.3 and 0.4. Afterwards, they only answer for the records that they have written.
 /// </summary>
 internal static class IdempotencyLevels
 {
     /// <param name="call">The request.</param>
     /// <param name="serve">Serves it through the client, with its idempotency key if it has one.</param>
     /// <param name="serveEarlier">Serves it with a protocol of this folder.</param>
+    /// <param name="level">The level from which its commands take a key.</param>
     public static async Task<Reply> ChooseAsync(
         ApiCall call,
         Func<string?, Task<Reply>> serve,
-        Func<IdempotencyRecord, Task<Reply>> serveEarlier
+        Func<IdempotencyRecord, Task<Reply>> serveEarlier,
+        int level = ClusterLevel.Fifth
     )
     {
         if (call.IdempotencyKey is not { } key)
@@ -25,7 +27,7 @@ internal static class IdempotencyLevels
             return await serve(null);
         }
 
-        var isFinalized = await call.Account.HasFifthLevelAsync();
+        var isFinalized = await call.Account.HasLevelAsync(level);
         try
         {
             if (isFinalized)
@@ -52,7 +54,7 @@ internal static class IdempotencyLevels
         }
         catch (KeyReusedException) when (!isFinalized)
         {
-            if (!await call.Account.HasFifthLevelAsync())
+            if (!await call.Account.HasLevelAsync(level))
             {
                 throw;
             }

@@ -1,14 +1,12 @@
 using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Records;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
 /// <param name="Revision">The revision of the record.</param>
@@ -18,7 +16,7 @@ internal sealed record Recorded(ulong Revision, Reply? Reply, ulong[] Intent);
 
 /// <summary>
 /// A record that the node writes itself. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
-/// request and a status. The response follows, or for status 0 the intent. Nodes of all releases share this format.
+/// request and a <see cref="RequestNote"/>. Nodes of all releases share this format.
 /// </summary>
 internal sealed class IdempotencyRecord
 {
@@ -30,12 +28,12 @@ internal sealed class IdempotencyRecord
     private IdempotencyRecord(ApiCall call, string key)
     {
         var hash = RequestHash.OfKey(key).Span;
-        (_call, _request) = (call, HashOf(call));
+        (_call, _request) = (call, call.Hash());
         _name = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(call.Account.Rights) + Base64Url.EncodeToString(hash));
     }
 
     /// <summary>How long a record without a response lasts.</summary>
-    public TimeSpan IntentLifetime { get; set; } = HttpLimits.IdempotencyTime;
+    public TimeSpan IntentLifetime { get; set; } = Idempotency.DefaultLifetime;
 
     /// <summary>Returns null if the request has no idempotency key.</summary>
     public static IdempotencyRecord? Of(ApiCall call) => call.IdempotencyKey is { } key ? new(call, key) : null;
@@ -66,15 +64,8 @@ internal sealed class IdempotencyRecord
             throw new KeyReusedException(new() { Group = group });
         }
 
-        using var input = new BinaryReader(new MemoryStream(found.Value[HashBytes..].ToArray()));
-        if (input.ReadUInt16() is not (> 0 and var status))
-        {
-            var count = (int)(input.BaseStream.Length / sizeof(ulong));
-            return new(found.Revision, null, [.. Enumerable.Range(0, count).Select(_ => input.ReadUInt64())]);
-        }
-
-        var (revision, type) = (input.ReadUInt64(), input.ReadString());
-        return new(found.Revision, new(status, type, input.ReadBytes(found.Value.Length)) { Revision = revision, IsReplayed = true }, []);
+        var (reply, intent) = RequestNote.Decode(found.Value.Span[HashBytes..]);
+        return new(found.Revision, reply is null ? null : reply with { IsReplayed = true }, intent);
     }
 
     /// <summary>Stores the response. The request has taken effect, so it must not fail because of that.</summary>
@@ -103,49 +94,9 @@ internal sealed class IdempotencyRecord
         }
     }
 
-    /// <summary>It leaves out what can differ between attempts: the prefix of the path, the token, the order of parameters.</summary>
-    private static byte[] HashOf(ApiCall call)
-    {
-        var (request, operation) = (call.Context.Request, call.Operation);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        Add(operation.Id);
-        foreach (var name in operation.Names)
-        {
-            Add(call.Name(name));
-        }
-
-        foreach (var parameter in operation.Parameters.OrderBy(static one => one.Name, StringComparer.Ordinal))
-        {
-            foreach (var value in parameter.IsHeader ? request.Headers[parameter.Name] : request.Query[parameter.Name])
-            {
-                Add($"{parameter.Name}={value}");
-            }
-        }
-
-        Add("");
-        hash.AppendData(call.Body.Span);
-        return hash.GetHashAndReset()[..HashBytes];
-
-        void Add(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
-    }
-
     private QueueOperation Put(Reply? reply, ulong[] intent)
     {
-        using var value = new MemoryStream();
-        using var output = new BinaryWriter(value);
-        output.Write(_request);
-        output.Write((ushort)(reply?.Status ?? 0));
-        if (reply is null)
-        {
-            Array.ForEach(intent, output.Write);
-        }
-        else
-        {
-            output.Write(reply.Revision);
-            output.Write(reply.MediaType);
-            output.Write(reply.Body.Span);
-        }
-
-        return QueueOperation.Put(_name, value.ToArray(), (ulong)(reply?.Lifetime ?? IntentLifetime).TotalMilliseconds);
+        byte[] value = [.. _request, .. new RequestNote(reply, intent).Encode()];
+        return QueueOperation.Put(_name, value, (ulong)(reply?.Lifetime ?? IntentLifetime).TotalMilliseconds);
     }
 }

@@ -1,13 +1,13 @@
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Level4;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>The idempotency key of a command for a state machine. Its record is in the first group.</summary>
 internal static class IdempotentCommand
@@ -17,8 +17,10 @@ internal static class IdempotentCommand
     {
         // A replica with that level has those records. Any other catches up through the read.
         var record = IdempotencyRecord.Of(call)!;
-        var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasFifthLevelAsync());
-        return known is null && await call.Account.HasFifthLevelAsync() ? null : await ExecuteAsync(call, record, handle, version);
+        var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(ClusterLevel.Fifth));
+        return known is null && await call.Account.HasLevelAsync(ClusterLevel.Fifth)
+            ? null
+            : await ExecuteAsync(call, record, handle, version);
     }
 
     /// <summary>

@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Level4;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
 /// Leases messages once for all attempts of a request. The first attempt records a queue and a command place, and all send their lease

@@ -2,13 +2,12 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Level4;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
 /// Acquires a lock once for all attempts of a request, which wait with one ticket. The record is created with the ticket, in its placement

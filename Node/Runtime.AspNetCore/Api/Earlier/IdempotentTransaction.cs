@@ -1,14 +1,13 @@
 using System.Diagnostics;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Level4;
+namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>Sends a transaction together with the creation of its record. A second command stores the response there.</summary>
 internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord record, Func<TransactionResult, Reply> respond) : IQueueCommands

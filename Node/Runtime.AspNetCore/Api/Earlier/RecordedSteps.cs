@@ -5,32 +5,29 @@ using Wetware.Core;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.AspNetCore.Api.Records;
+namespace Wetware.AspNetCore.Api.Earlier;
 
-/// <summary>A request with several commands, such as a purge, has none that could record it. So the node does, in the first group.</summary>
+/// <summary>Records a request with commits of its own, in the first group.</summary>
 internal static class RecordedSteps
 {
-    /// <summary>Serves a request that sets a state, and so does no harm if it runs twice at the same time.</summary>
-    public static Func<ApiCall, Task<Reply>> Remembered(Func<ApiCall, Task<Reply>> serve) =>
-        call => RunAsync(call, resolve: null, _ => serve(call));
-
     /// <param name="call">The request.</param>
+    /// <param name="record">Its record.</param>
     /// <param name="resolve">Finds its objects. They are recorded, so that a repeat spares later ones with their name.</param>
     /// <param name="apply">Changes them. It can run more than once.</param>
-    public static async Task<Reply> RunAsync(ApiCall call, Func<Task<ulong[]>>? resolve, Func<ulong[], Task<Reply>> apply)
+    public static async Task<Reply> RunAsync(
+        ApiCall call,
+        IdempotencyRecord record,
+        Func<Task<ulong[]>>? resolve,
+        Func<ulong[], Task<Reply>> apply
+    )
     {
-        if (IdempotencyRecord.Of(call) is not { } record)
-        {
-            return await apply(resolve is null ? [] : await resolve());
-        }
-
         while (true)
         {
             var known = await record.ReadAsync(GroupInfo.First);
             Reply reply;
             try
             {
-                known ??= resolve is null ? null : await ResolveAsync(call, record, resolve);
+                known ??= resolve is null ? null : (await ClaimAsync(call, record, resolve, release: null)).Known;
                 if (known?.Reply is { } stored)
                 {
                     return stored;
@@ -98,25 +95,6 @@ internal static class RecordedSteps
             }
 
             release?.Invoke(intent);
-        }
-    }
-
-    private static async Task<Recorded> ResolveAsync(ApiCall call, IdempotencyRecord record, Func<Task<ulong[]>> resolve)
-    {
-        try
-        {
-            return (await ClaimAsync(call, record, resolve, release: null)).Known;
-        }
-        catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
-        {
-            throw new WetwareException(
-                failure.Reason,
-                $"{failure.Message}; without an Idempotency-Key, this request needs no room",
-                failure
-            )
-            {
-                Limit = failure.Limit,
-            };
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class ApiAccount
     private readonly LruCache<string, (PartitionedQueue Queue, long Found)> _queues = new(HttpLimits.HandlesMax);
     private readonly LruCache<string, MachineHandle> _machines = new(HttpLimits.HandlesMax);
     private readonly LruCache<GroupId, CommandPlaces> _places = new(HttpLimits.HandlesMax);
-    private volatile bool _hasFifthLevel;
+    private volatile int _level;
 
     public ApiAccount(NodeRun run, SessionRights rights)
     {
@@ -62,6 +62,14 @@ internal sealed class ApiAccount
             ? id
             : throw new WetwareException(FailureReason.Unavailable, "this node has not joined its cluster yet");
 
+    /// <summary>The placement groups of which this node knows that they have no majority.</summary>
+    public IEnumerable<GroupId> LostGroups =>
+        _run
+            .Consensus.Health.Read()
+            .Where(static one => one.Kind == Protocol.Health.ConditionKind.GroupUnavailable)
+            .Select(static one => one.Subject.Group)
+            .Distinct();
+
     /// <summary>Returns a queue that was found a moment ago, and may have been deleted since; null if there is none.</summary>
     public PartitionedQueue? RecallQueue(string name)
     {
@@ -82,9 +90,9 @@ internal sealed class ApiAccount
         return queue;
     }
 
-    /// <summary>Whether this node has applied the cluster level from which commands record their own idempotency keys.</summary>
-    public async ValueTask<bool> HasFifthLevelAsync() =>
-        _hasFifthLevel = _hasFifthLevel || await _run.Layers.Replication.First.LevelAsync() >= Protocol.ClusterLevel.Fifth;
+    /// <summary>Whether this node has applied a cluster level.</summary>
+    public async ValueTask<bool> HasLevelAsync(int level) =>
+        _level >= level || (_level = await _run.Layers.Replication.First.LevelAsync()) >= level;
 
     /// <summary>Asks a group, if this node has a reason to doubt that it reaches a quorum.</summary>
     /// <exception cref="WetwareException">It does not.</exception>

@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
@@ -47,6 +50,32 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     {
         RequestHeaders.RequireUtf8(context.Request, Body.Span);
         return ApiJson.Read<T>(Body.Span);
+    }
+
+    /// <summary>Identifies the request, without what can differ between attempts: the prefix of the path, the token, the order of parameters.</summary>
+    public byte[] Hash()
+    {
+        var request = context.Request;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Add(operation.Id);
+        foreach (var name in operation.Names)
+        {
+            Add(Name(name));
+        }
+
+        foreach (var parameter in operation.Parameters.OrderBy(static one => one.Name, StringComparer.Ordinal))
+        {
+            foreach (var value in parameter.IsHeader ? request.Headers[parameter.Name] : request.Query[parameter.Name])
+            {
+                Add($"{parameter.Name}={value}");
+            }
+        }
+
+        Add("");
+        hash.AppendData(Body.Span);
+        return hash.GetHashAndReset()[..Idempotency.HashBytes];
+
+        void Add(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
     }
 
     /// <summary>Returns a source that is canceled when waiting has become pointless. The caller must dispose it.</summary>

@@ -13,6 +13,8 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// <summary>Takes a request through its login, limits and deadline, and explains its failure. Safe for concurrent use.</summary>
 internal sealed class ApiServer(HttpGate gate)
 {
+    private const int NamedGroupsMax = 8;
+
     // By the life of their rights; the anonymous one by the run of the node.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
     private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
@@ -120,6 +122,9 @@ internal sealed class ApiServer(HttpGate gate)
                 isEnded
                     ? "the node stops, or your rights have changed"
                     : HttpLimits.Late(timeout)
+                        + string.Concat(
+                            call.Account.LostGroups.Take(NamedGroupsMax).Select(static group => $"; group {group} has no majority")
+                        )
                         + (failure.InnerException is WetwareException last ? $"; the last attempt: {last.Message}" : ""),
                 failure
             );

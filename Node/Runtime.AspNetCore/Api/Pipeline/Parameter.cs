@@ -4,6 +4,7 @@ using Wetware.AspNetCore.Requests;
 using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
@@ -24,9 +25,9 @@ internal record Parameter(string Name, string Help, Type Type)
             "Idempotency-Key",
             "A unique text. Repeats of the request with it, at any node within an hour, take effect once.",
             static text =>
-                text.Trim('"') is { Length: > 0 and <= HttpLimits.IdempotencyKeyCharsMax } key
+                text.Trim('"') is { Length: > 0 and <= Idempotency.KeyCharsMax } key
                     ? key
-                    : throw new ValueException($"1 to {HttpLimits.IdempotencyKeyCharsMax} characters", text)
+                    : throw new ValueException($"1 to {Idempotency.KeyCharsMax} characters", text)
         )
         {
             IsHeader = true,

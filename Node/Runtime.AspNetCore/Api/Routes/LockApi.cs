@@ -1,8 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Level4;
+using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
 using Wetware.Core;
@@ -98,8 +97,8 @@ internal static class LockApi
     private static Task<Reply> RenewAsync(ApiCall call)
     {
         var (name, id, locks) = (call.Name(), call.Name("id"), call.Session.Locks.In(call.Group));
-        return IdempotencyLevels.ChooseAsync(call, RenewOnceAsync, _ =>
-            RecordedSteps.RunAsync(call, resolve: null, _ => RenewOnceAsync(null))
+        return IdempotencyLevels.ChooseAsync(call, RenewOnceAsync, record =>
+            RecordedSteps.RunAsync(call, record, resolve: null, _ => RenewOnceAsync(null))
         );
 
         async Task<Reply> RenewOnceAsync(string? key)

@@ -4,6 +4,7 @@ using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
@@ -105,7 +106,7 @@ internal static class PublishApi
         var queue = await call.QueueAsync(call.Name());
 
         // Below that level, a queue takes a part of a batch, and only the outcomes can say which.
-        var isPlain = !await call.Account.HasFifthLevelAsync();
+        var isPlain = !await call.Account.HasLevelAsync(ClusterLevel.Fifth);
         return await TransactionRequest.RunAsync(
             call,
             transaction => Add(call, transaction, queue, messages, isPlain),

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Level4;
+using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
-using Wetware.AspNetCore.Api.Records;
 using Wetware.Client;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;

@@ -1,5 +1,5 @@
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Level4;
+using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;

@@ -374,7 +374,7 @@ internal sealed class QueueServer(
             return Outcome.Dropped(failure.Message);
         }
 
-        var outcome = await queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), default, stop).ConfigureAwait(false);
+        var outcome = await queues.RequestAsync(RequestOf(group, command), default, stop).ConfigureAwait(false);
         if (outcome.Kind == OutcomeKind.Committed && command.Opened is not null)
         {
             gate.Learn(command.Opened, group, outcome.Reply);

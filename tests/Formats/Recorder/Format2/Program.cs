@@ -21,18 +21,18 @@ async Task RecordNodeAsync(string folder)
     {
         var (crawls, request) = (node.Session.Crawls, new CrawlRequest([FixtureSite.Url]));
         var done = await crawls.StartAsync(request);
-        await UntilAsync(async () => (await crawls.StatusAsync(done)).State == CrawlState.Done);
+        await Polling.UntilAsync(async () => (await crawls.StatusAsync(done)).State == CrawlState.Done);
         var workload = new RandomWorkload(node.Session.Queues, seed: 1);
         await workload.RunAsync("first", 550);
         await workload.RunAsync("second", 150);
         await node.Session.Queues.ExecuteAsync(QueueCommand.CreateTopic("ww/mine", default));
         site.Stalls = true;
         var cancelled = await crawls.StartAsync(request);
-        await UntilAsync(async () => (await crawls.StatusAsync(cancelled)).Results == 5);
+        await Polling.UntilAsync(async () => (await crawls.StatusAsync(cancelled)).Results == 5);
         await crawls.CancelAsync(cancelled);
         var rom = await File.ReadAllBytesAsync(Path.Combine(args[0], "../Host.Tests/Guests/extract.wasm"));
         var running = await crawls.StartAsync(request with { Rom = rom, Delay = TimeSpan.FromMilliseconds(10) });
-        await UntilAsync(async () => (await crawls.StatusAsync(running)).Results == 5);
+        await Polling.UntilAsync(async () => (await crawls.StatusAsync(running)).Results == 5);
         items = await ListAsync(node, [node]);
     }
 
@@ -49,7 +49,7 @@ async Task RecordClusterAsync(string folder)
         await StartAsync(Path.Combine(folder, "1"), snapshotEntries: 150, first),
         await StartAsync(Path.Combine(folder, "2"), snapshotEntries: 70, first),
     ];
-    await UntilAsync(() => Task.FromResult(nodes.All(static node => node.Groups[0].Voters.Length == 3)));
+    await Polling.UntilAsync(() => Task.FromResult(nodes.All(static node => node.Groups[0].Voters.Length == 3)));
     var workload = new RandomWorkload(first.Session.Queues, seed: 2);
     await workload.RunAsync("first", 100);
     await nodes[2].StopAsync();
@@ -74,7 +74,7 @@ static async Task<WetwareNode> StartAsync(string folder, ulong snapshotEntries, 
             Join = join is null ? [] : [join.Addresses[0].ToString()],
         }
     );
-    await UntilAsync(() => Task.FromResult(node.Groups[0].Leader.Value != 0));
+    await Polling.UntilAsync(() => Task.FromResult(node.Groups[0].Leader.Value != 0));
     return node;
 }
 
@@ -108,15 +108,6 @@ static async Task<List<string>> ListAsync(WetwareNode node, WetwareNode[] member
     }
 
     return items;
-}
-
-static async Task UntilAsync(Func<Task<bool>> condition)
-{
-    using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-    while (!await condition())
-    {
-        await Task.Delay(20, limit.Token);
-    }
 }
 
 void Save(string name, string folder, List<string> items)

@@ -1,0 +1,38 @@
+namespace Wetware.AspNetCore.Api.Pipeline;
+
+/// <summary>What an attempt of a request stores for later ones: a status with the response, or status 0 with the intent.</summary>
+/// <param name="Reply">The response; null if there is none yet.</param>
+/// <param name="Intent">What the first attempt has chosen, and all attempts must use: a place, a ticket, queues.</param>
+internal sealed record RequestNote(Reply? Reply, params ulong[] Intent)
+{
+    public static RequestNote Decode(ReadOnlySpan<byte> bytes)
+    {
+        using var input = new BinaryReader(new MemoryStream(bytes.ToArray()));
+        if (input.ReadUInt16() is not (> 0 and var status))
+        {
+            return new(null, [.. Enumerable.Range(0, bytes.Length / sizeof(ulong)).Select(_ => input.ReadUInt64())]);
+        }
+
+        var revision = input.ReadUInt64();
+        return new(new Reply(status, input.ReadString(), input.ReadBytes(bytes.Length)) { Revision = revision });
+    }
+
+    public byte[] Encode()
+    {
+        using var value = new MemoryStream();
+        using var output = new BinaryWriter(value);
+        output.Write((ushort)(Reply?.Status ?? 0));
+        if (Reply is null)
+        {
+            Array.ForEach(Intent, output.Write);
+        }
+        else
+        {
+            output.Write(Reply.Revision);
+            output.Write(Reply.MediaType);
+            output.Write(Reply.Body.Span);
+        }
+
+        return value.ToArray();
+    }
+}

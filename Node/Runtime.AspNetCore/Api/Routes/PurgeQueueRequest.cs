@@ -1,0 +1,61 @@
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.AspNetCore.Api.Writes;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Routes;
+
+/// <summary>Removes the messages that a queue has at the first attempt.</summary>
+internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
+{
+    public static Parameter<ulong?> Before { get; } = Parameter.Offset("before", "The first offset that stays, to trim a log.");
+
+    protected override Func<Task<ulong[]>> Resolve => FindEndsAsync;
+
+    protected override async Task<SoleCommand?> PlanAsync()
+    {
+        if (await FindEndsAsync() is not [var queue, var end])
+        {
+            return null;
+        }
+
+        // No message below that end can be added.
+        var stats = (await Call.Commands.QueryAsync(QueueQuery.Stats(Unpack(queue)), Call.Stop)).Stats;
+        return stats.Open + stats.Dead <= QueueLimits.PurgeCountMax
+            ? new(QueueCommand.Purge(Unpack(queue), end), Reply.Json(new Removal(0)))
+            : null;
+    }
+
+    protected override Reply Complete(Reply planned, QueueReply done) => done.Purged > 0 ? Reply.Json(new Removal(done.Purged)) : planned;
+
+    protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
+    {
+        var removed = 0L;
+        foreach (var end in intent.Chunk(2))
+        {
+            var commands = once?.Steps($"{end[0]} {end[1]}") ?? Call.Commands;
+            var (status, purged) = await commands.PurgeAsync(Unpack(end[0]), end[1], Call.Stop);
+            QueueFailures.ThrowUnlessOk(status, Call.Name());
+            removed += purged;
+        }
+
+        return Reply.Json(new Removal(removed));
+    }
+
+    /// <summary>Each partition, followed by its end.</summary>
+    private async Task<ulong[]> FindEndsAsync()
+    {
+        var (before, ends) = (Call.Get(Before), new List<ulong>());
+        foreach (var part in before is null ? await PartitionChoice.AllAsync(Call) : [await PartitionChoice.OneAsync(Call)])
+        {
+            var end = await part.OffsetOfAsync(QueuePosition.End, Call.Stop);
+            ends.AddRange(
+                Pack(part.Group, part.Id),
+                before > end ? throw Values.Invalid($"'before' is beyond the end of the queue, which is {end}") : before ?? end
+            );
+        }
+
+        return [.. ends];
+    }
+}

@@ -1,0 +1,141 @@
+using Wetware.AspNetCore.Api.Contracts;
+using Wetware.AspNetCore.Api.Earlier;
+using Wetware.AspNetCore.Api.Pipeline;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.AspNetCore.Api.Writes;
+
+/// <summary>A command that is all of a request, with the response to its success.</summary>
+internal sealed record SoleCommand(QueueCommand Command, Reply Response)
+{
+    /// <summary>Tidies up after it.</summary>
+    public Func<Task>? Then { get; init; }
+}
+
+/// <summary>
+/// A request that manages a queue. If it is one command, that takes its idempotency key. Otherwise an empty transaction does: before the
+/// commands if a repeat could destroy later data, or else after them.
+/// </summary>
+internal abstract class AdminRequest(ApiCall call)
+{
+    protected ApiCall Call => call;
+
+    /// <summary>Finds the objects that it removes, so that a repeat spares later ones with their name. Null if it only sets a state.</summary>
+    protected virtual Func<Task<ulong[]>>? Resolve => null;
+
+    public async Task<Reply> RunAsync()
+    {
+        try
+        {
+            return await IdempotencyLevels.ChooseAsync(
+                call,
+                async key =>
+                    await (key is null ? ApplyAsync(Resolve is { } resolve ? await resolve() : [], once: null) : RunOnceAsync(key)),
+                record => RecordedSteps.RunAsync(call, record, Resolve, intent => ApplyAsync(intent, once: null)),
+                ClusterLevel.Sixth
+            );
+        }
+        catch (WetwareException failure)
+            when (failure.Reason == FailureReason.Exhausted && Resolve is not null && call.IdempotencyKey is not null)
+        {
+            throw new WetwareException(
+                failure.Reason,
+                $"{failure.Message}; without an Idempotency-Key, this request needs no room",
+                failure
+            )
+            {
+                Limit = failure.Limit,
+            };
+        }
+    }
+
+    /// <summary>Returns null unless one command is likely to do it.</summary>
+    protected abstract Task<SoleCommand?> PlanAsync();
+
+    /// <summary>Completes the response of a <see cref="SoleCommand"/> with its reply.</summary>
+    protected virtual Reply Complete(Reply planned, QueueReply done) => planned;
+
+    /// <summary>Carries it out with any number of commands. It can run more than once.</summary>
+    /// <param name="intent">The result of <see cref="Resolve"/>.</param>
+    /// <param name="once">Its idempotency key; null if its commands take none.</param>
+    protected abstract Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once);
+
+    protected static ulong Pack(GroupId group, QueueId queue) => (group.Value << 32) | queue.Value;
+
+    protected static QueueId Unpack(ulong packed) => new((uint)packed) { Group = new(packed >> 32) };
+
+    private static bool IsResult(WetwareException failure) =>
+        failure is { Reason: FailureReason.Conflict or FailureReason.NotFound } and not KeyReusedException;
+
+    private async Task<Reply> RunOnceAsync(string key)
+    {
+        var once = new IdempotentRequest(call.Commands, RequestHash.Of(key, "manage", Convert.ToHexString(call.Hash())));
+        var record = await once.RecallAsync(call.Stop) ?? await BeginAsync(once);
+        var (reply, intent) = RequestNote.Decode(record.Note.Span);
+        reply = reply is null ? await ContinueAsync(once, intent) : Complete(reply, record);
+        return reply with { IsReplayed = record.IsReplayed };
+    }
+
+    /// <summary>Returns the record of whichever attempt is first.</summary>
+    private async Task<QueueReply> BeginAsync(IdempotentRequest once)
+    {
+        try
+        {
+            if (
+                await PlanAsync() is { } sole
+                && await once.TryExecuteAsync(sole.Command, new RequestNote(sole.Response).Encode(), call.Stop) is { } done
+            )
+            {
+                if (!done.IsReplayed && sole.Then is { } tidy)
+                {
+                    await tidy();
+                }
+
+                return done;
+            }
+
+            return Resolve is { } resolve
+                ? await once.RecordAsync(new RequestNote(null, await resolve()).Encode(), call.Stop)
+                : await RememberAsync(once, await ApplyAsync([], once));
+        }
+        catch (WetwareException failure) when (IsResult(failure))
+        {
+            return await RememberAsync(once, Reply.Of(Problem.Of(failure)!));
+        }
+    }
+
+    private async Task<Reply> ContinueAsync(IdempotentRequest once, ulong[] intent)
+    {
+        var refusal = once.Part("refusal");
+        if (await refusal.RecallAsync(call.Stop) is not { } record)
+        {
+            try
+            {
+                return await ApplyAsync(intent, once);
+            }
+            catch (WetwareException failure) when (IsResult(failure))
+            {
+                record = await RememberAsync(refusal, Reply.Of(Problem.Of(failure)!));
+            }
+        }
+
+        return RequestNote.Decode(record.Note.Span).Reply!;
+    }
+
+    /// <summary>The request has its result, so it does not fail because that cannot be stored.</summary>
+    private async Task<QueueReply> RememberAsync(IdempotentRequest once, Reply reply)
+    {
+        var note = new RequestNote(reply).Encode();
+        try
+        {
+            return await once.RecordAsync(note, call.Stop);
+        }
+        catch (Exception failure) when (failure is (WetwareException and not KeyReusedException) or OperationCanceledException)
+        {
+            return new() { Note = note };
+        }
+    }
+}
