@@ -78,8 +78,8 @@ public sealed class LogRoom
         set => _maker.ForState.GrowthBytes = value;
     }
 
-    /// <summary>Whether a snapshot is being written.</summary>
-    public bool IsWritingSnapshot => _maker.ForState.IsInUse;
+    /// <summary>Whether a snapshot is being written, or a large one has its room.</summary>
+    public bool ExpectsSnapshot => _maker.ForState.IsInUse || _maker.ForState.Bytes > 0;
 
     private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
 

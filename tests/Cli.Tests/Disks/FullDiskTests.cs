@@ -179,8 +179,14 @@ public sealed class FullDiskTests : IDisposable
             await CommitAsync(batch, static key => QueueOperation.Put(key, new byte[500]));
         }
 
+        // No snapshot may be due while the disk fills, because the filling would take its room.
+        using (var settled = await client.Session.OpenBackupAsync(0, Limit))
+        {
+            await settled.FinishAsync(Limit);
+        }
+
         var log = new DirectoryInfo(Path.Combine(node.Data, "log"));
-        await Patience.Until(() => Task.FromResult(log.GetFiles("ballast-state-*").Length), static count => count >= 9, "the ballast");
+        await Patience.Until(() => Task.FromResult(log.GetFiles("ballast-state-*").Length), static count => count >= 10, "the ballast");
         await disk.FillAsync(Limit, freeBytes: 0);
 
         // Keys that do not exist fill the log several times, and free nothing.

@@ -17,7 +17,7 @@ internal interface IDiskState
     /// <inheritdoc cref="LogRoom.IsCramped"/>
     bool IsCramped => false;
 
-    /// <summary>Whether a snapshot is being written, or has just shortened the log.</summary>
+    /// <summary>Whether a snapshot is about to shorten the log, or has just done so.</summary>
     bool IsMakingRoom => false;
 
     /// <summary>The room on the disk. Safe for concurrent use.</summary>

@@ -73,7 +73,7 @@ internal sealed class LogWriter : ILogWriter
 
     public bool IsCramped => _log.Room.IsCramped;
 
-    public bool IsMakingRoom => _log.Room.IsWritingSnapshot || _ticks - _compactedAt < 2 * LookTicks;
+    public bool IsMakingRoom => _log.Room.ExpectsSnapshot || _ticks - _compactedAt < 2 * LookTicks;
 
     public void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) => _snapshotBytes[group] = (writtenBytes, grownBytes);
 
