@@ -83,6 +83,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
 
+    /// <summary>Otherwise one small segment after another would take its room.</summary>
+    private bool YieldsToSnapshot => FreeBytes < sizes.Smallest && maker.ForState is { WithheldBytes: > 0, IsInUse: true };
+
     private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
 
     private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
@@ -354,7 +357,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
 
         // A log that is short gets no entries, so it would never pass its beginning.
-        if ((IsPastBeginning || IsScarce || Space != LogSpace.Enough) && !maker.IsBusy && !_isLending)
+        if ((IsPastBeginning || IsScarce || Space != LogSpace.Enough) && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
             var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));

@@ -32,6 +32,9 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>The size of the data and their checksum.</summary>
     public SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
 
+    /// <summary>The folder of its store; null for a file elsewhere.</summary>
+    internal IFileSystem? Folder { get; init; }
+
     /// <summary>The group whose state it is.</summary>
     public GroupId Group => _header.Group;
 
@@ -131,7 +134,7 @@ public sealed class SnapshotReader : IDisposable
 
     /// <summary>Verifies the next chunk of the snapshot's own file, and with the first one its header. Parts are left out.</summary>
     /// <param name="position">The sum of the results of the earlier calls.</param>
-    /// <returns>The number of verified bytes; 0 at the end.</returns>
+    /// <returns>The number of verified bytes; 0 at the end, or once the snapshot is deleted, because a reader keeps its room.</returns>
     /// <exception cref="LogFormatException">They are damaged.</exception>
     public int VerifyOwn(long position)
     {
@@ -140,7 +143,8 @@ public sealed class SnapshotReader : IDisposable
             _own.VerifyHeader();
         }
 
-        return position < _own.Bytes ? _own.Read(position).Length : 0;
+        var isDeleted = position > 0 && Folder?.IsLinked(_name, null) == false;
+        return position < _own.Bytes && !isDeleted ? _own.Read(position).Length : 0;
     }
 
     /// <inheritdoc cref="IStoredBytes.OpenPart"/>

@@ -88,7 +88,10 @@ public sealed class SnapshotStore
         {
             // The same snapshot may have been stored again from another sender, which may have encoded it differently.
             var isNamed = SnapshotHeader.TryRead(file, out var header) && header.IsComplete;
-            return new(file, name, isNamed ? header : new(group, snapshot.Metadata, reference.Bytes, reference.Checksum, true), Parts);
+            return new(file, name, isNamed ? header : new(group, snapshot.Metadata, reference.Bytes, reference.Checksum, true), Parts)
+            {
+                Folder = _files,
+            };
         }
         catch
         {
