@@ -58,19 +58,16 @@ internal static class LockBench
     {
         var (started, processor, bytes) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(true));
         var holders = 0;
-        var done = 0;
-
-        // Those who find a free permit do not wait.
-        for (var callers = waiters + options.Permits - 1; done < total; done += callers)
+        for (var done = 0; done < total; done += waiters)
         {
-            await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => PassAsync()));
+            await Task.WhenAll(Enumerable.Range(0, waiters).Select(_ => PassAsync()));
         }
 
         return new(
             waiters,
-            Stopwatch.GetElapsedTime(started) / done,
-            (Environment.CpuUsage.TotalTime - processor) / done,
-            (GC.GetTotalAllocatedBytes(true) - bytes) / done
+            Stopwatch.GetElapsedTime(started) / total,
+            (Environment.CpuUsage.TotalTime - processor) / total,
+            (GC.GetTotalAllocatedBytes(true) - bytes) / total
         );
 
         async Task PassAsync()
