@@ -14,7 +14,16 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     /// <summary>Buffers that wait for the next pages. Further ones are left to the garbage collector.</summary>
     private const int SpareMax = 4;
 
+    /// <summary>The size from which a buffer is in the large object heap, where garbage stays until a full collection.</summary>
+    private const int LargeBytesMin = 85_000;
+
+    /// <summary>Large buffers that are remembered after they were left to the collector. Further ones are forgotten.</summary>
+    private const int ReleasedMax = 1_024;
+
     private readonly Stack<byte[]> _spare = new(SpareMax);
+
+    /// <summary>A log that is trimmed frees many buffers at once, and soon needs as many. It takes back those that still exist.</summary>
+    private readonly Stack<WeakReference<byte[]>> _released = new();
     private Entry[] _entries = new Entry[1];
     private int _last;
     private int _free;
@@ -72,7 +81,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
 
     /// <summary>A buffer of at least the usual size. Its content is undefined.</summary>
     public byte[] Rent(int bytes) =>
-        bytes <= bufferBytes && _spare.TryPop(out var spare) ? spare : GC.AllocateUninitializedArray<byte>(Math.Max(bufferBytes, bytes));
+        bytes <= bufferBytes && TakeSpare() is { } spare ? spare : GC.AllocateUninitializedArray<byte>(Math.Max(bufferBytes, bytes));
 
     /// <summary>Takes back a buffer that no frozen copy and no write uses. It keeps its content until the next <see cref="Rent"/>.</summary>
     /// <param name="buffer">The buffer.</param>
@@ -83,10 +92,33 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
         {
             _spare.Push(buffer);
         }
+        else if (buffer.Length == bufferBytes && bufferBytes >= LargeBytesMin && _released.Count < ReleasedMax)
+        {
+            _released.Push(new(buffer));
+        }
     }
 
     /// <summary>Releases the spare buffers.</summary>
     public void Trim() => _spare.Clear();
+
+    private byte[]? TakeSpare()
+    {
+        // These go first, so that SpareBytes does not depend on the collector.
+        if (_spare.TryPop(out var spare))
+        {
+            return spare;
+        }
+
+        while (_released.TryPop(out var released))
+        {
+            if (released.TryGetTarget(out var buffer))
+            {
+                return buffer;
+            }
+        }
+
+        return null;
+    }
 
     private void Append(int handle)
     {

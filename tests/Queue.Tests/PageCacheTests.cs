@@ -66,4 +66,14 @@ public sealed class PageCacheTests
             Assert.InRange(handles.Max(), 0, Items);
         }
     }
+
+    [Fact]
+    public void Large_buffers_beyond_the_spare_ones_are_reused_until_they_are_collected()
+    {
+        var cache = new PageCache<int>(bufferBytes: 100_000);
+        var buffers = Enumerable.Range(0, 20).Select(cache.Rent).ToList();
+        buffers.ForEach(buffer => cache.Return(buffer, sharers: 100));
+        Assert.Equal(100_000, cache.SpareBytes);
+        Assert.True(Enumerable.Range(0, 20).Select(cache.Rent).ToHashSet().SetEquals(buffers));
+    }
 }
