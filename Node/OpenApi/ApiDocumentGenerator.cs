@@ -9,7 +9,7 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Routes;
 
-namespace Wetware.Cli.Tests.Http;
+namespace Wetware.OpenApi;
 
 /// <summary>Generates the OpenAPI document, in an application that is never started.</summary>
 internal static class ApiDocumentGenerator
