@@ -31,8 +31,8 @@ public static class ClientServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(addresses);
         var nodes = RequireSome(addresses);
-        var options = configure?.Invoke(WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
-        return services.AddWetwareClient(_ => nodes, (_, _) => options);
+        var options = LateOptions.Bind(services, () => configure?.Invoke(WetwareClientOptions.Default) ?? WetwareClientOptions.Default);
+        return services.AddWetwareClient(_ => nodes, (_, _) => options());
     }
 
     /// <summary>Connects the host to a cluster, whose addresses are read from the configuration when the host starts.</summary>

@@ -17,14 +17,17 @@ public static class ServiceCollectionExtensions
     /// "live". A rollout must wait for "ready".
     /// </summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configure">Changes the default options. The result is checked at once.</param>
+    /// <param name="configure">
+    /// Changes the default options. The result is checked at once. It is called again at the start if configuration that it has read has changed.
+    /// </param>
     /// <exception cref="WetwareOptionsException">An option cannot work.</exception>
     /// <exception cref="InvalidOperationException">The host already runs a node, or has a client, whose session would conflict.</exception>
     public static IServiceCollection AddWetware(this IServiceCollection services, Func<WetwareOptions, WetwareOptions>? configure = null)
     {
-        var options = configure?.Invoke(WetwareOptions.Default) ?? WetwareOptions.Default;
-        options.Validate();
-        return services.AddWetware((_, _) => options);
+        ArgumentNullException.ThrowIfNull(services);
+        var options = LateOptions.Bind(services, () => configure?.Invoke(WetwareOptions.Default) ?? WetwareOptions.Default);
+        options().Validate();
+        return services.AddWetware((_, _) => options());
     }
 
     /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})" path="/summary|/exception"/>
@@ -33,7 +36,7 @@ public static class ServiceCollectionExtensions
     /// The section with the options, by their names: <c>{ "Listen": ["/ip4/0.0.0.0/tcp/9000"], "DataFolder": "data" }</c>. Unknown names
     /// are rejected. It is checked at once, and the node gets the values that it has when the host starts.
     /// </param>
-    /// <param name="configure">Changes the options from the section. It is called again if the section changes before the start.</param>
+    /// <param name="configure">Changes the options from the section. It is called again at the start if the configuration behind them has changed.</param>
     public static IServiceCollection AddWetware(
         this IServiceCollection services,
         IConfiguration section,
@@ -42,11 +45,11 @@ public static class ServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(section);
         var values = section.AsEnumerable().ToHashSet();
-        var first = Bind();
+        var bound = LateOptions.Bind(services, Bind);
 
-        // Released programs catch errors here, and their callbacks can capture variables that change later.
-        first.Validate();
-        return services.AddWetware((_, _) => values.SetEquals(section.AsEnumerable()) ? first : Bind());
+        // Released programs catch errors here. The section need not be of the host's configuration.
+        bound().Validate();
+        return services.AddWetware((_, _) => values.SetEquals(section.AsEnumerable()) ? bound() : Bind());
 
         WetwareOptions Bind()
         {
