@@ -96,6 +96,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal IReadOnlyDictionary<string, string>? TraceCarrier =>
         !_encodedHeaders.IsEmpty && HeaderCodec.IsWellFormed(_encodedHeaders) ? Headers : null;
 
+    /// <summary>Whether the headers may have a W3C context. It does not decode them.</summary>
+    internal bool MayHaveTrace => _encodedHeaders.Span.IndexOf("traceparent"u8) >= 0;
+
     internal SessionOwner? Owner => Binding.Commands.Session.Owner;
 
     /// <summary>Whether the lease is lost, even if no renewal has noticed it yet.</summary>

@@ -18,8 +18,16 @@ internal static class TraceHeaders
     /// <summary>More than an operation takes in a command besides its payload, key and headers.</summary>
     private const int OperationBytes = 256;
 
-    /// <summary>The span to pass on. The messages of an application that traces only its own requests do not grow.</summary>
-    public static Activity? Current => WetwareTelemetry.Activities.HasListeners() ? Activity.Current : null;
+    /// <summary>
+    /// The span to pass on. ASP.NET Core makes one for the log scope of each request, also in an application that traces nothing. Its
+    /// messages do not grow for that.
+    /// </summary>
+    public static Activity? Current =>
+        Activity.Current is var span
+        && span is { Recorded: false, OperationName: "Microsoft.AspNetCore.Hosting.HttpRequestIn", Source.Name: "", ParentId: null }
+        && !WetwareTelemetry.Activities.HasListeners()
+            ? null
+            : span;
 
     /// <summary>Whether a message of some size has room for a context.</summary>
     public static bool Fit(int bytes, in QueueOptions queue) =>

@@ -48,6 +48,31 @@ public class TraceTests(QueueNode fixture) : IClassFixture<QueueNode>
     }
 
     [Fact]
+    public async Task A_trace_needs_no_listener_and_an_untraced_web_request_adds_no_header()
+    {
+        var queue = await Session.Queues.OpenAsync("unheard", cancellationToken: Stop);
+        var request = await PublishAsync(queue, 1, default);
+        using (new Activity("Microsoft.AspNetCore.Hosting.HttpRequestIn").Start())
+        {
+            await queue.PublishAsync(new byte[1], default, Stop);
+        }
+
+        var seen = new List<(ActivityTraceId? Trace, string? Tenant, bool HasHeaders)>();
+        using var done = new CancellationTokenSource();
+        await queue.ProcessAsync(HandleAsync, null, done.Token);
+        Assert.Equal([(request.TraceId, "acme", true), (null, null, false)], seen);
+
+        async ValueTask HandleAsync(QueueMessage message, CancellationToken _)
+        {
+            seen.Add((Activity.Current?.TraceId, Activity.Current?.GetBaggageItem("tenant"), message.Headers.Count > 0));
+            if (seen.Count == 2)
+            {
+                await done.CancelAsync();
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_context_neither_replaces_the_publishers_nor_makes_a_message_too_large()
     {
         using var listener = Listen(static _ => { });

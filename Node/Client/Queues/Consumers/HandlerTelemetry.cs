@@ -14,7 +14,7 @@ internal readonly struct HandlerTelemetry
     public HandlerTelemetry(Lease lease)
     {
         _started = Duration.Enabled ? Stopwatch.GetTimestamp() : 0;
-        _span = WetwareTelemetry.Activities.HasListeners() ? StartSpan(lease) : null;
+        _span = WetwareTelemetry.Activities.HasListeners() || lease.MayHaveTrace ? StartSpan(lease) : null;
         if (_span is { IsAllDataRequested: true })
         {
             _span.SetTag("messaging.system", "wetware.queue");
@@ -57,6 +57,14 @@ internal readonly struct HandlerTelemetry
         var publisher = TraceHeaders.ContextOf(headers);
         ActivityLink[]? links = publisher == default ? null : [new(publisher)];
         var span = WetwareTelemetry.Activities.StartActivity($"process {lease.QueueName}", ActivityKind.Consumer, publisher, links: links);
+        if (span is null && publisher != default)
+        {
+            // Nobody records this span, but the handler's own spans and logs stay in the trace.
+            span = new Activity($"process {lease.QueueName}") { TraceStateString = publisher.TraceState }
+                .SetParentId(publisher.TraceId, publisher.SpanId, publisher.TraceFlags)
+                .Start();
+        }
+
         foreach (var (name, value) in TraceHeaders.BaggageOf(headers))
         {
             span?.AddBaggage(name, value);
