@@ -81,6 +81,7 @@ internal sealed class ConnectOptions
             {
                 Namespace = parsed.GetValue(_namespace)!,
                 IdentityFile = parsed.GetValue(_identity),
+                PreferredServices = CommandServices.Of(parsed.CommandResult.Command),
                 Insecure = parsed.GetValue(_insecure),
                 Crypto = parsed.GetValue(_crypto),
                 Timeout = TimeSpan.FromSeconds(parsed.GetValue(_timeout)),

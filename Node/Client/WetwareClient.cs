@@ -118,6 +118,7 @@ public sealed class WetwareClient : IAsyncDisposable
         var dialer = new Dialer(key, options.Namespace, Dialer.NewSecurity(key, options.Namespace, options.Insecure), options.Timeout)
         {
             ContinuesElsewhere = true,
+            PreferredServices = [.. options.PreferredServices],
             Network = options.Network,
             BeforeDial = () => options.RenewCertificate(key),
         };
@@ -170,6 +171,7 @@ public sealed class WetwareClient : IAsyncDisposable
                 var source = new FixedSession(await Link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false))
                 {
                     Owner = Owner,
+                    ReadLineage = () => Link.Remote.Directions.Clusters,
                 };
                 _parts.Add(source.Current);
                 var part = new WetwareSession(source);
@@ -230,10 +232,30 @@ public sealed class WetwareClient : IAsyncDisposable
 
     private async Task DialAsync(CancellationToken cancellationToken)
     {
-        var remote = await DialAnyAsync(_dialer, _given, cancellationToken).ConfigureAwait(false);
+        var remote = await DialPreferredAsync(_given, cancellationToken).ConfigureAwait(false);
         var link = _link = new ClusterLink(remote, _dialer, _given, _source.OutageMax, _source.Current.Incarnation);
         link.KeepsNode = _keepsNode;
         _source.Attach(link);
+    }
+
+    private async Task<RemoteNode> DialPreferredAsync(Multiaddr[] addresses, CancellationToken cancellationToken)
+    {
+        var remote = await DialAnyAsync(_dialer, addresses, cancellationToken).ConfigureAwait(false);
+        if (_dialer.Prefers(remote) || Array.FindAll(addresses, one => !one.Equals(remote.Address)) is not [_, ..] others)
+        {
+            return remote;
+        }
+
+        Invariant.Check(others.Length < addresses.Length);
+        var next = DialPreferredAsync(others, cancellationToken);
+        await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (next.Exception?.InnerException is WetwareException)
+        {
+            return remote;
+        }
+
+        await remote.DisposeAsync().ConfigureAwait(false);
+        return await next.ConfigureAwait(false);
     }
 
     private async Task WaitForFirstCloseAsync()

@@ -26,6 +26,12 @@ public sealed record WetwareClientOptions
     /// <summary>The file with the account's private key, for nodes whose policy depends on the identity; null for a new key.</summary>
     public string? IdentityFile { get; init; }
 
+    /// <summary>
+    /// Services of modules that the client will use; see <see cref="ServiceNames"/>. Among its addresses, and after the loss of its node,
+    /// it takes a node without one of them only if no other answers.
+    /// </summary>
+    public IReadOnlyList<string> PreferredServices { get; init; } = [];
+
     /// <summary>Where the leases are noted; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }
 

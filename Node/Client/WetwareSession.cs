@@ -223,6 +223,15 @@ public sealed class WetwareSession
     public TClient GetService<TClient>(string name)
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(_source.FindExtra(name));
 
+    /// <summary>
+    /// Returns the id of the cluster's incarnation, then those from which it was recovered. A cluster that was restored from a backup
+    /// shares none with the original. So an id that is stored beside an address tells whether that belongs to this cluster.
+    /// </summary>
+    /// <returns>Empty if the node has not joined a cluster yet, and for a session from an anchor or a token.</returns>
+    /// <exception cref="WetwareException">No node answered.</exception>
+    public Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken = default) =>
+        _source.CallAsync(_ => _source.GetLineageAsync(cancellationToken), cancellationToken);
+
     /// <summary>Returns the state of the node's Raft groups.</summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>
     public Task<IReadOnlyList<GroupStatus>> StatusAsync(CancellationToken cancellationToken = default) =>

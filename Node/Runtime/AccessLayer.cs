@@ -32,11 +32,11 @@ internal sealed class AccessLayer
         Dialer = new(Key, options.Namespace, Security, options.DialTimeout)
         {
             IsPeer = true,
-            Network = env.Network,
+            Network = env.Network.Links,
             NewQuota = PeerMemory.NewLink,
             Gate = new(options.Release),
         };
-        Pool = env.Own(new PeerPool(Dialer, env.Time, env.Logger));
+        Pool = env.Own(new PeerPool(Dialer, env.Time, env.Logger) { Network = env.Network });
         Policy = new(options, env.Folder, Admission.Rules, env.Logger);
         WarnOfExposure(env);
     }

@@ -18,7 +18,7 @@ internal sealed class ClusterEntry(
     AdmissionCopy copy
 )
 {
-    private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder.FullPath, env.Logger);
+    private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder, env.Logger);
 
     /// <summary>Whether a first start also succeeds while no configured peer answers. The node then keeps asking them.</summary>
     public bool JoinsInBackground { get; init; }

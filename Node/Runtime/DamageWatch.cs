@@ -28,7 +28,7 @@ internal sealed class DamageWatch
         var scrubber = new Scrubber(consensus.Loop, consensus.StoredLog, replication.Router, blobs.FindBlocks, _repair, env.Logger)
         {
             BytesPerSecond = env.Options.ScrubBytesPerSecond,
-            Folder = env.Folder.FullPath,
+            Folder = env.Folder,
             Level = consensus.Folder,
             HasKeyInFolder = env.Options.IdentityFile is null,
         };

@@ -67,7 +67,8 @@ internal sealed class GroupLayer : IAsyncDisposable
         var monitor = env.Own(new ClusterMonitor(first, Surveyor, env.Jobs));
         Admission = new(env.Options.Budget, consensus.States.Memory, monitor.AlarmsOf);
         Readiness = env.Own(new ReadinessMonitor(env.Options.Machines, consensus, replication, this));
-        consensus.Health.AddReports(() => monitor.Conditions);
+        consensus.Health.AddReports(() => monitor.Conditions.Select(one => Machines.Coverage.Explain(one)));
+        consensus.Health.Add(() => _machines.IsValueCreated ? Machines.Coverage.Conditions : []);
         consensus.Health.Add(Members.ReadConditions);
         consensus.Health.Add(() => _queues.SelectMany(static one => one.Value.Conditions));
         consensus.Health.Add(Readiness.ReadConditions);

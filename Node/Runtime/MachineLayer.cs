@@ -25,6 +25,7 @@ internal sealed class MachineLayer : IAsyncDisposable
         var versions = new VersionSwitch(machines, directory, peers);
         var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites, versions);
         _local = NewDirectory(isLinear: false);
+        Coverage = new(_local, consensus.Group);
         Replicas = new MachineReplicas(consensus.StoredLog, publisher, peers, env.Logger);
         Locator = new MachineLocator(options.Machines, machines, _local, directory, router, peers);
         Admin = new MachineAdmin(machines, directory, router, versions, Locator, options.ProposalTimeout);
@@ -32,15 +33,20 @@ internal sealed class MachineLayer : IAsyncDisposable
 
         MachineDirectory NewDirectory(bool isLinear) => new(replication.KeysOf(ServiceNames.Machines, isLinear));
 
-        async Task<bool> PlaceAsync(CancellationToken stop) =>
-            (
-                options.Machines.Count > 0
-                || (await _local.ListHostsAsync().ConfigureAwait(false)).Count > 0
-                || (await _local.ListPendingAsync().ConfigureAwait(false)).Count > 0
-            ) && await placement.RunRoundAsync(stop).ConfigureAwait(false);
+        async Task<bool> PlaceAsync(CancellationToken stop)
+        {
+            await Coverage.RefreshAsync().ConfigureAwait(false);
+            return (
+                    options.Machines.Count > 0
+                    || (await _local.ListHostsAsync().ConfigureAwait(false)).Count > 0
+                    || (await _local.ListPendingAsync().ConfigureAwait(false)).Count > 0
+                ) && await placement.RunRoundAsync(stop).ConfigureAwait(false);
+        }
     }
 
     public MachineReplicas Replicas { get; }
+
+    public MachineCoverage Coverage { get; }
 
     public MachineLocator Locator { get; }
 

@@ -53,6 +53,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
         _boot = env.Own(
             new BootLoop(access.Key.Copy(), _options.Namespace, NodeEnvironment.NewSeed(), access.Admission, env.Jobs, _logger)
             {
+                Network = env.Network,
                 IsMember = IsKnown,
                 Probes = IsFirstPeer,
             }
@@ -94,7 +95,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
         && _remembered.Count == 0
         && _options.Advertise.Count == 0
         && _options.FoundAfter <= RuntimeOptions.Default.FoundAfter
-        && LocalNeighbours.AreNone([.. Listeners.Select(static listener => listener.EndPoint)])
+        && LocalNeighbours.AreNone([.. Listeners.Select(static listener => listener.EndPoint)], _env.Network)
             ? TimeSpan.Zero
             : Listening;
 
@@ -128,7 +129,9 @@ internal sealed class MembershipLayer : IAsyncDisposable
     {
         foreach (var text in _options.Listen)
         {
-            _listeners.Add(_env.Own(ListenerPair.Listen(text, Endpoints.ToEndPoint(Endpoints.ParseListen(text))!, BindDatagrams)));
+            _listeners.Add(
+                _env.Own(ListenerPair.Listen(_env.Network, text, Endpoints.ToEndPoint(Endpoints.ParseListen(text))!, BindDatagrams))
+            );
         }
 
         Addresses = Announced();
@@ -244,7 +247,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
         Gossip.Table.TryFind(peer, out var record) ? [.. record.Profile.Addresses] : [];
 
     /// <summary>The addresses on which the node listens.</summary>
-    public IEnumerable<Multiaddr> Bound() => Listeners.SelectMany(listener => LocalAddresses.Announced(listener.EndPoint, _peer));
+    public IEnumerable<Multiaddr> Bound() =>
+        Listeners.SelectMany(listener => LocalAddresses.Announced(_env.Network, listener.EndPoint, _peer));
 
     /// <summary>Regularly saves the remembered peers, and announces the node's addresses if they have changed.</summary>
     public async Task FollowAsync(CancellationToken stop)
@@ -290,8 +294,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
             .Discover.Append(BootTarget.Default)
             .Select(BootFinder.Parse)
             .Any(target => target.Interface is not null && target.EndPoint!.Port == endPoint.Port)
-            ? ListenerPair.BindDatagrams(endPoint, MulticastGroup.SharePort)
-            : ListenerPair.BindDatagrams(endPoint);
+            ? _env.Network.BindDatagrams(endPoint, MulticastGroup.SharePort)
+            : _env.Network.BindDatagrams(endPoint);
 
     private bool IsKnown(PeerId peer) => Gossip.Table.TryFind(peer, out _);
 
@@ -319,7 +323,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
         try
         {
             return Profile
-                .Create(_peer, LocalAddresses.HostName(), [.. _options.Meta.Select(pair => $"{pair.Key}={pair.Value}")], Addresses)
+                .Create(_peer, _env.Network.ReadHostName(), [.. _options.Meta.Select(pair => $"{pair.Key}={pair.Value}")], Addresses)
                 .With(_lineage)
                 .WithVersion(System.Text.Encoding.UTF8.GetBytes(RuntimeOptions.Version));
         }

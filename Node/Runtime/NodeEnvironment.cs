@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Loops;
+using Wetware.Host.Net;
 using Wetware.Host.Storage;
 
 namespace Wetware.Host;
@@ -22,6 +22,7 @@ internal sealed class NodeEnvironment : IAsyncDisposable
     {
         Options = options;
         Logger = logger;
+        Network = new(options.Network);
         Jobs = new(logger, Time);
         Heap = new(options.TrimHeap);
         Stopping = _stop.Token;
@@ -34,8 +35,7 @@ internal sealed class NodeEnvironment : IAsyncDisposable
     /// <inheritdoc cref="RuntimeOptions.Time"/>
     public TimeProvider Time => Options.Time;
 
-    /// <inheritdoc cref="RuntimeOptions.Network"/>
-    public INetwork? Network => Options.Network;
+    public NodeNetwork Network { get; }
 
     public DataFolder Folder { get; }
 

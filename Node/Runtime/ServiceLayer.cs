@@ -5,7 +5,6 @@ using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Membership;
 using Wetware.Host.Modules;
-using Wetware.Host.Net;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Machines;
@@ -48,7 +47,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         Copy = new(_admission, Revocations, access.Policy, Policies, () => consensus.Group.Status.IsReady);
 
         var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool);
-        Blobs = env.Own(new BlobService(env.Options, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf("pins"), hosts, env.Jobs));
+        Blobs = env.Own(new BlobService(env, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf("pins"), hosts));
         _backups = env.Own(new ClusterBackups(consensus.Backups, replication.Directory, replication.Peers, Router, Blobs));
         _peerHandlers = new(
             new JoinHandler(consensus.Loop, consensus.Self.Node, groups.Members, _admission, env.Logger),
@@ -63,13 +62,17 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
 
         Modules = env.Own(new ModuleSet(env.Jobs));
-        var parts = new NodeParts(node, hosts, Blobs, this);
         foreach (var module in env.Options.BundledModules.Concat(env.Options.Modules))
         {
-            Modules.Add(module, parts);
+            Modules.Add(module.Create(new(node, hosts, Blobs, this, [.. Modules.Instances])));
         }
 
-        _services = new(new(access.Peer, env.Server, env.Options.Namespace, LocalAddresses.HostName(), access.Pool.Gate), ListServices());
+        var services = ListServices();
+        var local = new LocalNode(access.Peer, env.Server, env.Options.Namespace, env.Network.ReadHostName(), access.Pool.Gate)
+        {
+            Absent = [.. services.OfType<AbsentService>().Select(static service => service.Name)],
+        };
+        _services = new(local, services);
         var rights = _admission.RightsOf(access.Peer);
         using var own = _services.Open(rights);
         _own = env.Own(HeldSession.Make(own.Write));
@@ -101,7 +104,8 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     public CancellationToken Stopped => _ownLife.Over;
 
     /// <summary>Returns the node's own session, which has all services.</summary>
-    public ISessionSource OwnSession(Incarnation incarnation) => new FixedSession(_own, incarnation);
+    public ISessionSource OwnSession(Incarnation incarnation) =>
+        new FixedSession(_own, incarnation) { ReadLineage = () => _node.Consensus.Group.Directory.Histories };
 
     /// <summary>Ends the calls and streams of the node's own session, and of the objects that it has returned.</summary>
     public void DisconnectOwn(string reason) => _ownLife.Disconnect(reason);
@@ -240,7 +244,9 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                 session.Rights
             )),
             Blobs,
-            new ApplicationService(new RelayService(membership.AddressesOf, env.Options.DialTimeout, access.Pool.Reservations, env.Time)),
+            new ApplicationService(
+                new RelayService(membership.AddressesOf, env.Options.DialTimeout, access.Pool.Reservations, env.Network, env.Time)
+            ),
         ];
     }
 }

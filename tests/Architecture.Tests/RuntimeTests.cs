@@ -33,15 +33,41 @@ public class RuntimeTests
             FilesWith(@"TimeProvider\.System|\.UtcNow\b|TickCount|new Timer\(").Except(["BootFinder", "BootWatch"])
         );
 
+    /// <summary>The other one only tests whether the process has a free descriptor.</summary>
+    [Fact]
+    public void Sockets_and_names_come_from_the_network_of_the_environment() =>
+        Assert.Equal(
+            ["NodeNetwork"],
+            FilesWith(@"\b(SocketType\.|Dns\.|RpcListener\.Listen|GetAllNetworkInterfaces|GetIPGlobalProperties)").Except(["Descriptors"])
+        );
+
+    [Fact]
+    public void Files_come_from_the_folder_of_the_environment()
+    {
+        string[] folder = ["DataFolder", "FolderHistory", "FolderModes", "SmallFile"];
+        string[] sharedWithOfflineTools = ["ConsensusStore", "BlockFolder", "BlockFile", "FolderFiles"];
+        string[] outsideTheFolder = ["AccessLayer", "FileStamp", "PolicyReader", "NodeNetwork"];
+        Assert.Equal(["NodeEnvironment"], FilesWith(@"[oO]ptions\.DataFolder"));
+        Assert.Empty(FilesWith(@"[oO]ptions\.DataFolder", "Node/Modules/"));
+        Assert.Empty(
+            FilesWith(@"[ (!]((Private|Atomic|Text)?File\.[A-Z]|Directory\.(Exists|Create|Delete|Enumerate|Get|Move)|FileStream|FileInfo)")
+                .Except([.. folder, .. sharedWithOfflineTools, .. outsideTheFolder, "RuntimeOptions"])
+        );
+    }
+
+    [Fact]
+    public void No_module_sees_a_layer_or_a_loop() =>
+        Assert.Empty(FilesWith(@"\b(\w+Layers?|NodeEnvironment|NodeRun|RaftLoop|RaftEvent|GossipLoop)\b", "Node/Modules/"));
+
     /// <summary>A pooled request is filled anew for each use.</summary>
     [Fact]
     public void No_part_is_wired_after_its_constructor() =>
         Assert.Empty(FilesWith(@"= null!;|\b(Func|Action|Lazy)\b.*\{ get; (private )?set; \}").Except(["ReadIndexBatcher"]));
 
-    private static IEnumerable<string> FilesWith(string pattern) =>
+    private static IEnumerable<string> FilesWith(string pattern, string folder = "Node/Runtime/") =>
         from source in Sources.All
         where
-            source.Path.StartsWith("Node/Runtime/", StringComparison.Ordinal)
+            source.Path.StartsWith(folder, StringComparison.Ordinal)
             && Regex.IsMatch(source.Text, pattern, RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10))
         select Path.GetFileNameWithoutExtension(source.Path);
 }

@@ -38,6 +38,13 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Opens the connections in a test cluster; otherwise null.</summary>
     public INetwork? Network { get; init; }
 
+    /// <summary>The services that a node should have.</summary>
+    public IReadOnlyList<string> PreferredServices { get; init; } = [];
+
+    /// <summary>Whether a node has the <see cref="PreferredServices"/>.</summary>
+    public bool Prefers(RemoteNode node) =>
+        PreferredServices.Count == 0 || !Protocol.TextList.Read(node.Session.Wire.Local.Absent).Any(PreferredServices.Contains);
+
     /// <summary>Creates the security for an option.</summary>
     public static IConnectionSecurity NewSecurity(PeerKey key, string ns, bool isInsecure, IAdmission? admission = null) =>
         isInsecure ? new PlainSecurity() : new TlsSecurity(key, ns, TimeProvider.System, admission);

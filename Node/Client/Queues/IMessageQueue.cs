@@ -20,6 +20,26 @@ public interface IMessageQueue
         CancellationToken cancellationToken = default
     ) => PublishAsync(payload, options, cancellationToken);
 
+    /// <inheritdoc cref="MessageQueue.PublishBatchAsync"/>
+    /// <remarks>The default is for fakes: it publishes one message after another. A wrapper of a real queue must pass the call on.</remarks>
+    async ValueTask PublishBatchAsync(
+        IReadOnlyList<ReadOnlyMemory<byte>> payloads,
+        Memory<PublishResult> results = default,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(payloads);
+        for (var i = 0; i < payloads.Count; i++)
+        {
+            var result = await PublishAsync(payloads[i], options, cancellationToken).ConfigureAwait(false);
+            if (!results.IsEmpty)
+            {
+                results.Span[i] = result;
+            }
+        }
+    }
+
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
     Task ProcessAsync(
         Func<QueueMessage, CancellationToken, ValueTask> handler,

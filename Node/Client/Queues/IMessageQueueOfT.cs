@@ -10,6 +10,26 @@ public interface IMessageQueue<T>
     ValueTask<PublishResult> PublishPooledAsync(T value, PublishOptions options = default, CancellationToken cancellationToken = default) =>
         PublishAsync(value, options, cancellationToken);
 
+    /// <inheritdoc cref="MessageQueue{T}.PublishBatchAsync"/>
+    /// <remarks>The default is for fakes: it publishes one message after another. A wrapper of a real queue must pass the call on.</remarks>
+    async ValueTask PublishBatchAsync(
+        IReadOnlyList<T> values,
+        Memory<PublishResult> results = default,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(values);
+        for (var i = 0; i < values.Count; i++)
+        {
+            var result = await PublishAsync(values[i], options, cancellationToken).ConfigureAwait(false);
+            if (!results.IsEmpty)
+            {
+                results.Span[i] = result;
+            }
+        }
+    }
+
     /// <inheritdoc cref="MessageQueue{T}.ProcessAsync"/>
     Task ProcessAsync(
         Func<QueueMessage<T>, CancellationToken, ValueTask> handler,

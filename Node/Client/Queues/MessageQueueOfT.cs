@@ -36,6 +36,19 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
         return Publishing.SendAsync(Messages, payload.Written, payload, options, cancellationToken);
     }
 
+    /// <summary>Publishes several values in their order, with one command. Either all are published or none.</summary>
+    /// <inheritdoc cref="MessageQueue.PublishBatchAsync" path="/param|/exception"/>
+    public ValueTask PublishBatchAsync(
+        IReadOnlyList<T> values,
+        Memory<PublishResult> results = default,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(values);
+        return Messages.PublishBatchAsync([.. values.Select(Serialize)], results, options, cancellationToken);
+    }
+
     /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
     public Task ProcessAsync(

@@ -91,6 +91,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             _ => null,
         };
 
+    /// <remarks>A node restarts before it joins another cluster, so only one that had none at the login is asked.</remarks>
+    public async Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) =>
+        Remote.Directions.Clusters is [_, ..] known ? known : (await Remote.AskAsync(cancellationToken).ConfigureAwait(false)).Clusters;
+
     public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken)
     {
         var connected = _connected;
@@ -264,7 +268,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         return KeepsNode ? null : await DialFirstAsync(Others(current), s_dialMin, Suits).ConfigureAwait(false);
 
         bool Suits(RemoteNode found) =>
-            found.Peer != current.Peer && found.Directions.Leader is var leader && leader != NodeId.None && leader != before;
+            found.Peer != current.Peer
+            && found.Directions.Leader is var leader
+            && leader != NodeId.None
+            && leader != before
+            && (_dialer.Prefers(found) || !_dialer.Prefers(current));
     }
 
     private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current) => _nodes.Others(current.Address, current.Peer);
@@ -275,7 +283,12 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         for (var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax }; ; )
         {
             var timeout = patience < _dialer.Timeout ? patience : _dialer.Timeout;
-            var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static _ => true).ConfigureAwait(false);
+            var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, _dialer.Prefers).ConfigureAwait(false);
+            if (found is null && _dialer.PreferredServices.Count > 0)
+            {
+                found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static _ => true).ConfigureAwait(false);
+            }
+
             if (found is not null)
             {
                 return found;

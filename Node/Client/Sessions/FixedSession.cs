@@ -13,5 +13,9 @@ internal sealed class FixedSession(HeldSession held, Incarnation? incarnation = 
 
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
+    public Func<IReadOnlyList<ulong>> ReadLineage { get; init; } = static () => [];
+
+    public Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) => Task.FromResult(ReadLineage());
+
     public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
 }

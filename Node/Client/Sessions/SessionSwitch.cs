@@ -132,6 +132,11 @@ internal sealed class SessionSwitch : ISessionSource
         return state.Target;
     }
 
+    public async Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) =>
+        await WaitAsync(cancellationToken).ConfigureAwait(false) is { } target
+            ? await target.GetLineageAsync(cancellationToken).ConfigureAwait(false)
+            : throw new ObjectDisposedException(null, Reason);
+
     public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) =>
         _state.Target is { } target && target.Current == lost
             ? await target.RenewAsync(lost, cancellationToken).ConfigureAwait(false)

@@ -39,6 +39,6 @@ public sealed class CrawlingModule : IWetwareModule
         ArgumentNullException.ThrowIfNull(node);
         var programs = node.Find<NodePrograms>()
             ?? throw new WetwareOptionsException("Modules must have a ProgramsModule before the CrawlingModule");
-        return new NodeCrawls(this, programs, node.Parts);
+        return new NodeCrawls(this, programs, node);
     }
 }

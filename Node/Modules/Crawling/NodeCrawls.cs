@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Wetware.Client;
-using Wetware.Host.Consensus;
 using Wetware.Host.Modules;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
@@ -8,13 +7,13 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>This node's part in crawls, and the HTTP requests of its programs. The crawler is not loaded until one of them needs it.</summary>
-internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, NodeParts node) : ModuleInstance
+internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, ModuleContext node) : ModuleInstance
 {
     private readonly Lazy<Parts> _parts = new(() => Assemble(module, programs, node));
 
     public override string Name => "crawls";
 
-    internal override IEnumerable<Counter<long>> RareCounters => [Metrics.DescriptorWaits, Metrics.PagesRetried];
+    public override IEnumerable<Counter<long>> RareCounters => [Metrics.DescriptorWaits, Metrics.PagesRetried];
 
     public override IEnumerable<ISessionService> CreateServices() =>
         [
@@ -30,8 +29,8 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, N
     /// <summary>Runs the workers, from the first crawl of the cluster. At a stop, they finish their current pages.</summary>
     public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
     {
-        var first = new FirstCrawl(node.Consensus.Machine);
-        _ = node.Consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, node.Consensus.Group.Id) { Subject = (Action)first.Watch });
+        var first = new FirstCrawl(node.Replica);
+        node.Router.First.Replica.Post(first.Watch);
         var stopped = Task.Delay(Timeout.Infinite, stopping);
         if (await Task.WhenAny(stopped, first.Seen).ConfigureAwait(false) == first.Seen)
         {
@@ -52,18 +51,17 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, N
         return base.DisposeAsync();
     }
 
-    private static Parts Assemble(CrawlingModule module, NodePrograms programs, NodeParts node)
+    private static Parts Assemble(CrawlingModule module, NodePrograms programs, ModuleContext node)
     {
-        var first = node.Consensus.Group;
-        var router = node.Replication.Router;
+        var router = node.Router;
         var book = new CrawlBook(new CrawlStore(router, new Outboxes(router, node.Logger)))
         {
-            Level = () => first.Status.Level,
+            Level = () => node.Status.Level,
             Handlers = module.PageHandlers,
             Renewal = module.Renewal,
         };
         var roms = new RomLoader(book.Store, programs.Bytecode, programs.Table, programs.Options.ItemTimeMax);
-        var runner = new CrawlRunner(book, () => first.Changed, () => node.Consensus.Machine.NamesVersion, roms, node.Heap, node.Logger);
+        var runner = new CrawlRunner(book, () => node.StatusChanged, () => node.Replica.NamesVersion, roms, node.Heap, node.Logger);
         return new(book, new CrawlStarter(book), runner, new FetchService(book, runner.Network));
     }
 

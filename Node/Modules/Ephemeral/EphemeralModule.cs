@@ -16,7 +16,7 @@ public sealed class EphemeralModule : IWetwareModule
     {
         ArgumentNullException.ThrowIfNull(node);
         return PublishesPerSecondMax > 0
-            ? new EphemeralServices(PublishesPerSecondMax, node.Parts)
+            ? new EphemeralServices(PublishesPerSecondMax, node)
             : throw new WetwareOptionsException($"PublishesPerSecondMax must be at least 1, not {PublishesPerSecondMax}");
     }
 }

@@ -15,20 +15,20 @@ namespace Wetware.Host.Services;
 internal sealed class EphemeralServices : ModuleInstance
 {
     private readonly int _publishesPerSecond;
-    private readonly NodeParts _node;
+    private readonly ModuleContext _node;
     private readonly Lazy<TopicHub> _topics;
 
-    public EphemeralServices(int publishesPerSecond, NodeParts node)
+    public EphemeralServices(int publishesPerSecond, ModuleContext node)
     {
         _publishesPerSecond = publishesPerSecond;
         _node = node;
-        _topics = new(() => new(node.Gossip.PublishAsync, node.Options.Budget.Topics));
-        node.Gossip.Delivered += message => _topics.Value.Deliver(message);
+        _topics = new(() => new(node.BroadcastAsync, node.Options.Budget.Topics));
+        node.OnBroadcast(message => _topics.Value.Deliver(message));
     }
 
     public override string Name => "ephemeral services";
 
-    internal override IEnumerable<Counter<long>> RareCounters => [PubSub.Metrics.MessagesLost];
+    public override IEnumerable<Counter<long>> RareCounters => [PubSub.Metrics.MessagesLost];
 
     public override IEnumerable<ISessionService> CreateServices() =>
         [

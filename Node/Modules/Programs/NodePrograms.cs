@@ -24,15 +24,15 @@ internal sealed class NodePrograms : ModuleInstance
     private readonly Lazy<NameBook> _names;
     private readonly Lazy<NameKeeper> _keeper;
     private readonly Lazy<DetachedPrograms> _detached;
-    private readonly NodeParts _node;
+    private readonly ModuleContext _node;
 
-    public NodePrograms(ProcessOptions options, NodeParts node)
+    public NodePrograms(ProcessOptions options, ModuleContext node)
     {
         Invariant.Check(s_running.IsObservable);
         Options = options.Within(node.Options.Budget);
         _table = new(() => new(Options, node.Logger, node.Jobs) { PeerMemory = node.PeerMemory, Server = node.Server });
         _bytecode = new(() => new(Options, node.Logger, Table.Shares) { ReadBlob = node.Blobs.Exchange.ReadAllAsync });
-        _names = new(() => new(node.Replication.KeysOf(ServiceNames.Names)));
+        _names = new(() => new(node.OpenKeys(ServiceNames.Names)));
         _keeper = new(() => new(_names.Value, Table, node.Hosts));
         _detached = new(AssembleDetached);
         _node = node;
@@ -50,7 +50,7 @@ internal sealed class NodePrograms : ModuleInstance
     /// <summary>How many programs run.</summary>
     public int Count => _table.IsValueCreated ? Table.Count : 0;
 
-    internal override IEnumerable<Counter<long>> RareCounters => [Processes.Metrics.OutputsLost];
+    public override IEnumerable<Counter<long>> RareCounters => [Processes.Metrics.OutputsLost];
 
     public override IEnumerable<ISessionService> CreateServices() =>
         [
@@ -61,8 +61,8 @@ internal sealed class NodePrograms : ModuleInstance
 
     public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
     {
-        var watching = new VersionWatch(_node).RunAsync(() => _detached.Value.Supervisor.Wake(), stopping);
-        await _node.Jobs.WatchAsync("detached programs", watching, stopping).ConfigureAwait(false);
+        var watching = _node.WatchKeyAsync(ProgramStore.Service, ProgramStore.Version, () => _detached.Value.Supervisor.Wake(), stopping);
+        await _node.SuperviseAsync("detached programs", watching, stopping).ConfigureAwait(false);
         await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_detached.IsValueCreated)
         {
@@ -82,11 +82,8 @@ internal sealed class NodePrograms : ModuleInstance
 
     private DetachedPrograms AssembleDetached()
     {
-        var store = new ProgramStore(_node.Replication.KeysOf(ProgramStore.Service), new(_node.Hosts, _node.Time));
-        var folders = new PrivateFolders(
-            Path.GetFullPath(Path.Combine(_node.Options.DataFolder, ProgramStore.Service)),
-            Options.FolderBytesMax
-        );
+        var store = new ProgramStore(_node.OpenKeys(ProgramStore.Service), new(_node.Hosts, _node.Time));
+        var folders = new PrivateFolders(Path.Combine(_node.DataFolder, ProgramStore.Service), Options.FolderBytesMax);
         var launcher = new InstanceLauncher(_node, Table, Bytecode, _keeper.Value, folders);
         var admin = new ProgramAdmin(_node, store, new(_node, store, Bytecode), _names.Value, Options.FolderBytesMax);
         return new(store, admin, new(_node, store, launcher, folders));

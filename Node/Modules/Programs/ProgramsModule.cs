@@ -14,6 +14,6 @@ public sealed class ProgramsModule : IWetwareModule
     public ModuleInstance Create(ModuleContext node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        return Options.Reject() is { } reason ? throw new WetwareOptionsException(reason) : new NodePrograms(Options, node.Parts);
+        return Options.Reject() is { } reason ? throw new WetwareOptionsException(reason) : new NodePrograms(Options, node);
     }
 }

@@ -43,6 +43,8 @@ internal static class ConditionDefaults
             ConditionKind.MachineUnreadableEntries => (ConditionSeverity.Warning, "if they were accepted, deploy a build that reads them"),
             ConditionKind.MachineUnregistered => (ConditionSeverity.Warning, "register the machine, or remove it"),
             ConditionKind.MachineOutdated => (ConditionSeverity.Error, "deploy a build with the current version"),
+            // A warning would degrade all copies during the rollout of a new machine.
+            ConditionKind.MachineUnderReplicated => (ConditionSeverity.Info, "register the machine on three nodes"),
             ConditionKind.MachineUpgradeHeld => (ConditionSeverity.Info, "run 'ww machine upgrade', or roll back"),
             ConditionKind.ProgramCrashLoop => (ConditionSeverity.Warning, "read 'ww program logs'; then update or remove the program"),
             ConditionKind.ProgramBlocked => (ConditionSeverity.Warning, "remove the cause, or update or remove the program"),

@@ -140,4 +140,7 @@ public enum ConditionKind
 
     /// <summary>The private folder of a detached program is full.</summary>
     ProgramFolderFull = 52,
+
+    /// <summary>The cluster survives the loss of a node, but a state machine does not: fewer than three nodes register it.</summary>
+    MachineUnderReplicated = 60,
 }

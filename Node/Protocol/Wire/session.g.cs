@@ -1820,6 +1820,12 @@ public static class Session
             /// <summary>The field release.</summary>
             public global::Wetware.Protocol.Wire.Release.Reader Release => _raw.GetPointer(3).Get<global::Wetware.Protocol.Wire.Release.Reader>();
 
+            /// <summary>Whether absent is set.</summary>
+            public bool HasAbsent => _raw.HasPointer(4);
+
+            /// <summary>The services of the modules that it lacks.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Absent => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1915,14 +1921,32 @@ public static class Session
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownRelease() => _raw.GetPointer(3).Disown();
 
+            /// <summary>Whether absent is set.</summary>
+            public bool HasAbsent => _raw.HasPointer(4);
+
+            /// <summary>The services of the modules that it lacks.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Absent => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetAbsent(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(4).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitAbsent(int count) => _raw.GetPointer(4).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptAbsent(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownAbsent() => _raw.GetPointer(4).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Session.Local.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
         }
     }
 }

@@ -135,5 +135,8 @@ struct Session {
     host @2 :Text;
     version @3 :Text;
     release @4 :Release;
+
+    absent @5 :List(Text);
+    # The services of the modules that it lacks.
   }
 }

@@ -53,6 +53,7 @@ internal static class MachineDisplay
             select $"{string.Join(' ', same)}: {same.Key}",
         ];
         return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok"))
+            + (machine.Replicas is [_, _] ? "; two replicas survive no failure" : "")
             + (machine.FormerName is { } former ? $"; also called '{former}'" : "");
     }
 }

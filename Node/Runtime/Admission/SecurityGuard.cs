@@ -136,31 +136,23 @@ internal sealed class SecurityGuard
 
     private static string PathIn(DataFolder folder) => Path.Combine(folder.FullPath, FileName);
 
-    private static void Write(DataFolder folder, SecurityFile file) => PrivateFile.Write(PathIn(folder), file.ToText());
+    private static void Write(DataFolder folder, SecurityFile file) => new SmallFile(folder, FileName).Write(file.ToText());
 
     private static SecurityRecord? Load(DataFolder folder)
     {
-        byte[] bytes;
+        byte[]? bytes;
         try
         {
-            // Unlike File.Exists, this tells a missing file from one that cannot be looked at.
-            if (new FileInfo(PathIn(folder)).Attributes == (FileAttributes)(-1))
-            {
-                return null;
-            }
-
-            bytes = File.ReadAllBytes(PathIn(folder));
-        }
-        catch (FileNotFoundException)
-        {
-            return null;
+            bytes = new SmallFile(folder, FileName).Read();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new StorageException($"{PathIn(folder)}: {StorageFault.Explain(failure)}", failure);
         }
 
-        return SecurityFile.Parse(bytes)?.Record ?? throw new StorageException($"{PathIn(folder)} is damaged; {SecurityFile.Advice}");
+        return bytes is null
+            ? null
+            : SecurityFile.Parse(bytes)?.Record ?? throw new StorageException($"{PathIn(folder)} is damaged; {SecurityFile.Advice}");
     }
 
     private static WetwareOptionsException StillClosed(string what) =>

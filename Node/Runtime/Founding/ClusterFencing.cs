@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Storage;
 
 namespace Wetware.Host.Founding;
 
@@ -9,9 +10,9 @@ namespace Wetware.Host.Founding;
 /// Ends the service of a node whose cluster was replaced by 'ww recover'. What clients wrote there would be lost. The node records it in
 /// its data folder, because the recovered cluster may be out of reach later.
 /// </summary>
-internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger logger)
+internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger logger)
 {
-    private readonly string _file = Path.Combine(folder, "superseded");
+    private readonly SmallFile _file = new(folder, "superseded");
     private bool _isBegun;
 
     private string Cluster => Lineage.Text(group.Directory.History);
@@ -20,7 +21,7 @@ internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger log
     public void Resume()
     {
         Invariant.Check(!_isBegun);
-        if (File.Exists(_file) && File.ReadAllLines(_file) is [var cluster, var advice] && cluster == Cluster)
+        if (_file.ReadText()?.TrimEnd('\n').Split('\n') is [var cluster, var advice] && cluster == Cluster)
         {
             Refuse(advice);
         }
@@ -38,11 +39,11 @@ internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger log
         Refuse(advice);
         try
         {
-            PrivateFile.Write(_file, $"{Cluster}\n{advice}\n");
+            _file.Write($"{Cluster}\n{advice}\n");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            Log.ClusterAdvice(logger, $"{_file}: {StorageFault.Explain(failure)}");
+            Log.ClusterAdvice(logger, $"{_file.FullPath}: {StorageFault.Explain(failure)}");
         }
     }
 
@@ -50,6 +51,6 @@ internal sealed class ClusterFencing(RaftGroup group, string folder, ILogger log
     {
         _isBegun = true;
         group.Supersede($"{advice}. Until then it refuses commands and reads");
-        Log.Superseded(logger, group.Refusal!.Message, _file);
+        Log.Superseded(logger, group.Refusal!.Message, _file.FullPath);
     }
 }

@@ -4,6 +4,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Membership;
+using Wetware.Host.Storage;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Routing;
 
@@ -18,7 +19,7 @@ namespace Wetware.Host.Founding;
 /// <param name="table">The announcements.</param>
 /// <param name="folder">The data folder of this node.</param>
 /// <param name="logger">The log.</param>
-internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, string folder, ILogger logger)
+internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, DataFolder folder, ILogger logger)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -107,7 +108,7 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, st
         }
     }
 
-    private ClusterEvidence Judge(Lineage own) => ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder);
+    private ClusterEvidence Judge(Lineage own) => ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder.FullPath);
 
     private async Task<bool> HasGivenWayAsync()
     {

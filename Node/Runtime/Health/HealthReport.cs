@@ -15,7 +15,9 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
 
     /// <summary>What is shown beside a verdict, without changing it.</summary>
     public IEnumerable<HealthCondition> Notices =>
-        conditions.Where(static one => one.Severity == ConditionSeverity.Warning || one.Kind == ConditionKind.ClockAhead);
+        conditions.Where(static one =>
+            one.Severity == ConditionSeverity.Warning || one.Kind is ConditionKind.ClockAhead or ConditionKind.MachineUnderReplicated
+        );
 
     /// <summary>Whether an error keeps the node from being ready. See <see cref="ReadinessGate"/>.</summary>
     public Func<HealthCondition, bool> Blocks { get; init; } = static _ => true;

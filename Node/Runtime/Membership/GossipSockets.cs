@@ -14,7 +14,7 @@ namespace Wetware.Host.Membership;
 /// The datagram sockets of a node, one for each address that it listens on. They carry short gossip frames and the packets of nodes that
 /// search for peers. Lost datagrams are not an error.
 /// </summary>
-internal sealed class GossipSockets(INetwork? network, TimeProvider time) : IAsyncDisposable
+internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IAsyncDisposable
 {
     private const int DatagramBytesMax = 2_048;
 
@@ -24,7 +24,7 @@ internal sealed class GossipSockets(INetwork? network, TimeProvider time) : IAsy
     private readonly List<Socket> _sockets = [];
     private readonly List<Task> _receivers = [];
     private readonly CancellationTokenSource _stop = new();
-    private readonly ResolvedNames _names = new(time);
+    private readonly ResolvedNames _names = new(network, time);
 
     /// <summary>Adds a bound socket, and takes ownership. Must be called before <see cref="Start"/>.</summary>
     public void Add(Socket socket)
@@ -60,7 +60,7 @@ internal sealed class GossipSockets(INetwork? network, TimeProvider time) : IAsy
             {
                 try
                 {
-                    if (network?.Reaches(endPoint) != false)
+                    if (network.Reaches(endPoint))
                     {
                         socket.SendTo(frame, SocketFlags.None, endPoint);
                     }

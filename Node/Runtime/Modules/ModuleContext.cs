@@ -1,37 +1,162 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Loops;
+using Wetware.Host.Membership;
+using Wetware.Host.Net;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Membership.Routing;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Queues;
+using TopicMessage = Wetware.Membership.Gossip.TopicMessage;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>The run of a node for which a module is created.</summary>
+/// <summary>The run of a node for which a module is created. It is the module's only way into the node. Safe for concurrent use.</summary>
 public sealed class ModuleContext
 {
+    private readonly NodeLayers _node;
     private readonly IEnumerable<ModuleInstance> _earlier;
 
-    internal ModuleContext(NodeParts parts, IEnumerable<ModuleInstance> earlier)
+    internal ModuleContext(NodeLayers node, IHosts hosts, BlobService blobs, IAccounts accounts, IEnumerable<ModuleInstance> earlier)
     {
-        Parts = parts;
+        _node = node;
         _earlier = earlier;
+        Hosts = hosts;
+        Blobs = blobs;
+        Accounts = accounts;
     }
 
     /// <summary>The options of the node.</summary>
-    public RuntimeOptions Options => Parts.Options;
+    public RuntimeOptions Options => _node.Env.Options;
 
     /// <inheritdoc cref="WetwareRuntime.Peer"/>
-    public PeerId Peer => Parts.Hosts.Self;
+    public PeerId Peer => _node.Access.Peer;
 
     /// <inheritdoc cref="WetwareRuntime.Server"/>
-    public ServerId Server => Parts.Server;
+    public ServerId Server => _node.Env.Server;
 
     /// <summary>The clock of the node.</summary>
-    public TimeProvider Time => Parts.Time;
+    public TimeProvider Time => _node.Env.Time;
 
     /// <summary>The logger of the node.</summary>
-    public ILogger Logger => Parts.Logger;
+    public ILogger Logger => _node.Env.Logger;
 
-    internal NodeParts Parts { get; }
+    /// <summary>The absolute path of the node's data folder. A module's files there are not replicated or backed up.</summary>
+    public string DataFolder => _node.Env.Folder.FullPath;
+
+    /// <summary>The peers that are believed to run now.</summary>
+    public RoutingSnapshot RoutingTable => _node.Membership.Gossip.Table.Snapshot;
+
+    /// <summary>The node's status in the first group.</summary>
+    public GroupStatus Status => _node.Consensus.Group.Status;
+
+    /// <summary>Completes at the next change of <see cref="Status"/>. To miss none, read this property first.</summary>
+    public Task StatusChanged => _node.Consensus.Group.Changed;
+
+    /// <summary>Carries out commands in the first group, exactly once each, without a check of rights.</summary>
+    public IQueueCommands Commands => _node.Replication.Commands;
+
+    // The types of these follow the wire and the replicated state from release to release, so they cannot be public.
+    internal IHosts Hosts { get; }
+
+    internal BlobService Blobs { get; }
+
+    internal IAccounts Accounts { get; }
+
+    internal GroupRouter Router => _node.Replication.Router;
+
+    internal QueueStateMachine Replica => _node.Consensus.Machine;
+
+    internal JobSupervisor Jobs => _node.Env.Jobs;
+
+    internal Heap Heap => _node.Env.Heap;
+
+    internal PeerMemory PeerMemory => _node.Access.PeerMemory;
 
     /// <summary>Returns the instance of a module that is listed before this one; null if there is none.</summary>
     public TInstance? Find<TInstance>()
         where TInstance : ModuleInstance => _earlier.OfType<TInstance>().FirstOrDefault();
+
+    /// <summary>Returns the <see cref="ClusterLevel"/> of this node's replica, which <see cref="Status"/> shows a moment later.</summary>
+    public Task<int> GetLevelAsync() => _node.Replication.First.LevelAsync();
+
+    /// <summary>Returns replicated keys that no session can reach. Nodes without the module store and back them up too.</summary>
+    /// <param name="space">Their namespace, with a dot and without a slash, such as "acme.greeter". Names without a dot are Wetware's.</param>
+    public ReservedKeys OpenKeys(string space) => _node.Replication.KeysOf(Checked(space));
+
+    /// <summary>Like <see cref="OpenKeys"/>, but reads come from this node's replica without a quorum, and can be old.</summary>
+    public ReservedKeys OpenStaleKeys(string space) => _node.Replication.KeysOf(Checked(space), isLinear: false);
+
+    /// <summary>
+    /// Calls an action if a key of <see cref="OpenKeys"/> exists in this node's replica, and after it has changed, until the token is
+    /// canceled. Several changes can share a call. It does not poll.
+    /// </summary>
+    public Task WatchKeyAsync(string space, string key, Action changed, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(changed);
+        return new KeyWatch(Router.First.Replica, Replica, OpenKeys(space).Key(key)).RunAsync(changed, cancellationToken);
+    }
+
+    /// <summary>Sends a message of a topic to all nodes, this one included, at most once. Subscribers of the topic get it too.</summary>
+    /// <param name="topic">1 to 255 bytes without control characters.</param>
+    /// <param name="message">At most 32 KiB.</param>
+    /// <exception cref="WetwareException">An argument is beyond these limits, or the node is stopping.</exception>
+    public Task BroadcastAsync(string topic, ReadOnlyMemory<byte> message)
+    {
+        PeerText.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
+        TopicName.Check(topic);
+        return _node.Membership.Gossip.PublishAsync(topic, message);
+    }
+
+    /// <summary>Adds a receiver of the messages of all topics. It runs on the gossip loop, and must not block.</summary>
+    public void OnBroadcast(Action<TopicMessage> receive)
+    {
+        ArgumentNullException.ThrowIfNull(receive);
+        _node.Membership.Gossip.Delivered += message =>
+        {
+            try
+            {
+                receive(message);
+            }
+            catch (Exception failure)
+            {
+                Jobs.ReportRound("a module's broadcasts", failure, rounds: 1);
+            }
+        };
+    }
+
+    /// <summary>Adds a source of the node's health conditions. Each check reads it, so it must not block.</summary>
+    public void AddConditions(Func<IEnumerable<HealthCondition>> read)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        _node.Consensus.Health.Add(() =>
+        {
+            try
+            {
+                return [.. read()];
+            }
+            catch (Exception failure)
+            {
+                return [new(ConditionKind.JobFailed, default, $"the conditions of a module cannot be read: {failure.Message}")];
+            }
+        });
+    }
+
+    /// <summary>Watches a background job. Its failure is logged and becomes the condition <see cref="ConditionKind.JobFailed"/>.</summary>
+    /// <param name="name">What it looks after.</param>
+    /// <param name="job">The running job.</param>
+    /// <param name="stopping">The job's own signal to end. Any other cancellation is a failure.</param>
+    /// <returns>Completes with the job, and never fails.</returns>
+    public Task SuperviseAsync(string name, Task job, CancellationToken stopping) => Jobs.WatchAsync(name, job, stopping);
+
+    /// <summary>The runtime's own keys have no dot, and neither have the two stored namespaces of programs.</summary>
+    private static string Checked(string space) =>
+        space is "programs" or ServiceNames.Names || (space.AsSpan().Contains('.') && !space.AsSpan().Contains('/'))
+            ? space
+            : throw new ArgumentException($"the namespace '{space}' needs a dot and no slash, as in 'acme.greeter'", nameof(space));
 }

@@ -10,8 +10,8 @@ public abstract class ModuleInstance : IAsyncDisposable
     /// <summary>Its name in logs and health conditions.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Its counters that are exported before their first use; see <see cref="Host.RareCounters"/>.</summary>
-    internal virtual IEnumerable<Counter<long>> RareCounters => [];
+    /// <summary>Its counters that are exported as zero before their first use, so that an alert sees their first increase.</summary>
+    public virtual IEnumerable<Counter<long>> RareCounters => [];
 
     /// <summary>Creates the services that it offers to sessions. Called once. No two services of a node can have the same name.</summary>
     public virtual IEnumerable<ISessionService> CreateServices() => [];

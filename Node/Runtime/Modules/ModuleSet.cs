@@ -11,7 +11,7 @@ internal sealed class ModuleSet(JobSupervisor jobs) : IAsyncDisposable
 
     public IReadOnlyList<ModuleInstance> Instances => _instances;
 
-    public void Add(IWetwareModule module, NodeParts node) => _instances.Add(module.Create(new(node, [.. _instances])));
+    public void Add(ModuleInstance module) => _instances.Add(module);
 
     public void Start(WetwareSession session)
     {

@@ -27,15 +27,16 @@ internal sealed class ListenerPair : IDisposable
     /// <summary>
     /// Binds both. With port 0, the system chooses a port for connections. If that port is in use for datagrams, another one is requested.
     /// </summary>
+    /// <param name="network">The network of the node.</param>
     /// <param name="name">The address as the user wrote it.</param>
     /// <param name="endPoint">An address and port, or a path, which does not support datagrams.</param>
     /// <param name="bind">Binds the datagrams.</param>
     /// <exception cref="WetwareException">The address is in use, or does not belong to this machine.</exception>
-    public static ListenerPair Listen(string name, EndPoint endPoint, Func<IPEndPoint, Socket> bind)
+    public static ListenerPair Listen(NodeNetwork network, string name, EndPoint endPoint, Func<IPEndPoint, Socket> bind)
     {
         for (var left = ChoicesMax; ; left--)
         {
-            var connections = Listen(name, endPoint);
+            var connections = Listen(network, name, endPoint);
             if (connections.EndPoint is not IPEndPoint bound)
             {
                 return new ListenerPair(connections, null);
@@ -63,27 +64,6 @@ internal sealed class ListenerPair : IDisposable
         }
     }
 
-    /// <summary>Binds a socket for the datagrams of an address.</summary>
-    /// <exception cref="SocketException">The address is in use.</exception>
-    public static Socket BindDatagrams(IPEndPoint endPoint) => BindDatagrams(endPoint, prepare: null);
-
-    /// <inheritdoc cref="BindDatagrams(IPEndPoint)"/>
-    public static Socket BindDatagrams(IPEndPoint endPoint, Action<Socket>? prepare)
-    {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        try
-        {
-            prepare?.Invoke(socket);
-            socket.Bind(endPoint);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
     /// <summary>Returns the socket for datagrams, which the caller then owns. Null if there is none, or if it was already taken.</summary>
     public Socket? TakeDatagrams() => Interlocked.Exchange(ref _datagrams, null);
 
@@ -93,11 +73,11 @@ internal sealed class ListenerPair : IDisposable
         _datagrams?.Dispose();
     }
 
-    private static RpcListener Listen(string name, EndPoint endPoint)
+    private static RpcListener Listen(NodeNetwork network, string name, EndPoint endPoint)
     {
         try
         {
-            return RpcListener.Listen(endPoint);
+            return network.Listen(endPoint);
         }
         catch (SocketException failure)
         {

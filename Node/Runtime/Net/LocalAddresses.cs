@@ -11,22 +11,14 @@ namespace Wetware.Host.Net;
 /// </summary>
 internal static class LocalAddresses
 {
-    private const string HostNameFile = "/proc/sys/kernel/hostname";
-
-    public static IEnumerable<Multiaddr> Announced(EndPoint endPoint, PeerId peer) =>
+    public static IEnumerable<Multiaddr> Announced(NodeNetwork network, EndPoint endPoint, PeerId peer) =>
         endPoint is IPEndPoint ip && (ip.Address.Equals(IPAddress.Any) || ip.Address.Equals(IPAddress.IPv6Any))
-            ? OfMachine(ip, peer)
+            ? OfMachine(network, ip, peer)
             : [Endpoints.FromEndPoint(endPoint, peer)];
 
-    /// <summary>The full name of the machine. On Linux, it is read without loading the resolver.</summary>
-    public static string HostName() =>
-        OperatingSystem.IsLinux() && File.Exists(HostNameFile) ? File.ReadAllText(HostNameFile).TrimEnd('\n') : ResolverHostName();
-
-    private static string ResolverHostName() => Dns.GetHostName();
-
-    private static IEnumerable<Multiaddr> OfMachine(IPEndPoint ip, PeerId peer)
+    private static IEnumerable<Multiaddr> OfMachine(NodeNetwork machine, IPEndPoint ip, PeerId peer)
     {
-        var all = NetworkInterface.GetAllNetworkInterfaces();
+        var all = machine.ListInterfaces();
         var addresses = AddressesOf(all.Where(static network => network.OperationalStatus == OperationalStatus.Up));
 
         // A node can start before its link is up. Linux has the address by then, and takes local connections to it.

@@ -11,11 +11,12 @@ internal static class LocalNeighbours
 
     /// <summary>Whether a node listens on loopback only, and no other node listens on this machine. False if that is unknown.</summary>
     /// <param name="own">Where the node listens.</param>
-    public static bool AreNone(IReadOnlyList<EndPoint> own)
+    /// <param name="network">The network of the node.</param>
+    public static bool AreNone(IReadOnlyList<EndPoint> own, NodeNetwork network)
     {
         try
         {
-            var system = IPGlobalProperties.GetIPGlobalProperties();
+            var system = network.ReadSockets();
             return AreNone(own, system.GetActiveTcpListeners(), system.GetActiveUdpListeners());
         }
         catch (Exception failure)

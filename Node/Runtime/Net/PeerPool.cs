@@ -33,8 +33,8 @@ internal sealed class PeerPool : IAsyncDisposable
         Time = time;
     }
 
-    /// <inheritdoc cref="Dialer.Network"/>
-    public INetwork? Network => _dialer.Network;
+    /// <summary>The network of the node.</summary>
+    public NodeNetwork Network { get; init; } = new();
 
     /// <summary>The clock of the node.</summary>
     public TimeProvider Time { get; }

@@ -8,7 +8,7 @@ namespace Wetware.Host.Net;
 /// Caches the addresses of host names for callers that cannot wait: datagrams are sent to the last known address of a name. Safe for
 /// concurrent use.
 /// </summary>
-internal sealed class ResolvedNames(TimeProvider clock)
+internal sealed class ResolvedNames(NodeNetwork network, TimeProvider clock)
 {
     /// <summary>The number of cached names. Then the cache is cleared. A cluster has a few names per node.</summary>
     private const int NamesMax = 4_096;
@@ -41,7 +41,7 @@ internal sealed class ResolvedNames(TimeProvider clock)
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(name.Host, name.AddressFamily).ConfigureAwait(false);
+            var addresses = await network.ResolveAsync(name).ConfigureAwait(false);
             // If a name has both kinds of addresses, IPv4 is preferred, because most clusters use it on both ends.
             if (addresses.OrderBy(static address => address.AddressFamily == AddressFamily.InterNetworkV6).FirstOrDefault() is { } first)
             {

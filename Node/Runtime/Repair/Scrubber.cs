@@ -7,6 +7,7 @@ using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.Storage;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
@@ -51,7 +52,7 @@ internal sealed class Scrubber(
     public required long BytesPerSecond { get; init; }
 
     /// <summary>The path of the data folder.</summary>
-    public required string Folder { get; init; }
+    public required DataFolder Folder { get; init; }
 
     public required FolderLevel Level { get; init; }
 
@@ -129,7 +130,7 @@ internal sealed class Scrubber(
     /// <summary>A cached page would hide damage. Parts and blobs can be many, so each leaves the cache only just before it is read.</summary>
     private void EvictFiles()
     {
-        foreach (var path in Directory.EnumerateFiles(Folder).Concat(Directory.EnumerateFiles(Path.Combine(Folder, "log"))))
+        foreach (var path in Folder.Files)
         {
             if (Path.GetExtension(path) != ".part" && Path.GetFileName(path) != "lock")
             {
@@ -140,7 +141,7 @@ internal sealed class Scrubber(
 
     private async Task ScrubMetadataAsync(CancellationToken stop)
     {
-        var problems = await ReadAsync(0, () => FolderFiles.VerifySmallFiles(Folder, log.Identity, HasKeyInFolder), stop)
+        var problems = await ReadAsync(0, () => FolderFiles.VerifySmallFiles(Folder.FullPath, log.Identity, HasKeyInFolder), stop)
             .ConfigureAwait(false);
         foreach (var problem in problems)
         {

@@ -16,6 +16,9 @@ internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace,
     /// <summary>Whether the session has asked for peer ids in base58, because its library refuses raw bytes in a text.</summary>
     public bool HasTextPeerIds { get; init; }
 
+    /// <summary>The services of the modules that the node lacks.</summary>
+    public IReadOnlyList<string> Absent { get; init; } = [];
+
     /// <summary>Writes it into a session.</summary>
     public void Write(Session.Local.Builder wire)
     {
@@ -24,5 +27,6 @@ internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace,
         wire.SetHost(HostName);
         wire.SetVersion(Gate.Own.Version);
         Gate.Own.Write(wire.InitRelease());
+        Protocol.TextList.Write(wire.InitAbsent(Absent.Count), Absent);
     }
 }

@@ -45,6 +45,13 @@ internal sealed class DataFolder : IDisposable
 
     public string LogFolder => Path.Combine(FullPath, "log");
 
+    public string BlobFolder => Path.Combine(FullPath, "blobs");
+
+    public bool HasBlobs => Directory.Exists(BlobFolder);
+
+    /// <summary>The files directly in the folder and in that of the log.</summary>
+    public IEnumerable<string> Files => Directory.EnumerateFiles(FullPath).Concat(Directory.EnumerateFiles(LogFolder));
+
     /// <summary>The default file for the node's key.</summary>
     public string IdentityFile => Path.Combine(FullPath, "identity.pem");
 

@@ -89,7 +89,7 @@ public sealed class BootLoopTests : IDisposable
             );
         var forged = Response(stranger, "ww", 1);
         forged[^1] ^= 1;
-        using var socket = BootSocket.Open(Parse(Group), answers: true, TimeProvider.System);
+        using var socket = BootSocket.Open(Parse(Group), answers: true, network: new(), TimeProvider.System);
         foreach (var datagram in new[] { forged, Response(self, "ww", 2), Response(stranger, "other", 3), new byte[3_000], [] })
         {
             socket.Send(datagram, socket.Group!);
@@ -160,7 +160,7 @@ public sealed class BootLoopTests : IDisposable
     {
         // An open socket sends nothing, even if the interface were accepted.
         var failure = Assert.ThrowsAny<WetwareException>(() =>
-            BootSocket.Open(Parse(Group.Replace("/lo", "/nosuch")), answers: false, TimeProvider.System)
+            BootSocket.Open(Parse(Group.Replace("/lo", "/nosuch")), answers: false, network: new(), TimeProvider.System)
         );
         Assert.Contains("no network interface 'nosuch'; there are lo", failure.Message, StringComparison.Ordinal);
     }

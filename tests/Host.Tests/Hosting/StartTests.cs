@@ -117,7 +117,7 @@ public sealed class StartTests : IDisposable
         );
 
     [Fact]
-    public void The_host_name_is_that_of_the_resolver() => Assert.Equal(Dns.GetHostName(), LocalAddresses.HostName());
+    public void The_host_name_is_that_of_the_resolver() => Assert.Equal(Dns.GetHostName(), new NodeNetwork().ReadHostName());
 
     [Fact]
     public void The_warm_up_gets_as_far_as_a_published_message() => Assert.True(WarmUp.Run());

@@ -5,6 +5,8 @@ using Wetware.Core;
 using Wetware.Host.Backup;
 using Wetware.Host.Hosting;
 using Wetware.Host.Modules;
+using Wetware.Host.Tests.Hosting;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Modules;
 
@@ -89,6 +91,49 @@ public sealed class LeanNodeTests : IDisposable
         await grown.Session.Blobs.GetAsync(blob, content, Limit);
         Assert.Equal([1, 2, 3], content.ToArray());
         Assert.True((await grown.Session.Crawls.StatusAsync(crawl, Limit)).HasEnded);
+    }
+
+    [Fact]
+    [Long]
+    public async Task A_client_prefers_the_nodes_with_its_services()
+    {
+        await using var lean = await WetwareRuntime.StartAsync(Lean("a"), null, Limit);
+        var first = lean.Addresses[0].ToString();
+        var options = Lean("b") with { Join = [first], Votes = false, Modules = [new EphemeralModule()] };
+        await using var one = await WetwareRuntime.StartAsync(options, null, Limit);
+        await using var other = await WetwareRuntime.StartAsync(options with { DataFolder = Lean("c").DataFolder }, null, Limit);
+        await Task.WhenAll(one.WhenReadyAsync(Limit), other.WhenReadyAsync(Limit));
+        string[] addresses = [first, one.Addresses[0].ToString(), other.Addresses[0].ToString()];
+        var topics = WetwareClientOptions.Default with { PreferredServices = [ServiceNames.PubSub] };
+        await using var client = await WetwareClient.ConnectAsync(addresses, topics, Limit);
+        foreach (var node in new[] { one, other })
+        {
+            await Eventually.TrueAsync(() => client.Session.Peer == node.Peer);
+            await client.Session.Topics.PublishAsync("news", new byte[1], Limit);
+            await node.StopAsync(Limit);
+        }
+
+        await Eventually.TrueAsync(() => client.Session.Peer == lean.Peer);
+        await using var late = await WetwareClient.ConnectAsync(addresses, topics, Limit);
+        Assert.Equal(lean.Peer, late.Session.Peer);
+    }
+
+    [Fact]
+    [Long]
+    public async Task A_node_without_a_machine_says_that_it_has_too_few_hosts_and_names_it_when_it_is_down()
+    {
+        await using var plain = await WetwareRuntime.StartAsync(Lean("a"), null, Limit);
+        var options = Lean("b") with { Join = [plain.Addresses[0].ToString()], Machines = [new("seats", static () => new Seats())] };
+        await using var one = await WetwareRuntime.StartAsync(options, null, Limit);
+        await using var other = await WetwareRuntime.StartAsync(options with { DataFolder = Lean("c").DataFolder }, null, Limit);
+        await Eventually.TrueAsync(() => Says(ConditionKind.MachineUnderReplicated, "'seats' is registered on only 2"));
+        await Eventually.TrueAsync(() => one.IsReady && other.IsReady && one.Groups is [_, { Voters.Length: 2 }]);
+
+        await other.StopAsync(new CancellationToken(canceled: true));
+        await Eventually.TrueAsync(() => Says(ConditionKind.GroupUnavailable, "machine 'seats' is down"));
+
+        bool Says(ConditionKind kind, string text) =>
+            plain.Conditions.Any(found => found.Kind == kind && found.Message.Contains(text, StringComparison.Ordinal));
     }
 
     [Fact]

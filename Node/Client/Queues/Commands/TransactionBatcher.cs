@@ -91,9 +91,16 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     /// <summary>Conditions apply to the state before a transaction, so two updates of one key would both succeed in it.</summary>
     private static bool HasRivals(List<PooledCommand> batch)
     {
-        for (var i = IsUpdate(batch[0]) ? 1 : batch.Count; i < batch.Count; i++)
+        if (!IsUpdate(batch[0]))
         {
-            if (HasKeyOf(CollectionsMarshal.AsSpan(batch)[..i], batch[i]))
+            return false;
+        }
+
+        Span<uint> hashes = stackalloc uint[batch.Count];
+        for (var i = 0; i < batch.Count; i++)
+        {
+            hashes[i] = Crc32C.Of(KeyOf(batch[i]));
+            if (hashes[..i].Contains(hashes[i]) && HasKeyOf(CollectionsMarshal.AsSpan(batch)[..i], batch[i]))
             {
                 return true;
             }
@@ -115,9 +122,9 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         }
 
         return false;
-
-        static ReadOnlySpan<byte> KeyOf(PooledCommand put) => CollectionsMarshal.AsSpan(put.Operations)[0].Key.GetValueOrDefault().Span;
     }
+
+    private static ReadOnlySpan<byte> KeyOf(PooledCommand put) => CollectionsMarshal.AsSpan(put.Operations)[0].Key.GetValueOrDefault().Span;
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask SendAloneAsync(PooledCommand command)

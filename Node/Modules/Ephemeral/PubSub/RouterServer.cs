@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Core.Threading;
+using Wetware.Host.Membership;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
@@ -13,7 +14,7 @@ internal sealed class RouterServer(TopicHub hub, TokenBucketLimiter limiter, Ses
     public ValueTask JoinAsync(CallContext<Router.JoinParams.Reader, Router.JoinResults.Builder> call)
     {
         var name = PeerText.Read(call.Params.Name);
-        TopicHub.Check(name);
+        TopicName.Check(name);
         GrantText.RequireFree(name, "topic");
         if (!rights.Allows(ServiceNames.PubSub, GrantText.Publish, name))
         {

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Text;
 using Wetware.Core;
 using Wetware.Host.Budget;
 using Wetware.Host.Sessions;
@@ -33,21 +32,6 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
 
     /// <summary>Bytes that are kept for slow subscribers.</summary>
     public long BytesKept => _bytes.Total;
-
-    /// <exception cref="RpcException">The name is not valid.</exception>
-    public static void Check(string name)
-    {
-        if (Encoding.UTF8.GetByteCount(name) is 0 or > Wetware.Membership.Limits.TopicBytesMax || name.Any(char.IsControl))
-        {
-            throw new WetwareException(
-                FailureReason.TooLarge,
-                $"the name of a topic has 1 to {Wetware.Membership.Limits.TopicBytesMax} bytes and no control characters"
-            )
-            {
-                Limit = ExceededLimit.Of(Wetware.Membership.Limits.TopicBytesMax),
-            };
-        }
-    }
 
     /// <summary>Publishes a message. Returns when the message has been sent.</summary>
     /// <exception cref="RpcException">The message is too long, or the node is stopping.</exception>

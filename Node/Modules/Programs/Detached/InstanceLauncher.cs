@@ -12,7 +12,13 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>Starts the process of an instance with the current rights of its owner, and gives it its anchor and its name. Safe for concurrent use.</summary>
-internal sealed class InstanceLauncher(NodeParts node, ProcessTable table, BytecodeStore bytecode, NameKeeper names, PrivateFolders folders)
+internal sealed class InstanceLauncher(
+    ModuleContext node,
+    ProcessTable table,
+    BytecodeStore bytecode,
+    NameKeeper names,
+    PrivateFolders folders
+)
 {
     private const string FolderPath = "/data";
 
@@ -34,7 +40,7 @@ internal sealed class InstanceLauncher(NodeParts node, ProcessTable table, Bytec
         var owner = await node.Accounts.AdmitAsync(program.Owner, program.Certificate).WaitAsync(stop).ConfigureAwait(false);
         new Delegator(owner).RequireStart(slot);
         using var anchors = slot.Anchor is null ? null : node.Accounts.OpenSession(owner.Restrict([ServiceNames.Anchors]));
-        var path = $"/{node.Hosts.Self}/{slot.Anchor}";
+        var path = $"/{node.Peer}/{slot.Anchor}";
         await (anchors is null ? Task.CompletedTask : RequireEmptyAsync(new WetwareSession(anchors).Anchors, path, stop)).ConfigureAwait(
             false
         );
@@ -139,7 +145,7 @@ internal sealed class InstanceLauncher(NodeParts node, ProcessTable table, Bytec
         new(slot.Program.Spec.Environment, StringComparer.Ordinal)
         {
             ["WW_PROGRAM"] = slot.Program.Name,
-            ["WW_NODE"] = NodeName.Of(node.Hosts.Self),
+            ["WW_NODE"] = NodeName.Of(node.Peer),
             ["WW_INSTANCE"] = $"{slot.Index}",
             ["WW_FENCING_TOKEN"] = $"{held?.FencingToken ?? 0}",
         };

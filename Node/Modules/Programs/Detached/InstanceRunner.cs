@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>Keeps one instance running on this node, for one specification and one hold of its lock.</summary>
 internal sealed class InstanceRunner(
     Slot slot,
-    NodeParts node,
+    ModuleContext node,
     ProgramStore store,
     InstanceLauncher launcher,
     OutputTail output,
@@ -20,7 +20,7 @@ internal sealed class InstanceRunner(
 {
     private static readonly TimeSpan s_namingMax = TimeSpan.FromSeconds(2);
 
-    private readonly SlotLock? _lock = slot.HasLock ? new(slot, node.Hosts.Self, store, node.Replication.Commands, node.Time) : null;
+    private readonly SlotLock? _lock = slot.HasLock ? new(slot, node.Peer, store, node.Commands, node.Time) : null;
     private volatile ProgramInstance _state = new();
     private volatile bool _isFolderFull;
     private Task _reporting = Task.CompletedTask;
@@ -39,7 +39,7 @@ internal sealed class InstanceRunner(
                 _state = before with
                 {
                     State = ProgramState.Pending,
-                    Node = node.Hosts.Self,
+                    Node = node.Peer,
                     Process = before.Process with { Node = node.Server },
                     FencingToken = _lock?.FencingToken ?? 0,
                 };

@@ -10,7 +10,7 @@ using Wetware.Protocol;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>Creates, changes and removes the specifications of detached programs. Safe for concurrent use.</summary>
-internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramModules modules, NameBook names, long folderBytesMax)
+internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, ProgramModules modules, NameBook names, long folderBytesMax)
 {
     // Changes through one node would only make each other start again.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
@@ -29,7 +29,7 @@ internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramMo
         spec = spec with { Anchor = spec.Anchor.Trim('/') };
         SpecRules.Check(spec, folderBytesMax);
         var old = await FindAsync(caller, spec.Name).ConfigureAwait(false);
-        if (await node.Replication.First.LevelAsync().ConfigureAwait(false) < ClusterLevel.Fifth)
+        if (await node.GetLevelAsync().ConfigureAwait(false) < ClusterLevel.Fifth)
         {
             throw new WetwareException(FailureReason.Unsupported, "detached programs need cluster level 5; run 'ww upgrade finalize'");
         }
@@ -44,7 +44,7 @@ internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramMo
         var readsBlobs =
             spec.Module == old?.Spec.Module || (caller.Has(ServiceNames.Blobs) && rights.Allows(ServiceNames.Blobs, GrantText.Read, ""));
         var (bytes, module) = await modules.CheckAsync(spec, bytecode, readsBlobs, rights.Account, stop).ConfigureAwait(false);
-        var certificate = rights.Account == node.Hosts.Self ? node.Accounts.OwnCertificate : rights.Certificate?.Bytes ?? default;
+        var certificate = rights.Account == node.Peer ? node.Accounts.OwnCertificate : rights.Certificate?.Bytes ?? default;
         var id = revision != 0 ? old!.Id : BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var program = new StoredProgram(spec with { Module = module }, rights.Account, certificate, caller.SessionLimits, id, bytes.Length);
         if (revision != 0 && old!.Owner != rights.Account && !adopts)
@@ -88,7 +88,7 @@ internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramMo
     private string NodeOf(ProgramSpec spec, StoredProgram? old) =>
         spec switch
         {
-            { Node: "", Query: null, Count: 0 } => old is { Node.IsNone: false } ? old.Spec.Node : node.Hosts.Self.ToString(),
+            { Node: "", Query: null, Count: 0 } => old is { Node.IsNone: false } ? old.Spec.Node : node.Peer.ToString(),
             _ when spec.Node.Length == 0 || spec.Node == old?.Spec.Node => spec.Node,
             _ when node.Hosts.Resolve(spec.Node.Trim('/')) is { IsNone: false } peer => peer.ToString(),
             _ => throw new WetwareException(FailureReason.NotFound, $"there is no node {spec.Node} in the cluster"),
@@ -146,7 +146,7 @@ internal sealed class ProgramAdmin(NodeParts node, ProgramStore store, ProgramMo
 
     private async Task AdmitAsync(Delegator caller, StoredProgram program, StoredProgram? old, StoredProgram[] all)
     {
-        var survey = await store.SurveyAsync(node.Gossip.Table.Snapshot).ConfigureAwait(false);
+        var survey = await store.SurveyAsync(node.RoutingTable).ConfigureAwait(false);
         if (program.Spec.Query is { } query && query != old?.Spec.Query && survey.NodesOf(program).Count == 0)
         {
             throw new WetwareException(FailureReason.NotFound, "the query selects no peer; see 'ww ls'");

@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Detached;
 /// Checks and pins the modules of detached programs. Invariant: the module of each stored program is pinned, because a program is stored
 /// only if the pin is unchanged, and a pin ends only if the programs are. Safe for concurrent use.
 /// </summary>
-internal sealed class ProgramModules(NodeParts node, ProgramStore store, BytecodeStore bytecode)
+internal sealed class ProgramModules(ModuleContext node, ProgramStore store, BytecodeStore bytecode)
 {
     /// <summary>Returns the bytes and the blob id of a module that can run as specified.</summary>
     /// <exception cref="WetwareException">It is not found, or does not load.</exception>

@@ -9,7 +9,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>The detached programs for one session. Grants name programs, such as <c>detach.write=shop/*</c>.</summary>
-internal sealed class ProgramServer(NodeParts node, Lazy<DetachedPrograms> programs, Delegator caller) : ProgramService.IServer
+internal sealed class ProgramServer(ModuleContext node, Lazy<DetachedPrograms> programs, Delegator caller) : ProgramService.IServer
 {
     private ProgramStore Store => programs.Value.Store;
 
@@ -38,7 +38,7 @@ internal sealed class ProgramServer(NodeParts node, Lazy<DetachedPrograms> progr
             : (await Store.ListAsync().ConfigureAwait(false)).FindAll(program =>
                 caller.Controls(program) && caller.Rights.Allows(ServiceNames.Detach, GrantText.Read, program.Name)
             );
-        var survey = await Store.SurveyAsync(node.Gossip.Table.Snapshot).ConfigureAwait(false);
+        var survey = await Store.SurveyAsync(node.RoutingTable).ConfigureAwait(false);
         var wire = call.Results.InitPrograms(found.Count);
         foreach (var (i, program) in found.Index())
         {
@@ -62,7 +62,7 @@ internal sealed class ProgramServer(NodeParts node, Lazy<DetachedPrograms> progr
     {
         var program = await GetAsync(PeerText.Read(call.Params.Name)).ConfigureAwait(false);
         var peer = ProgramCodec.ReadPeer(call.Params.Node.Span);
-        if (peer.IsNone || peer == node.Hosts.Self)
+        if (peer.IsNone || peer == node.Peer)
         {
             call.Results.SetOutput(programs.Value.Supervisor.OutputOf(program, (int)call.Params.Index));
             return;

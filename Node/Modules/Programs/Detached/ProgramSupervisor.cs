@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Detached;
 /// </summary>
 internal sealed class ProgramSupervisor : IAsyncDisposable
 {
-    private readonly NodeParts _node;
+    private readonly ModuleContext _node;
     private readonly ProgramStore _store;
     private readonly ProgramStore _replica;
     private readonly InstanceLauncher _launcher;
@@ -30,16 +30,16 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     private (ulong Version, TimeSpan At) _read;
     private long? _started;
 
-    public ProgramSupervisor(NodeParts node, ProgramStore store, InstanceLauncher launcher, PrivateFolders folders)
+    public ProgramSupervisor(ModuleContext node, ProgramStore store, InstanceLauncher launcher, PrivateFolders folders)
     {
         _node = node;
         _store = store;
-        _replica = new(node.Replication.KeysOf(ProgramStore.Service, isLinear: false), store.Lean);
+        _replica = new(node.OpenStaleKeys(ProgramStore.Service), store.Lean);
         _launcher = launcher;
         _sweeper = new(node, store, folders, Runs);
-        _placement = new(node.Hosts.Self);
+        _placement = new(node.Peer);
         _job = new("detached programs", Limits.Round, RunRoundAsync, node.Jobs);
-        node.Consensus.Health.Add(() => _conditions.Current);
+        node.AddConditions(() => _conditions.Current);
     }
 
     public void Wake() => _job.Wake();
@@ -93,16 +93,16 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
             _read = (version, now);
         }
 
-        var survey = await _replica.SurveyAsync(_node.Gossip.Table.Snapshot).ConfigureAwait(false);
+        var survey = await _replica.SurveyAsync(_node.RoutingTable).ConfigureAwait(false);
         var unstarted = _programs.Where(program =>
             survey.SlotsOf(program).Any(slot => survey.Describe(slot).State == ProgramState.Pending)
         );
-        _store.Lean.Ask(unstarted.SelectMany(survey.NodesOf), _node.Gossip.Table.Snapshot, stop);
+        _store.Lean.Ask(unstarted.SelectMany(survey.NodesOf), _node.RoutingTable, stop);
         _conditions.Update(_programs, survey, now);
         lock (_lock)
         {
             stop.ThrowIfCancellationRequested();
-            var eligible = _programs.FindAll(program => survey.NodesOf(program).Contains(_node.Hosts.Self));
+            var eligible = _programs.FindAll(program => survey.NodesOf(program).Contains(_node.Peer));
             Review([.. eligible.Select(static program => program.Revision)], survey);
             StartMissing(eligible, survey, now, stop);
             return _programs.Count + _runners.Count > 0;
@@ -143,7 +143,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     private void StartMissing(List<StoredProgram> eligible, ProgramSurvey survey, TimeSpan now, CancellationToken stop)
     {
         var counted = eligible.FindAll(static program => program.Spec.Count > 0);
-        var own = eligible.Where(static program => program.Spec.Count == 0).Select(program => new Slot(program, 0, _node.Hosts.Self));
+        var own = eligible.Where(static program => program.Spec.Count == 0).Select(program => new Slot(program, 0, _node.Peer));
         foreach (
             var slot in own.Where(slot => survey.StateOf(slot) is not { IsFinished: true }).Concat(_placement.Choose(counted, survey, now))
         )
@@ -174,7 +174,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
         return new(
             runner,
             own,
-            _node.Jobs.WatchAsync(
+            _node.SuperviseAsync(
                 $"program {slot.Name}",
                 Task.Run(() => runner.RunAsync(survey, own.Token), CancellationToken.None),
                 own.Token

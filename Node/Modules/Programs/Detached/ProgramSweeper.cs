@@ -6,13 +6,13 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>Deletes what removed programs and instances leave behind: the folders on this node, and the replicated states.</summary>
 internal sealed class ProgramSweeper : IAsyncDisposable
 {
-    private readonly NodeParts _node;
+    private readonly ModuleContext _node;
     private readonly ProgramStore _store;
     private readonly PrivateFolders _folders;
     private readonly Func<ulong, bool> _runs;
     private readonly BackgroundJob _job;
 
-    public ProgramSweeper(NodeParts node, ProgramStore store, PrivateFolders folders, Func<ulong, bool> runs)
+    public ProgramSweeper(ModuleContext node, ProgramStore store, PrivateFolders folders, Func<ulong, bool> runs)
     {
         _node = node;
         _store = store;
@@ -29,7 +29,7 @@ internal sealed class ProgramSweeper : IAsyncDisposable
     {
         // The programs are read last, so that nothing of a new one looks abandoned.
         var folders = _folders.List();
-        var survey = await _store.SurveyAsync(_node.Gossip.Table.Snapshot).ConfigureAwait(false);
+        var survey = await _store.SurveyAsync(_node.RoutingTable).ConfigureAwait(false);
         var programs = await _store.ListAsync().ConfigureAwait(false);
         folders.RemoveAll(folder => programs.Exists(program => program.Id == folder.Program));
         foreach (var folder in folders.Where(folder => !stop.IsCancellationRequested && !_runs(folder.Program)))
@@ -45,7 +45,7 @@ internal sealed class ProgramSweeper : IAsyncDisposable
                 && !(one.Value.State.IsFinished && programs.Exists(program => program.Revision == one.Value.State.Revision))
             )
             .ToList();
-        if (_node.Consensus.Group.Status.IsLeader)
+        if (_node.Status.IsLeader)
         {
             await Task.WhenAll(abandoned.Select(one => _store.DeleteAsync(one.Key, one.Value.Revision, stop))).ConfigureAwait(false);
         }

@@ -146,6 +146,7 @@ internal sealed class RaftLinks(
         public async Task SendSnapshotAsync(GroupId group, Message message)
         {
             var hasFailed = true;
+            var isReplaced = false;
             var reason = "the member cannot be reached";
             try
             {
@@ -169,6 +170,9 @@ internal sealed class RaftLinks(
             catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)
             {
                 reason = failure.Message;
+
+                // A newer snapshot can replace this one during the dial. A file that is really lost fails the next attempt too.
+                isReplaced = failure.GetBaseException() is FileNotFoundException && _snapshotFailures is null;
             }
 
             if (hasFailed)
@@ -176,7 +180,7 @@ internal sealed class RaftLinks(
                 // The leader sends it again when it learns of the failure.
                 var wait = _snapshotRetry.NextDelay();
                 _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, links._loop.Time);
-                if (_snapshotFailures.TryTake(out var omitted))
+                if (!isReplaced && _snapshotFailures.TryTake(out var omitted))
                 {
                     Log.SnapshotNotSent(links._logger, node.ToString(), reason, omitted + 1, wait.TotalSeconds);
                 }

@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Loops;
+using Wetware.Host.Net;
 using Wetware.Membership;
 using Wetware.Membership.Boot;
 
@@ -88,6 +89,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <summary>Watches the search.</summary>
     public JobSupervisor Jobs { get; }
 
+    /// <summary>The network of the node; for a client, that of the system.</summary>
+    public NodeNetwork Network { get; init; } = new();
+
     /// <summary>Called on the loop with every found address.</summary>
     public event Action<Multiaddr>? WhenFound;
 
@@ -114,7 +118,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <exception cref="WetwareException">A place cannot be searched.</exception>
     public void Add(IReadOnlyList<BootTarget> targets, BootScope scope)
     {
-        var remote = targets.Where(static target => target.Kind != BootKind.Static && !BootScope.StaysLocal(target)).ToList();
+        var remote = targets.Where(target => target.Kind != BootKind.Static && !BootScope.StaysLocal(target, Network)).ToList();
         foreach (var target in targets)
         {
             if (!scope.IsLocal || !remote.Contains(target))
@@ -158,7 +162,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
 
         _isClient = !answers;
-        _places.Add((target, BootSocket.Open(target, answers, Jobs.Time, scope)));
+        _places.Add((target, BootSocket.Open(target, answers, Network, Jobs.Time, scope)));
     }
 
     /// <summary>Begins to look.</summary>

@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Wetware.Client.Net;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -23,9 +24,9 @@ internal sealed class BootScope(IReadOnlyList<Socket> sockets, bool isForwarded)
     public static bool IsWildcard(IPEndPoint one) => one.Address.Equals(IPAddress.Any) || one.Address.Equals(IPAddress.IPv6Any);
 
     /// <summary>Whether a search sends only on loopback.</summary>
-    public static bool StaysLocal(BootTarget target) =>
+    public static bool StaysLocal(BootTarget target, NodeNetwork network) =>
         target.Interface is { } name
-            ? name != BootTarget.AllInterfaces && MulticastGroup.IsLoopback(MulticastGroup.FindInterface(name))
+            ? name != BootTarget.AllInterfaces && MulticastGroup.IsLoopback(MulticastGroup.FindInterface(network, name))
             : IPAddress.IsLoopback(target.EndPoint!.Address);
 
     public bool Includes(NetworkInterface network) =>

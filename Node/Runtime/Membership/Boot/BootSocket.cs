@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Core;
+using Wetware.Host.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -28,18 +29,19 @@ internal sealed class BootSocket : IDisposable
     /// <param name="answers">
     /// Whether other nodes must reach the socket: a crawl of a network asks the target's port at every address.
     /// </param>
+    /// <param name="network">The network.</param>
     /// <param name="time">The clock.</param>
     /// <param name="scope">Where the node listens; null for a client.</param>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>
-    public static BootSocket Open(BootTarget target, bool answers, TimeProvider time, BootScope? scope = null)
+    public static BootSocket Open(BootTarget target, bool answers, NodeNetwork network, TimeProvider time, BootScope? scope = null)
     {
         var endPoint = target.EndPoint!;
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        var socket = network.OpenDatagrams(endPoint.AddressFamily);
         try
         {
             if (target.Interface is { } name)
             {
-                return new BootSocket(socket, new MulticastGroup(socket, endPoint, name, scope, time));
+                return new BootSocket(socket, new MulticastGroup(socket, endPoint, name, scope, network, time));
             }
 
             var any = AnyAddress(socket);

@@ -33,7 +33,7 @@ public static class BootWatch
         var packets = Channel.CreateBounded<BootDatagram>(
             new BoundedChannelOptions(PacketsMax) { FullMode = BoundedChannelFullMode.DropOldest }
         );
-        using var socket = BootSocket.Open(parsed, answers: true, TimeProvider.System);
+        using var socket = BootSocket.Open(parsed, answers: true, network: new(), TimeProvider.System);
         using var codec = new BootCodec();
         using var key = asker?.LoadKey();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

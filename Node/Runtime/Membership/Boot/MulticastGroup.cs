@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Wetware.Core;
+using Wetware.Host.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -16,14 +17,16 @@ internal sealed class MulticastGroup
     private readonly Socket _receiver;
     private readonly bool _isOnAll;
     private readonly BootScope? _scope;
+    private readonly NodeNetwork _network;
     private readonly TimeProvider _time;
     private NetworkInterface[] _interfaces = [];
     private long _refreshedAt;
 
     /// <summary>Binds a borrowed socket, and joins the group.</summary>
     /// <exception cref="WetwareException">There is no such interface.</exception>
-    public MulticastGroup(Socket socket, IPEndPoint group, string interfaceName, BootScope? scope, TimeProvider time)
+    public MulticastGroup(Socket socket, IPEndPoint group, string interfaceName, BootScope? scope, NodeNetwork network, TimeProvider time)
     {
+        _network = network;
         _time = time;
         _socket = socket;
         _scope = scope;
@@ -36,7 +39,7 @@ internal sealed class MulticastGroup
         }
         else
         {
-            _interfaces = [FindInterface(interfaceName)];
+            _interfaces = [FindInterface(network, interfaceName)];
             Join(_interfaces[0]);
         }
     }
@@ -50,9 +53,9 @@ internal sealed class MulticastGroup
     public static bool IsLoopback(NetworkInterface network) => network.NetworkInterfaceType == NetworkInterfaceType.Loopback;
 
     /// <summary>The name "lo" stands for the loopback interface of any system.</summary>
-    public static NetworkInterface FindInterface(string name)
+    public static NetworkInterface FindInterface(NodeNetwork network, string name)
     {
-        var all = NetworkInterface.GetAllNetworkInterfaces();
+        var all = network.ListInterfaces();
         return Array.Find(all, one => one.Name == name)
             ?? Array.Find(all, one => name == "lo" && IsLoopback(one))
             ?? throw new WetwareException(
@@ -132,7 +135,7 @@ internal sealed class MulticastGroup
     private void Refresh()
     {
         _refreshedAt = _time.GetTimestamp();
-        var all = NetworkInterface.GetAllNetworkInterfaces();
+        var all = _network.ListInterfaces();
         var usable = Array.FindAll(all, one =>
             (IsLoopback(one) || one is { SupportsMulticast: true, OperationalStatus: OperationalStatus.Up or OperationalStatus.Unknown })
             && AddressOf(one) is not null

@@ -2,7 +2,6 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
@@ -17,23 +16,21 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 {
     private readonly Lazy<Store> _store;
 
-    /// <param name="options">The options of the node.</param>
+    /// <param name="env">The environment of the node.</param>
     /// <param name="keys">The reserved keys of blobs.</param>
     /// <param name="pinKeys">Those of the accounts' pins.</param>
     /// <param name="hosts">The nodes of the cluster.</param>
-    /// <param name="jobs">Watches the upkeep.</param>
-    public BlobService(RuntimeOptions options, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts, JobSupervisor jobs)
+    public BlobService(NodeEnvironment env, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts)
     {
-        var folder = Path.GetFullPath(Path.Combine(options.DataFolder, ServiceNames.Blobs));
         _store = new(() =>
         {
-            var blocks = new BlockFolder(folder, options.BlobBytesMax);
+            var blocks = new BlockFolder(env.Folder.BlobFolder, env.Options.BlobBytesMax);
             var pins = new PinStore(keys, pinKeys, blocks.BytesMax);
-            var exchange = new BlockExchange(blocks, hosts, jobs.Time);
-            var keeper = new PinKeeper(pins, blocks, exchange, hosts, jobs) { ProgramHeld = root => ProgramHeld?.Invoke(root) };
+            var exchange = new BlockExchange(blocks, hosts, env.Time);
+            var keeper = new PinKeeper(pins, blocks, exchange, hosts, env.Jobs) { ProgramHeld = root => ProgramHeld?.Invoke(root) };
             return new(blocks, pins, exchange, keeper, new(Limits.PinCallsMax, holdersPerKey: 1));
         });
-        if (Directory.Exists(folder))
+        if (env.Folder.HasBlobs)
         {
             // Stored blobs need their upkeep without any call.
             _ = _store.Value;

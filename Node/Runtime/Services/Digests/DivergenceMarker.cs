@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Storage;
 
@@ -13,10 +12,10 @@ namespace Wetware.Host.Services.Digests;
 /// <param name="logger">Learns if the file cannot be changed.</param>
 internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
 {
-    private readonly string _path = Path.Combine(folder.LogFolder, "diverged");
+    private readonly SmallFile _file = new(folder, Path.Combine("log", "diverged"));
 
     /// <summary>The marked group; null if there is none.</summary>
-    public GroupId? Read() => File.Exists(_path) && ulong.TryParse(File.ReadAllText(_path), out var group) ? new GroupId(group) : null;
+    public GroupId? Read() => ulong.TryParse(_file.ReadText(), out var group) ? new GroupId(group) : null;
 
     /// <summary>Marks a group, or none.</summary>
     /// <returns>Whether that has worked.</returns>
@@ -26,18 +25,18 @@ internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
         {
             if (group is { } marked)
             {
-                folder.Change(() => PrivateFile.Write(_path, $"{marked.Value}"));
+                _file.Write($"{marked.Value}");
             }
             else
             {
-                folder.Change(() => File.Delete(_path));
+                _file.Delete();
             }
 
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
         {
-            Log.MarkerFailed(logger, _path, failure.Message);
+            Log.MarkerFailed(logger, _file.FullPath, failure.Message);
             return false;
         }
     }

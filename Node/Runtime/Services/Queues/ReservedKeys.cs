@@ -8,19 +8,34 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated keys of one service of the nodes. Sessions cannot reach them. Safe for concurrent use.</summary>
-/// <param name="service">Its name, with which the keys start.</param>
-/// <param name="commands">Carries out commands, exactly once each.</param>
-/// <param name="read">Answers a query linearizably.</param>
-internal sealed class ReservedKeys(string service, IQueueCommands commands, Func<ReadOnlyMemory<byte>, Task<byte[]>> read)
+public sealed class ReservedKeys
 {
-    private readonly string _start = $"{GrantText.Reserved}{service}/";
+    private readonly string _service;
+    private readonly string _start;
+    private readonly IQueueCommands _commands;
+    private readonly Func<ReadOnlyMemory<byte>, Task<byte[]>> _read;
+
+    /// <param name="service">Its name, with which the keys start.</param>
+    /// <param name="commands">Carries out commands, exactly once each.</param>
+    /// <param name="read">Answers a query.</param>
+    internal ReservedKeys(string service, IQueueCommands commands, Func<ReadOnlyMemory<byte>, Task<byte[]>> read)
+    {
+        _service = service;
+        _start = $"{GrantText.Reserved}{service}/";
+        _commands = commands;
+        _read = read;
+    }
 
     /// <summary>The whole key, for an operation.</summary>
     public byte[] Key(string name) => Encoding.UTF8.GetBytes(_start + name);
 
+    /// <summary>Returns a key with its value; null if it does not exist.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<KeyEntry?> GetAsync(string name) =>
         (await AskAsync(QueueQuery.Get(Key(name))).ConfigureAwait(false)).Keys.Select(Entry).FirstOrDefault();
 
+    /// <summary>Returns the keys with a prefix, in the order of their bytes.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<List<KeyEntry>> ListAsync(string prefix)
     {
         var all = new List<KeyEntry>();
@@ -35,12 +50,14 @@ internal sealed class ReservedKeys(string service, IQueueCommands commands, Func
         return all;
     }
 
-    /// <summary>Returns false if a key has another revision than expected.</summary>
+    /// <summary>Commits all operations or none. Returns false if a key has another revision than expected.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<bool> CommitAsync(IReadOnlyList<QueueOperation> operations, CancellationToken cancellationToken)
     {
-        Invariant.Check(operations.Count is > 0 and <= QueueLimits.OperationsMax);
-        var status = (await commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false)).Status;
-        QueueFailures.ThrowUnlessOk(status == QueueStatus.KeyChanged ? QueueStatus.Ok : status, service);
+        ArgumentOutOfRangeException.ThrowIfZero(operations.Count, nameof(operations));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(operations.Count, QueueLimits.OperationsMax, nameof(operations));
+        var status = (await _commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false)).Status;
+        QueueFailures.ThrowUnlessOk(status == QueueStatus.KeyChanged ? QueueStatus.Ok : status, _service);
         return status == QueueStatus.Ok;
     }
 
@@ -55,8 +72,8 @@ internal sealed class ReservedKeys(string service, IQueueCommands commands, Func
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        var answer = QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory).ConfigureAwait(false));
-        QueueFailures.ThrowUnlessOk(answer.Status, service);
+        var answer = QueueCodec.DecodeAnswer(await _read(bytes.WrittenMemory).ConfigureAwait(false));
+        QueueFailures.ThrowUnlessOk(answer.Status, _service);
         return answer;
     }
 }

@@ -17,6 +17,7 @@ internal sealed class RelayServer(
     Lazy<RelayBudget> budget,
     Reservations reservations,
     PeerId account,
+    NodeNetwork network,
     TimeProvider time
 ) : Relay.IServer, IDisposable
 {
@@ -65,7 +66,7 @@ internal sealed class RelayServer(
         try
         {
             return (Stream?)await reservations.OpenAsync(peer, limit.Token).ConfigureAwait(false)
-                ?? new NetworkStream(await DialAsync(peer, addresses, cancellationToken).ConfigureAwait(false), ownsSocket: true);
+                ?? await DialAsync(peer, addresses, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -73,21 +74,18 @@ internal sealed class RelayServer(
         }
     }
 
-    private async Task<Socket> DialAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
+    private async Task<Stream> DialAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
     {
         var why = "it has neither a reservation here nor an address that can be dialed";
         foreach (var endPoint in addresses.Select(Endpoints.ToEndPoint).Where(static one => one is IPEndPoint or DnsEndPoint))
         {
             using var limit = cancellationToken.WithTimeout(timeout, time);
-            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
-                await socket.ConnectAsync(endPoint!, limit.Token).ConfigureAwait(false);
-                return socket;
+                return await network.ConnectAsync(endPoint!, limit.Token).ConfigureAwait(false);
             }
             catch (Exception failure) when (failure is SocketException or OperationCanceledException)
             {
-                socket.Dispose();
                 cancellationToken.ThrowIfCancellationRequested();
                 why = failure is SocketException ? failure.Message : $"no answer within {timeout.TotalSeconds:0.#} s";
             }

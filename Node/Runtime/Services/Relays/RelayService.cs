@@ -12,12 +12,14 @@ namespace Wetware.Host.Services.Relays;
 /// <param name="find">Returns the addresses of a peer in the cluster; empty if there is no such peer.</param>
 /// <param name="timeout">The timeout for reaching the peer.</param>
 /// <param name="reservations">The peers that are not dialed.</param>
+/// <param name="network">The network of the node.</param>
 /// <param name="time">The clock of the node.</param>
 /// <param name="accountCircuitsMax">The most connections of one account.</param>
 internal sealed class RelayService(
     Func<PeerId, IReadOnlyList<Multiaddr>> find,
     TimeSpan timeout,
     Reservations reservations,
+    NodeNetwork network,
     TimeProvider time,
     int accountCircuitsMax = Limits.AccountCircuitsMax
 ) : IWetwareService
@@ -27,5 +29,5 @@ internal sealed class RelayService(
     public string Name => Circuit.ServiceName;
 
     public Capability Open(PeerId account) =>
-        Relay.Client.Serve(new RelayServer(find, timeout, _budget, reservations, account, time)).Capability;
+        Relay.Client.Serve(new RelayServer(find, timeout, _budget, reservations, account, network, time)).Capability;
 }

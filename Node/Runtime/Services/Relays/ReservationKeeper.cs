@@ -32,7 +32,14 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     {
         var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, pool.Time);
         // The relay asks for all its clients, and has given each its share.
-        var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), pool.Time, Limits.CircuitsMax);
+        var doors = new RelayService(
+            peer => peer == self ? [.. bound()] : [],
+            timeout,
+            new Reservations(),
+            pool.Network,
+            pool.Time,
+            Limits.CircuitsMax
+        );
         for (var retry = new Retry(s_pause, pool.Time); !stop.IsCancellationRequested; )
         {
             try

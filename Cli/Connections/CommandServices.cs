@@ -1,0 +1,27 @@
+using System.CommandLine;
+using Wetware.Client;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>The services of modules that commands need, by which they choose among the addresses of --join.</summary>
+internal static class CommandServices
+{
+    public static string[] Of(Command command) =>
+        command.Parents.FirstOrDefault() is Command group && group.Parents.Any()
+            ? Of(group)
+            : [.. command.Aliases.Append(command.Name).Select(OfWord).OfType<string>()];
+
+    private static string? OfWord(string word) =>
+        word switch
+        {
+            "pub" or "sub" => ServiceNames.PubSub,
+            "anchor" => ServiceNames.Anchors,
+            "channel" => ServiceNames.Channels,
+            "provide" or "find" => ServiceNames.Registry,
+            "run" or "exec" or "ps" or "kill" => ServiceNames.Processes,
+            "program" => ServiceNames.Detach,
+            "registry" => ServiceNames.Names,
+            "crawl" or "cancel" or "results" => ServiceNames.Crawls,
+            _ => null,
+        };
+}
