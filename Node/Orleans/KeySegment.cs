@@ -18,6 +18,11 @@ internal static class KeySegment
     /// <summary>Percent-encodes a name, or hashes a long one.</summary>
     private static string Of(ReadOnlySpan<byte> name)
     {
+        if (name.Length <= LengthMax && !name.ContainsAnyExceptInRange((byte)'!', (byte)'~') && !name.ContainsAny("%/"u8))
+        {
+            return Encoding.ASCII.GetString(name);
+        }
+
         var text = new StringBuilder(name.Length);
         foreach (var one in name)
         {

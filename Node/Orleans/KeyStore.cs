@@ -11,7 +11,7 @@ internal sealed class KeyStore
 
     private readonly WetwareSession _session;
     private readonly GroupId _group;
-    private readonly TimeSpan _timeout;
+    private TimeSpan _timeout;
 
     public KeyStore(WetwareSession session, WetwareOrleansOptions options, string serviceId)
     {
@@ -40,6 +40,11 @@ internal sealed class KeyStore
 
     /// <summary>Waits as long as the session does, because the other nodes may be starting too.</summary>
     public Task AwaitQuorumAsync(CancellationToken stop) => Keys.GetAsync(Root, stop);
+
+    /// <summary>Lowers the timeout of later calls.</summary>
+    public void LimitTimeout(TimeSpan limit) => _timeout = limit < _timeout ? limit : _timeout;
+
+    public Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken stop) => RunAsync(Root, _session.GetLineageAsync, stop);
 
     public Task<KeyEntry?> GetAsync(string key, CancellationToken stop) => RunAsync(key, token => Keys.GetAsync(key, token), stop);
 

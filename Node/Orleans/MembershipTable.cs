@@ -32,7 +32,8 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
     {
         for (var attempt = 0; attempt < ReadAttemptsMax; attempt++)
         {
-            if (TryRead(await store.ListAsync(Table, cancellationToken).ConfigureAwait(false)) is { } table)
+            var listed = await store.ListAsync(Table, cancellationToken).ConfigureAwait(false);
+            if (TryRead(listed, await store.GetLineageAsync(cancellationToken).ConfigureAwait(false)) is { } table)
             {
                 return table;
             }
@@ -111,7 +112,7 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
     private string TableOf(string clusterId) => $"{store.Root}members/{KeySegment.Of(clusterId)}/";
 
     /// <summary>Returns null if a row is newer than the version, because the table changed between two pages of the listing.</summary>
-    private MembershipTableData? TryRead(List<KeyEntry> listed)
+    private MembershipTableData? TryRead(List<KeyEntry> listed, IReadOnlyList<ulong> lineage)
     {
         var keys = listed.ToDictionary(static entry => entry.Key, StringComparer.Ordinal);
         var version = keys.GetValueOrDefault(VersionKey);
@@ -124,19 +125,21 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
         Tuple<MembershipEntry, string> ToMember(KeyEntry row)
         {
             var heartbeat = keys.TryGetValue(Heartbeats + row.Key[Rows.Length..], out var found) ? RowJson.Read<DateTime>(found) : default;
-            return new(RowJson.Read<SiloRow>(row).ToEntry(heartbeat), ETag.Of(row.Revision));
+            return new(RowJson.Read<SiloRow>(row).SeenFrom(lineage).ToEntry(heartbeat), ETag.Of(row.Revision));
         }
     }
 
-    private Task<bool> TryWriteAsync(MembershipEntry entry, ulong expected, TableVersion next, CancellationToken stop)
+    private async Task<bool> TryWriteAsync(MembershipEntry entry, ulong expected, TableVersion next, CancellationToken stop)
     {
         var key = Rows + NameOf(entry);
-        return store.TryCommitAsync(key, expected, Write, stop);
+        var lineage = await store.GetLineageAsync(stop).ConfigureAwait(false);
+        var row = SiloRow.Of(entry) with { Incarnation = lineage is [var own, ..] ? own : 0 };
+        return await store.TryCommitAsync(key, expected, Write, stop).ConfigureAwait(false);
 
         void Write(QueueTransaction change) =>
             change
                 .Expect(VersionKey, ETag.ToRevision(next.VersionEtag))
                 .Put(VersionKey, RowJson.Write(next.Version))
-                .Put(key, RowJson.Write(SiloRow.Of(entry)));
+                .Put(key, RowJson.Write(row));
     }
 }

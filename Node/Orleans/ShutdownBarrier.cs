@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 
 namespace Wetware.Orleans;
 
@@ -7,8 +8,16 @@ namespace Wetware.Orleans;
 /// A silo that has left waits for those that are still leaving. They need a quorum to say so, and its embedded node stops after it. Each
 /// has a key while it leaves, because silos that stop together can take seconds to change the membership table.
 /// </summary>
-internal sealed partial class ShutdownBarrier(KeyStore store, IOptions<WetwareOrleansOptions> options, ILogger<ShutdownBarrier> logger)
-    : ILifecycleParticipant<ISiloLifecycle>
+/// <remarks>
+/// Orleans retries each change of its status for <see cref="ClusterMembershipOptions.MaxJoinAttemptTime"/>, whatever the exception and
+/// the host's timeout. A stopping silo joins nothing, so this lowers that time.
+/// </remarks>
+internal sealed partial class ShutdownBarrier(
+    KeyStore store,
+    IOptions<WetwareOrleansOptions> options,
+    IOptions<ClusterMembershipOptions> membership,
+    ILogger<ShutdownBarrier> logger
+) : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
@@ -24,17 +33,47 @@ internal sealed partial class ShutdownBarrier(KeyStore store, IOptions<WetwareOr
     /// <remarks>Stages stop in reverse order.</remarks>
     public void Participate(ISiloLifecycle lifecycle)
     {
-        lifecycle.Subscribe(
-            nameof(ShutdownBarrier),
-            ServiceLifecycleStage.Last,
-            static _ => Task.CompletedTask,
-            stop => TryAsync(EnterAsync, stop)
-        );
-        lifecycle.Subscribe(nameof(ShutdownBarrier), ServiceLifecycleStage.First, static _ => Task.CompletedTask, WaitAsync);
+        OnStop(ServiceLifecycleStage.Last, EnterAsync);
+
+        // One stage later, the silo declares itself dead. The quorum may have gone since the stop began.
+        OnStop(ServiceLifecycleStage.RuntimeInitialize + 2, _ => RequireQuorumAsync(token => store.GetAsync(Key, token)));
+        OnStop(ServiceLifecycleStage.First, WaitAsync);
+
+        void OnStop(int stage, Func<CancellationToken, Task> stop) =>
+            lifecycle.Subscribe(nameof(ShutdownBarrier), stage, static _ => Task.CompletedTask, stop);
     }
 
-    private Task<bool> EnterAsync(CancellationToken stop) =>
-        store.TryCommitAsync(Key, 0, change => change.Put(Key, default, 2 * options.Value.Timeout), stop);
+    private Task EnterAsync(CancellationToken stop)
+    {
+        LimitRetries(options.Value.Timeout);
+        return RequireQuorumAsync(token =>
+            store.TryCommitAsync(Key, 0, change => change.Put(Key, default, 2 * options.Value.Timeout), token)
+        );
+    }
+
+    /// <summary>If the call fails, each remaining step of the stop gets one short attempt.</summary>
+    private async Task RequireQuorumAsync(Func<CancellationToken, Task> call)
+    {
+        if (!await TryAsync(AskAsync, CancellationToken.None).ConfigureAwait(false))
+        {
+            LimitRetries(s_callMax);
+            store.LimitTimeout(s_callMax);
+        }
+
+        async Task<bool> AskAsync(CancellationToken limit)
+        {
+            await call(limit).ConfigureAwait(false);
+            return true;
+        }
+    }
+
+    private void LimitRetries(TimeSpan limit)
+    {
+        if (membership.Value.MaxJoinAttemptTime > limit)
+        {
+            membership.Value.MaxJoinAttemptTime = limit;
+        }
+    }
 
     private async Task WaitAsync(CancellationToken stop)
     {

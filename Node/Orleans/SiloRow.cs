@@ -15,6 +15,9 @@ internal sealed record SiloRow(
     SiloRow.Vote[] Votes
 )
 {
+    /// <summary>The incarnation of the Wetware cluster in which it was written; 0 if that is not known, as in release 0.4.0.</summary>
+    public ulong Incarnation { get; init; }
+
     public static SiloRow Of(MembershipEntry entry) =>
         new(
             entry.SiloAddress.ToParsableString(),
@@ -29,6 +32,10 @@ internal sealed record SiloRow(
             entry.IAmAliveTime,
             [.. (entry.SuspectTimes ?? []).Select(static vote => new Vote(vote.Item1.ToParsableString(), vote.Item2))]
         );
+
+    /// <summary>A row from a backup names a silo of the original cluster, which may still run. For this one, it is dead.</summary>
+    public SiloRow SeenFrom(IReadOnlyList<ulong> lineage) =>
+        Incarnation == 0 || lineage.Count == 0 || lineage.Contains(Incarnation) ? this : this with { Status = SiloStatus.Dead };
 
     public MembershipEntry ToEntry(DateTime heartbeat) =>
         new()

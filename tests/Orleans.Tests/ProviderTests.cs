@@ -61,17 +61,25 @@ public class ProviderTests
         );
         await silo.Storage.WriteStateAsync(new string('n', 201), Cart, new GrainState<int>(5), Stop);
         var stored = await cluster.Session.Keys.ListAsync("orleans/", Stop).ToListAsync(Stop);
+        var lineage = await cluster.Session.GetLineageAsync(Stop);
         Assert.Equal(
             $$"""
             orleans/default/members/default/_version 1
             orleans/default/members/default/heartbeat/127.0.0.1:1002@7 "1970-01-01T00:00:00.1234567Z"
-            orleans/default/members/default/silo/127.0.0.1:1002@7 {"Address":"127.0.0.1:1002@7","Status":3,"ProxyPort":2,"HostName":"host","SiloName":"silo2","RoleName":"role","UpdateZone":1,"FaultZone":2,"StartTime":"1970-01-01T00:00:00.1234567Z","IAmAliveTime":"1970-01-01T00:00:00.1234567Z","Votes":[{"Voter":"127.0.0.1:1004@7","Time":"1970-01-01T00:00:00Z"}]}
+            orleans/default/members/default/silo/127.0.0.1:1002@7 {"Address":"127.0.0.1:1002@7","Status":3,"ProxyPort":2,"HostName":"host","SiloName":"silo2","RoleName":"role","UpdateZone":1,"FaultZone":2,"StartTime":"1970-01-01T00:00:00.1234567Z","IAmAliveTime":"1970-01-01T00:00:00.1234567Z","Votes":[{"Voter":"127.0.0.1:1004@7","Time":"1970-01-01T00:00:00Z"}],"Incarnation":{{lineage[
+                0
+            ]}}}
             orleans/default/reminders/{{Cart.GetUniformHashCode():X8}}/cart/a%2F%C3%BC/pay {"GrainType":"Y2FydA==","GrainKey":"YS/DvA==","Name":"pay","StartAt":"1970-01-01T00:00:00Z","Period":"1.00:00:00"}
             orleans/default/state/cart/a%2F%C3%BC/%%291C4194382C6BD5C12B872660B0FB6D2316508D4632C9B289ED5928C2588B1B 5
             """,
             string.Join('\n', stored.Select(static key => $"{key.Key} {Encoding.UTF8.GetString(key.Value.Span)}")),
             ignoreLineEndingDifferences: true
         );
+
+        // A row of release 0.4.0 names no incarnation.
+        var old = Encoding.UTF8.GetString(stored[2].Value.Span).Split(",\"Incarnation")[0] + "}";
+        var row = RowJson.Read<SiloRow>(stored[2] with { Value = Encoding.UTF8.GetBytes(old) });
+        Assert.Equal((0UL, SiloStatus.Active), (row.Incarnation, row.SeenFrom(lineage).Status));
     }
 
     [Fact]
