@@ -77,6 +77,7 @@ internal static class DefaultMix
         ServiceDrills.BlobsAsync,
         StopDrills.RestartsAsync,
         StopDrills.RestartsWithSpareAsync,
+        StopDrills.CrashesAsync,
         StopDrills.LeavingAsync,
         StopDrills.StopBesideFailureAsync,
         StopDrills.LeaveBesideFailureAsync,

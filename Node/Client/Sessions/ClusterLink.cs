@@ -154,7 +154,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             // The session is not disposed, because calls may be reading it. The garbage collector frees it after the last of them.
             await connected.Remote.CloseAsync().ConfigureAwait(false);
             connected.Services.IsLost = true;
-            next ??= await RedialAsync(connected.Remote.Peer).ConfigureAwait(false);
+            next ??= await RedialAsync(connected.Remote).ConfigureAwait(false);
             _connected = new Connected(next, connected.Services.Incarnation);
             connected.Replaced.TrySetResult();
         }
@@ -277,16 +277,16 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
     private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current) => _nodes.Others(current.Address, current.Peer);
 
-    private async Task<RemoteNode> RedialAsync(PeerId lost)
+    private async Task<RemoteNode> RedialAsync(RemoteNode lost)
     {
         var patience = s_dialMin;
         for (var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax }; ; )
         {
             var timeout = patience < _dialer.Timeout ? patience : _dialer.Timeout;
-            var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, _dialer.Prefers).ConfigureAwait(false);
+            var found = await DialFirstAsync(_nodes.Candidates(lost.Address, lost.Peer), timeout, _dialer.Prefers).ConfigureAwait(false);
             if (found is null && _dialer.PreferredServices.Count > 0)
             {
-                found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static _ => true).ConfigureAwait(false);
+                found = await DialFirstAsync(_nodes.Candidates(lost.Address, lost.Peer), timeout, static _ => true).ConfigureAwait(false);
             }
 
             if (found is not null)

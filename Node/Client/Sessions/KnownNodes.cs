@@ -25,17 +25,18 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
     /// <summary>
     /// The addresses to dial after a node was lost: first the other nodes, in random order, so that its clients are distributed.
     /// </summary>
-    public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Candidates(PeerId lost)
+    public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Candidates(Multiaddr lostAt, PeerId lost)
     {
         var all = given.Select(static address => (Address: address, address.Peer)).Concat(_learned).ToArray();
         Random.Shared.Shuffle(all);
-        return [.. all.OrderBy(known => known.Peer == lost && !lost.IsNone)];
+        return [.. all.OrderBy(known => LeadsTo(known, lostAt, lost))];
     }
 
-    /// <summary>The addresses that lead to another node. One behind a relay has no end point, so only its peer id tells.</summary>
-    public IEnumerable<(Multiaddr Address, PeerId Peer)> Others(Multiaddr address, PeerId peer)
-    {
-        var endPoint = Endpoints.ToEndPoint(address);
-        return Candidates(peer).Where(known => known.Peer != peer && endPoint?.Equals(Endpoints.ToEndPoint(known.Address)) != true);
-    }
+    /// <summary>The addresses that lead to another node.</summary>
+    public IEnumerable<(Multiaddr Address, PeerId Peer)> Others(Multiaddr address, PeerId peer) =>
+        Candidates(address, peer).Where(known => !LeadsTo(known, address, peer));
+
+    /// <summary>An address from the user may name no peer, and one behind a relay has no end point.</summary>
+    private static bool LeadsTo((Multiaddr Address, PeerId Peer) known, Multiaddr address, PeerId peer) =>
+        known.Peer == peer || Endpoints.ToEndPoint(address)?.Equals(Endpoints.ToEndPoint(known.Address)) == true;
 }

@@ -36,4 +36,7 @@ internal enum RaftEventKind
 
     /// <summary>An <see cref="Action"/> to run on the loop.</summary>
     Call,
+
+    /// <summary>The connection to a member has closed, and it refuses a new one.</summary>
+    Down,
 }

@@ -37,6 +37,7 @@ internal sealed class RaftGroup
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly Members _members;
     private readonly LeadershipTransfer _transfer;
+    private readonly EarlyElection _election;
     private readonly GroupSnapshots _snapshots;
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
@@ -79,6 +80,7 @@ internal sealed class RaftGroup
         _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
         _notices = new CommitNotices(id, links);
         _transfer = new LeadershipTransfer(node, log, _members);
+        _election = new EarlyElection(id, node);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
         var clock = new CommandClock(settings.TimeAtZero);
@@ -197,6 +199,9 @@ internal sealed class RaftGroup
                 // This also wakes a sleeping follower, which does not count ticks.
                 _node.ReportUnreachable(happened.Node);
                 break;
+            case RaftEventKind.Down:
+                _election.ReportDown(happened.Node);
+                break;
             case RaftEventKind.SnapshotSent:
                 _node.ReportSnapshot(happened.Node, happened.HasFailed);
                 break;
@@ -214,6 +219,7 @@ internal sealed class RaftGroup
         Bytes = _machine.Bytes;
         _node.Tick();
         _node.ForgetSilentLeader();
+        _election.Tick();
         _pending.Expire(now);
         _reads.Tick(now);
         _members.Tick();

@@ -208,7 +208,7 @@ internal static class MemberDrills
 
     public static async Task ZonesAsync(Drill drill)
     {
-        foreach (var zone in drill.Pick("aab", "aaa", "aba"))
+        foreach (var zone in drill.Pick("aab", "aaa", "aba", "baa"))
         {
             await drill.AddAsync(In(zone));
         }

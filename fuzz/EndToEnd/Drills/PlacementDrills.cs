@@ -141,9 +141,11 @@ internal static class PlacementDrills
         await drill.Session.Machines.Get(Tally.Name).ExecuteAsync(new byte[8]);
         Expect.That(!(await drill.Session.Members.CanStopAsync(host.Id)).CanStop);
         await using var impatient = await drill.ConnectAsync(drill.Leader, outageSeconds: 2);
+        await impatient.Session.Keys.In(new(2)).PutAsync("key", "0"u8);
         host.LoseDisk();
         var lost = drill.Cluster.Elapsed;
         drill.Nodes.Remove(host);
+        await Task.Delay(500);
         var failure = await Expect.FailureOfAsync(impatient.Session.Keys.In(new(2)).PutAsync("key", "1"u8).AsTask());
         Expect.That(
             failure is WetwareException { Reason: FailureReason.Unavailable }

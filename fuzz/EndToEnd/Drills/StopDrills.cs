@@ -7,6 +7,7 @@ using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
+using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
@@ -18,6 +19,32 @@ internal static class StopDrills
     public static Task RestartsAsync(Drill drill) => RestartAsync(drill, nodes: 3);
 
     public static Task RestartsWithSpareAsync(Drill drill) => RestartAsync(drill, nodes: 4);
+
+    /// <summary>Most crashes of a leader cost less than an election timeout, and a reset of its connections costs no election.</summary>
+    public static async Task CrashesAsync(Drill drill)
+    {
+        await drill.StartAsync(drill.Pick(3, 5), groups: 2);
+        var gaps = new List<double>();
+        while (gaps.Count < 5)
+        {
+            var leader = drill.Leader;
+            var term = leader.Groups[0].Term;
+            await Task.Delay(1_500);
+            Kernel
+                .Current.Network.Connections.FindAll(socket => socket.Process.Computer == leader.Host.Computer)
+                .ForEach(static socket => socket.Reset());
+            await drill.ServeAsync(Drill.Planned, static () => Task.Delay(1_000));
+            Expect.Equal(term, leader.Groups[0].Term);
+            var killed = drill.Cluster.Elapsed;
+            leader.Host.Kill();
+            await drill.Session.Keys.PutAsync("key", "1"u8);
+            gaps.Add((drill.Cluster.Elapsed - killed).TotalSeconds);
+            leader.Host.Start();
+            await drill.SettleAsync();
+        }
+
+        Violation.Unless(gaps.Order().ElementAt(2) < 0.4, $"writes paused for {string.Join(", ", gaps)} s");
+    }
 
     private static async Task RestartAsync(Drill drill, int nodes)
     {

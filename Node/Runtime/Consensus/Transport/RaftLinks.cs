@@ -81,6 +81,7 @@ internal sealed class RaftLinks(
     /// <summary>The connection to one member.</summary>
     private sealed class Link(RaftLinks links, NodeId node)
     {
+        private readonly CrashDetector _crashes = new(node, links._loop, links._pool, links._find);
         private volatile Route? _own;
         private volatile Route? _attached;
         private volatile Exception? _failure;
@@ -128,6 +129,7 @@ internal sealed class RaftLinks(
                 return SendOutcome.UnderWay;
             }
 
+            _crashes.Watch();
             if (ReferenceEquals(route, _own) && !route.IsOffered)
             {
                 Offer(route);

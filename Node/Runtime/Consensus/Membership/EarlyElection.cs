@@ -1,0 +1,59 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Starts an election without waiting for its timeout, when the leader's process has ended. The voters take turns, so that they do not
+/// split the vote. A wrong report does no harm: members that still hear the leader refuse the pre-vote. Owned by the loop.
+/// </summary>
+internal sealed class EarlyElection(GroupId group, RawNode node)
+{
+    /// <summary>The ticks of two nodes are out of phase by up to one.</summary>
+    private const int TicksPerRank = 2;
+
+    private NodeId _leader;
+    private Term _term;
+    private int _ticksLeft;
+
+    public void ReportDown(NodeId member)
+    {
+        if (node.SoftState is not { Role: Role.Follower } state || state.Leader != member)
+        {
+            return;
+        }
+
+        // Each group has another first candidate, so that the leaders stay spread.
+        var voters = node.ConfState.Voters.Remove(member).Sort();
+        var rank = voters.IndexOf(node.Id) is >= 0 and var index ? (int)(((ulong)index + group.Value) % (ulong)voters.Length) : 0;
+        _leader = member;
+        _term = node.HardState.Term;
+        _ticksLeft = 1 + (rank * TicksPerRank);
+        node.ForgetLeader();
+        if (rank == 0)
+        {
+            // It tries again at the next tick, in case the others have not noticed yet.
+            node.Campaign();
+        }
+    }
+
+    public void Tick()
+    {
+        if (_ticksLeft == 0 || node.HardState.Term != _term)
+        {
+            _ticksLeft = 0;
+            return;
+        }
+
+        if (node.SoftState.Leader == _leader)
+        {
+            // Its last messages can arrive after the report, over another connection.
+            node.ForgetLeader();
+        }
+
+        if (--_ticksLeft == 0)
+        {
+            node.Campaign();
+        }
+    }
+}
