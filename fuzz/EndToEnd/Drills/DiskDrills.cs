@@ -128,6 +128,33 @@ internal static class DiskDrills
         Expect.Same(ids, drill.Nodes.Select(static node => node.Id));
     }
 
+    /// <summary>Two members lose the same entry with its header. The third one leads, and repairs them.</summary>
+    public static async Task DamagedMajorityAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        var value = RandomNumberGenerator.GetBytes(32);
+        await drill.Session.Keys.PutAsync("victim", value.AsMemory());
+        await drill.Traffic.SendAsync(drill.Session);
+        await drill.SettleAsync();
+        drill.Nodes.ForEach(static node => node.Host.Kill());
+        drill.Besides(drill.Pick(drill.Nodes)).ForEach(node => node.BeforeStart = ClearSector);
+        drill.Nodes.ForEach(static node => node.Host.Start());
+        await drill.SettleAsync(seconds: 60);
+        Expect.That((await drill.Session.Keys.GetAsync("victim"))!.Value.Span.SequenceEqual(value));
+
+        void ClearSector()
+        {
+            const int SectorBytes = 4_096;
+            var segment = Directory
+                .GetFiles($"{DrillNode.Folder}/log", "*.log")
+                .Single(file => File.ReadAllBytes(file).AsSpan().IndexOf(value) >= 0);
+            var bytes = File.ReadAllBytes(segment);
+            bytes.AsSpan(bytes.AsSpan().IndexOf(value) / SectorBytes * SectorBytes, SectorBytes).Clear();
+            File.WriteAllBytes(segment, bytes);
+        }
+    }
+
     /// <summary>A node notices a full disk when its log has grown.</summary>
     private static Task FillAsync(Drill drill, DrillNode node)
     {

@@ -179,6 +179,24 @@ internal static class ServiceDrills
         Expect.That(await drill.Session.Blobs.RemoveAsync(blob));
     }
 
+    /// <summary>A replica applies a backlog of due work over many turns of its loop, to the same state.</summary>
+    public static async Task BacklogAsync(Drill drill)
+    {
+        await drill.StartAsync(3);
+        var queue = await drill.Session.Queues.OpenAsync("due");
+        for (var batch = 0; batch < 3; batch++)
+        {
+            await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[8_000], default, new() { Delay = TimeSpan.FromSeconds(2) });
+        }
+
+        var node = drill.PickVoter();
+        node.Host.Kill();
+        await Expect.UntilAsync(15, async () => (await queue.StatsAsync()).Ready == 24_000);
+        Expect.Equal(24_000, await queue.PurgeAsync());
+        node.Host.Start();
+        await drill.SettleAsync();
+    }
+
     private static async Task UnderCrashesAsync(Drill drill, Func<WetwareSession, QueueClient, Task> use)
     {
         await drill.StartAsync(drill.Pick(3, 4), groups: 2);

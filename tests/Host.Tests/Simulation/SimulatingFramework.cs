@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Wetware.Testing;
 using Xunit.Sdk;
@@ -32,6 +33,7 @@ public sealed class SimulatingFramework : XunitTestFramework
         }
     }
 
+    [SuppressMessage("Extensibility", "xUnit3001", Justification = "It exists only during a run, and is never serialized.")]
     private sealed class Redirected(IXunitTestCase original, TestSimulator simulator)
         : XunitTestCase(original.TestMethod, original.TestCaseDisplayName, original.UniqueID, original.Explicit)
     {

@@ -178,6 +178,13 @@ internal sealed class Deployment(SimulatedCluster cluster)
     private async Task RetireAsync(SimulatedHost host, bool removes)
     {
         await WhenReadyAsync().ConfigureAwait(false);
+        if (removes)
+        {
+            // A node that has just resumed is ready before the leader has heard from it, and until then a removal is refused.
+            await Task.Delay(s_probeInterval).ConfigureAwait(false);
+            await WhenReadyAsync().ConfigureAwait(false);
+        }
+
         Nodes.Remove(host);
         if (removes)
         {
