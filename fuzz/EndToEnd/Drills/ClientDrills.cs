@@ -1,19 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Backup;
 using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
-using Wetware.Protocol.Health;
-using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 using Wetware.Rpc;
-using Wetware.Testing;
 using Pings = Wetware.Bench.Rpc.Generated.Bench;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
@@ -247,7 +241,7 @@ internal static class ClientDrills
         Expect.Same(stored.Except([3]), stored);
         await drill.SettleAsync();
 
-        async Task GivesUpAsync(FailureReason reason, Task call)
+        static async Task GivesUpAsync(FailureReason reason, Task call)
         {
             await Task.Delay(2_800);
             Expect.That(!call.IsCompleted);

@@ -1,16 +1,12 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host;
 using Wetware.Protocol;
-using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 using Wetware.Testing;
-using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

@@ -1,13 +1,9 @@
 using Microsoft.Extensions.Logging;
-using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Core.Files;
 using Wetware.Host;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
-using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 using Wetware.Testing;
 using Wetware.Testing.Deterministic.Scenarios;
 

@@ -1,15 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host;
-using Wetware.Protocol;
-using Wetware.Protocol.Health;
-using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

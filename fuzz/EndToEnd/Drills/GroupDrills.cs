@@ -1,15 +1,10 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Placement;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

@@ -1,12 +1,6 @@
-using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Core.Files;
-using Wetware.Host;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
-using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

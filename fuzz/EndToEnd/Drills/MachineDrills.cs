@@ -1,13 +1,6 @@
-using Microsoft.Extensions.Logging;
-using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
-using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

@@ -1,14 +1,9 @@
 using System.Security.Cryptography;
-using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host;
-using Wetware.Protocol;
-using Wetware.Protocol.Health;
-using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
-using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 

@@ -1,12 +1,5 @@
-using Microsoft.Extensions.Logging;
-using Wetware.Client;
-using Wetware.Core;
-using Wetware.Host;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
-using Wetware.Testing;
 using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
 using Wetware.Host.Consensus.Snapshots;
@@ -10,7 +9,6 @@ using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Placement;
 using Wetware.Host.State;
 using Wetware.Protocol;
-using Wetware.Protocol.Members;
 using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
