@@ -48,11 +48,26 @@ internal static class Limits
     /// <summary>Dedupe keys for which a queue of clients caches its answers, because a command asks twice for each.</summary>
     internal const int RecentDedupeKeysMax = 1 << 10;
 
-    /// <summary>Bytes of a leaf of keys: few enough to search it in order and to write it for each change.</summary>
+    /// <summary>Bytes of a leaf of keys: few enough to search it in order and to read it for one key.</summary>
     internal const int LeafBytes = 8 << 10;
 
     /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
-    internal const int LeafOverheadBytes = 192;
+    internal const int LeafOverheadBytes = 256;
+
+    /// <summary>Deltas of a leaf, each of which a read must apply. After that, the leaf is written again.</summary>
+    internal const int LeafDeltasMax = 16;
+
+    /// <summary>Bytes of a cell for deltas: about two short keys, because many leaves have no more.</summary>
+    internal const int DeltaCellBytes = 128;
+
+    /// <summary>Leaves that are read from the disk for each changed one, beyond which memory is better spent on leaves than on deltas.</summary>
+    internal const int ReadsPerDeltaMax = 16;
+
+    /// <summary>Leaves that a flush looks at to find one with deltas, so that the search takes no longer than the write.</summary>
+    internal const int SweptLeavesMax = 1024;
+
+    /// <summary>Leaves that a command flushes while the write buffer drains, so that it takes about half a millisecond.</summary>
+    internal const int DrainedLeavesMax = 16;
 
     /// <summary>Keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.</summary>
     internal const int OrderedExpiriesMax = 64;

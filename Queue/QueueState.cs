@@ -116,7 +116,7 @@ internal sealed class QueueState : IDisposable
     {
         var hasMore = Messages.Compact();
         hasMore |= ForgottenKeys.Run();
-        Keys.Leaves.Shrink();
+        hasMore |= Keys.Leaves.Compact();
         return Cold.Compact() || hasMore;
     }
 

@@ -4,7 +4,7 @@ namespace Wetware.Queue.Keys;
 
 /// <summary>
 /// The keys from <see cref="First"/> up to that of the next leaf, one <see cref="KeyEntry"/> after another. Invariant: a leaf with keys
-/// has <see cref="Bytes"/>, a <see cref="Block"/> with the same content, or both.
+/// has <see cref="Bytes"/>, a <see cref="Block"/> whose <see cref="Deltas"/> give the same content, or both.
 /// </summary>
 internal struct KeyLeaf
 {
@@ -20,8 +20,14 @@ internal struct KeyLeaf
     /// <summary>The latest <see cref="KeyRecord.End"/> of its keys; 0 without keys.</summary>
     public ulong End;
 
-    /// <summary>The content in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
+    /// <summary>The content before the deltas, in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
     public uint Block;
+
+    /// <summary>Invariant: a leaf with deltas has a block, and has had keys within its usual room since that was written.</summary>
+    public LeafDeltas Deltas;
+
+    /// <summary>Invariant: it passes each key of a leaf that has a block.</summary>
+    public LeafFilter Filter;
 
     /// <summary>Bytes of the content.</summary>
     public int Used;

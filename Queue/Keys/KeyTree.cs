@@ -30,7 +30,7 @@ internal sealed class KeyTree
     /// <summary>When the next key expires; 0 for never.</summary>
     public ulong NextDue => _byTime.Count > 0 ? _leaves[_byTime.Min].Due : 0;
 
-    public KeyEntry Find(scoped ReadOnlySpan<byte> key) => Seek(key) ? Current() : default;
+    public KeyEntry Find(scoped ReadOnlySpan<byte> key) => !_leaves.Lacks(SeekLeaf(key), key) && SeekInLeaf(key) ? Current() : default;
 
     /// <summary>The first key that is not less than a key.</summary>
     public KeyEntry From(scoped ReadOnlySpan<byte> key)
@@ -120,20 +120,21 @@ internal sealed class KeyTree
         (record.KeyLength, record.SmallLength) = ((ushort)key.Length, small.Length);
         Invariant.Check(!key.IsEmpty && (small.IsEmpty || record.Large.Length == 0));
         var length = KeyEntry.RecordBytes + key.Length + small.Length;
-        var old = Find(key);
-        while (_leaves[_cursor.Leaf].Used - (old.Exists ? old.Length : 0) is > 0 and var others && others + length > _leaves.LeafBytes)
-        {
-            Split(key);
-            old = Find(key);
-        }
+        var entry = length <= Limits.LeafBytes ? stackalloc byte[length] : new byte[length];
+        MemoryMarshal.Write(entry, record);
+        key.CopyTo(entry[KeyEntry.RecordBytes..]);
+        small.CopyTo(entry[^small.Length..]);
 
+        var isInserted = _leaves.TryInsert(SeekLeaf(key), entry);
+        var old = isInserted ? default : MakeRoom(key, length);
         var (leaf, oldDue) = (_cursor.Leaf, old.Exists ? old.Record.Expires : 0);
         var wasLatest = old.Exists && old.Record.End == _leaves[leaf].End;
         _byKey.Charge(leaf, length + record.Large.Length - old.Cost);
-        var room = _leaves.Replace(leaf, _cursor.At, old.Exists ? old.Length : 0, length);
-        MemoryMarshal.Write(room, record);
-        key.CopyTo(room[KeyEntry.RecordBytes..]);
-        small.CopyTo(room[^small.Length..]);
+        if (!isInserted)
+        {
+            _leaves.Replace(leaf, _cursor.At, old.Exists ? old.Length : 0, entry);
+        }
+
         SetDue(leaf, oldDue > 0 && oldDue == _leaves[leaf].Due ? DueOf(leaf) : Times.Earliest(_leaves[leaf].Due, record.Expires));
         if (wasLatest || record.End > _leaves[leaf].End)
         {
@@ -150,7 +151,7 @@ internal sealed class KeyTree
         Invariant.Check(old.Exists);
         var (leaf, oldDue, oldEnd) = (_cursor.Leaf, old.Record.Expires, old.Record.End);
         _byKey.Charge(leaf, -old.Cost);
-        _leaves.Replace(leaf, _cursor.At, old.Length, 0);
+        _leaves.Replace(leaf, _cursor.At, old.Length, []);
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
         {
             SetDue(leaf, DueOf(leaf, oldDue));
@@ -167,12 +168,29 @@ internal sealed class KeyTree
     /// <summary>Moves the cursor to the first key of a leaf that is not less than a key. Returns whether it is this key.</summary>
     private bool Seek(scoped ReadOnlySpan<byte> key)
     {
+        SeekLeaf(key);
+        return SeekInLeaf(key);
+    }
+
+    /// <summary>Moves the cursor to the leaf of a key, without reading it. Returns that leaf.</summary>
+    private int SeekLeaf(scoped ReadOnlySpan<byte> key)
+    {
         _leaves.Shrink();
-        var (leaf, _, at) = _cursor;
-        if (!Covers(leaf, key))
+        var leaf = _byKey.Find(key, likely: _cursor.Leaf);
+
+        // An insert that does not read the leaf can move its entries.
+        if (leaf != _cursor.Leaf || _leaves[leaf].Bytes is null)
         {
-            (leaf, at) = (_byKey.Find(key), 0);
+            _cursor = (leaf, 0, 0);
         }
+
+        return leaf;
+    }
+
+    /// <summary>The rest of <see cref="Seek"/> after <see cref="SeekLeaf"/>.</summary>
+    private bool SeekInLeaf(scoped ReadOnlySpan<byte> key)
+    {
+        var (leaf, _, at) = _cursor;
 
         // Commands search a key twice, and a snapshot has its keys in order.
         var bytes = _leaves.Read(leaf);
@@ -214,6 +232,19 @@ internal sealed class KeyTree
         _leaves.Shrink();
         _cursor = (leaf, 0, 0);
         return new(_leaves.Read(leaf));
+    }
+
+    /// <summary>Splits the leaf of the cursor until an entry fits, and moves the cursor to its place. Returns the entry that it replaces.</summary>
+    private KeyEntry MakeRoom(scoped ReadOnlySpan<byte> key, int length)
+    {
+        var old = SeekInLeaf(key) ? Current() : default;
+        while (_leaves[_cursor.Leaf].Used - (old.Exists ? old.Length : 0) is > 0 and var others && others + length > _leaves.LeafBytes)
+        {
+            Split(key);
+            old = Seek(key) ? Current() : default;
+        }
+
+        return old;
     }
 
     /// <summary>Divides the leaf of the cursor, to make room for a key. Keys that come in order leave full leaves behind.</summary>
@@ -264,7 +295,7 @@ internal sealed class KeyTree
     private void Move(int from, int at, int to)
     {
         var moved = _leaves.Read(from)[at..];
-        moved.CopyTo(_leaves.Replace(to, _leaves[to].Used, 0, moved.Length));
+        _leaves.Replace(to, _leaves[to].Used, 0, moved);
         var cost = 0;
         for (var entry = new KeyEntry(moved); entry.Exists; entry = entry.Next)
         {
@@ -274,7 +305,7 @@ internal sealed class KeyTree
 
         _byKey.Charge(from, -cost);
         _byKey.Charge(to, cost);
-        _leaves.Replace(from, at, moved.Length, 0);
+        _leaves.Replace(from, at, moved.Length, []);
         SetDue(from, DueOf(from));
         SetDue(to, DueOf(to));
         _leaves.Own(from).End = EndOf(from, ulong.MaxValue);
@@ -324,10 +355,6 @@ internal sealed class KeyTree
             Invariant.Check(due == 0 || _byTime.Add(leaf));
         }
     }
-
-    private bool Covers(int leaf, ReadOnlySpan<byte> key) =>
-        key.SequenceCompareTo(_leaves[leaf].First) >= 0
-        && (_leaves[leaf].Next is not (> 0 and var next) || key.SequenceCompareTo(_leaves[next].First) < 0);
 
     private int CompareTimes(int left, int right) =>
         _leaves[left].Due.CompareTo(_leaves[right].Due) is not 0 and var order

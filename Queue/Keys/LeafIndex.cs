@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Queue.Storage;
 
@@ -17,13 +19,19 @@ internal sealed class LeafIndex(LeafCache leaves)
     /// <summary>The cost of all leaves.</summary>
     public long Total => _nodes[_root].Sum;
 
-    /// <summary>The leaf whose range has a key.</summary>
-    public int Find(ReadOnlySpan<byte> key)
+    /// <summary>The leaf whose range has a key. A likely one is tried first.</summary>
+    public int Find(ReadOnlySpan<byte> key, int likely)
     {
+        var prefix = PrefixOf(key);
+        if (!IsBefore(key, prefix, likely) && (leaves[likely].Next is not (> 0 and var next) || IsBefore(key, prefix, next)))
+        {
+            return likely;
+        }
+
         var found = 0;
         for (var node = _root; node != 0; )
         {
-            (found, node) = key.SequenceCompareTo(leaves[node].First) < 0 ? (found, _nodes[node].Left) : (node, _nodes[node].Right);
+            (found, node) = IsBefore(key, prefix, node) ? (found, _nodes[node].Left) : (node, _nodes[node].Right);
         }
 
         Invariant.Check(found != 0);
@@ -55,7 +63,7 @@ internal sealed class LeafIndex(LeafCache leaves)
     /// <summary>Adds a leaf without a cost.</summary>
     public void Add(int leaf)
     {
-        _nodes.OwnOrGrow(leaf) = default;
+        _nodes.OwnOrGrow(leaf) = new() { Prefix = PrefixOf(leaves[leaf].First) };
         SetRoot(Add(_root, leaf));
     }
 
@@ -64,6 +72,20 @@ internal sealed class LeafIndex(LeafCache leaves)
     {
         Invariant.Check(_nodes[leaf].Cost == 0);
         SetRoot(Remove(_root, leaf));
+    }
+
+    /// <summary>The first bytes of a key, padded with zeros. Different prefixes have the order of their keys.</summary>
+    private static UInt128 PrefixOf(ReadOnlySpan<byte> key)
+    {
+        if (BinaryPrimitives.TryReadUInt128BigEndian(key, out var prefix))
+        {
+            return prefix;
+        }
+
+        Span<byte> padded = stackalloc byte[16];
+        padded.Clear();
+        key.CopyTo(padded);
+        return BinaryPrimitives.ReadUInt128BigEndian(padded);
     }
 
     private void SetRoot(int root) => _nodes.Own(_root = root).Parent = 0;
@@ -125,10 +147,19 @@ internal sealed class LeafIndex(LeafCache leaves)
         return _nodes.Own(left).Parent = _nodes.Own(right).Parent = node;
     }
 
-    private bool IsBefore(int leaf, int other) => leaves[leaf].First.AsSpan().SequenceCompareTo(leaves[other].First) < 0;
+    private bool IsBefore(int leaf, int other) => IsBefore(leaves[leaf].First, _nodes[leaf].Prefix, other);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsBefore(ReadOnlySpan<byte> key, UInt128 prefix, int leaf)
+    {
+        var first = _nodes[leaf].Prefix;
+        return prefix == first ? key.SequenceCompareTo(leaves[leaf].First) < 0 : prefix < first;
+    }
 
     private struct Node
     {
+        /// <summary>The start of the leaf's first key, which saves a search two misses of the processor's cache at each level.</summary>
+        public UInt128 Prefix;
         public long Sum;
         public int Cost;
         public int Left;

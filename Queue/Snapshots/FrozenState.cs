@@ -14,6 +14,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="ColdPages">The other pages.</param>
 /// <param name="Revision">The revision of the last change of a key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
+/// <param name="HasLargeValues">Whether a value is among the payloads.</param>
 /// <param name="Leaves">The keys and their small values.</param>
 /// <param name="Cold">What the indexes have on disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
@@ -27,14 +28,12 @@ internal sealed record FrozenState(
     PagedArray<ColdPage> ColdPages,
     ulong Revision,
     int KeyCount,
-    PagedArray<KeyLeaf> Leaves,
+    bool HasLargeValues,
+    FrozenLeaves Leaves,
     ColdStore.Frozen Cold,
     FrozenPayloads Payloads
 )
 {
-    /// <summary>The leaves that have keys, in their order.</summary>
-    public int[] LeafNumbers => field ??= SortLeaves();
-
     private ILookup<int, int> PageNumbers =>
         field ??= Enumerable
             .Range(0, Messages.Length)
@@ -56,6 +55,7 @@ internal sealed record FrozenState(
             state.Messages.Cache.Freeze(),
             state.Keys.Revision,
             state.Keys.Count,
+            state.Keys.Large.Count > 0,
             state.Keys.Leaves.Freeze(),
             state.Cold.Freeze(),
             state.Payloads.Freeze()
@@ -80,11 +80,6 @@ internal sealed record FrozenState(
         }
     }
 
-    /// <summary>The first key of a leaf. Valid until the next leaf or page is read.</summary>
-    /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public KeyEntry Read(int leaf) =>
-        new(Leaves[leaf].Bytes is { } bytes ? bytes.AsSpan(0, Leaves[leaf].Used) : Cold.Read(Leaves[leaf].Block));
-
     /// <summary>Ends the use of this copy.</summary>
     public void Release(QueueState state)
     {
@@ -97,20 +92,5 @@ internal sealed record FrozenState(
         {
             queue.Release();
         }
-    }
-
-    private int[] SortLeaves()
-    {
-        var numbers = new List<int>();
-        for (var number = 0; number < Leaves.Length; number++)
-        {
-            if (Leaves[number].Used > 0)
-            {
-                numbers.Add(number);
-            }
-        }
-
-        numbers.Sort((a, b) => Leaves[a].First.AsSpan().SequenceCompareTo(Leaves[b].First));
-        return [.. numbers];
     }
 }

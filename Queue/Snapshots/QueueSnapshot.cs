@@ -119,9 +119,9 @@ internal static class QueueSnapshot
             }
         }
 
-        foreach (var leaf in state.LeafNumbers)
+        foreach (var leaf in state.HasLargeValues ? state.Leaves.Numbers : [])
         {
-            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
+            for (var entry = state.Leaves.Read(leaf, state.Cold); entry.Exists; entry = entry.Next)
             {
                 if (Locate(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
                 {
@@ -202,9 +202,9 @@ internal static class QueueSnapshot
     {
         writer.UInt64(state.Revision);
         writer.UInt32((uint)state.KeyCount);
-        foreach (var leaf in state.LeafNumbers)
+        foreach (var leaf in state.Leaves.Numbers)
         {
-            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
+            for (var entry = state.Leaves.Read(leaf, state.Cold); entry.Exists; entry = entry.Next)
             {
                 ref readonly var record = ref entry.Record;
                 writer.Bytes(entry.Key);

@@ -29,6 +29,9 @@ internal sealed class SlabAllocator(int cellBytes)
     /// <summary>Bytes of all cells, also free ones.</summary>
     public long Bytes => (long)_count * cellBytes;
 
+    /// <summary>Bytes of the cells that a list or a frozen copy uses.</summary>
+    public long BytesUsed => (long)(_count - _free.Count) * cellBytes;
+
     /// <summary>The bytes of a cell. Valid until the next one is taken.</summary>
     public Span<byte> this[int cell] =>
         _pages[(int)(((long)cell * cellBytes) >> PageLog)].AsSpan(unchecked(cell * cellBytes) & (PageBytes - 1), cellBytes);

@@ -1,0 +1,51 @@
+using Wetware.Core;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>A copy of the leaves that one thread at a time can read until it is released.</summary>
+/// <param name="leaves">The leaves by their numbers.</param>
+/// <param name="cells">Has their deltas.</param>
+internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cells)
+{
+    private byte[]? _content;
+
+    /// <summary>The leaves that have keys, in their order.</summary>
+    public int[] Numbers => field ??= Sort();
+
+    /// <summary>The first key of a leaf. Valid until the next leaf or block is read.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public KeyEntry Read(int number, ColdStore.Frozen cold)
+    {
+        ref readonly var leaf = ref leaves[number];
+        if (leaf.Bytes is not null)
+        {
+            return new(leaf.Bytes.AsSpan(0, leaf.Used));
+        }
+
+        if (leaf.Deltas.Count == 0)
+        {
+            return new(cold.Read(leaf.Block));
+        }
+
+        _content ??= new byte[Limits.LeafBytes];
+        Invariant.Check(leaf.Deltas.Apply(cold.Read(leaf.Block), _content, cells) == leaf.Used);
+        return new(_content.AsSpan(0, leaf.Used));
+    }
+
+    /// <summary>Follows the links from leaf 1, which stays the first: a split adds the right leaf, and a join removes it.</summary>
+    private int[] Sort()
+    {
+        Invariant.Check(leaves[1].First is []);
+        var numbers = new List<int>();
+        for (var number = 1; number != 0; number = leaves[number].Next)
+        {
+            if (leaves[number].Used > 0)
+            {
+                numbers.Add(number);
+            }
+        }
+
+        return [.. numbers];
+    }
+}
