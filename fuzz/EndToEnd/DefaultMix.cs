@@ -25,6 +25,7 @@ internal static class DefaultMix
         DiskDrills.DamageAsync,
         DiskDrills.DamagedSnapshotsAsync,
         DiskDrills.DamagedMajorityAsync,
+        DiskDrills.DamagedFirstSnapshotAsync,
         FoundingDrills.JoiningAsync,
         FoundingDrills.LostMajorityAsync,
         FoundingDrills.SupersededAsync,

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
@@ -224,7 +225,12 @@ internal sealed class SuspectSnapshot(
             var directory = new MemberDirectory();
             directory.Load(MemberDirectory.Cut(state, out var rest));
             RequireSameHistory(fetched.Metadata.Index, directory.Terms);
-            machine.Check(rest);
+
+            // The first snapshot of a placement group has only its members.
+            if (rest.Length > 0 || fetched.Metadata.Index.Value != GroupEpoch.Start(GroupEpoch.Of(fetched.Metadata.Index)))
+            {
+                machine.Check(rest);
+            }
         }
         catch (InvalidDataException) when (fetched.Metadata.Index > _own.Metadata.Index)
         {

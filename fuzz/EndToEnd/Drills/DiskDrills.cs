@@ -148,6 +148,16 @@ internal static class DiskDrills
         }
     }
 
+    /// <summary>A young group has only the snapshot of its founding.</summary>
+    public static async Task DamagedFirstSnapshotAsync(Drill drill)
+    {
+        await drill.StartAsync(3, groups: 2);
+        var node = drill.PickVoter();
+        node.BeforeStart = static () => File.Delete(Directory.GetFiles($"{DrillNode.Folder}/log", $"{2:x16}-*.snapshot").Single());
+        await node.RestartAsync();
+        await drill.SettleAsync(seconds: 60);
+    }
+
     /// <summary>A node notices a full disk when its log has grown.</summary>
     private static Task FillAsync(Drill drill, DrillNode node)
     {
