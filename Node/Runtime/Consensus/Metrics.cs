@@ -15,6 +15,13 @@ internal static class Metrics
             WetwareTelemetry.Seconds
         );
 
+    public static Counter<double> BusyTime { get; } =
+        WetwareTelemetry.Meter.CreateCounter<double>(
+            "wetware.raft.busy.time",
+            "s",
+            "Time that the Raft loop has spent on the work of all groups."
+        );
+
     public static Counter<long> LeaderChanges { get; } =
         WetwareTelemetry.Meter.CreateCounter<long>("wetware.raft.leader_changes", "{change}", "New leaders that this node has seen.");
 

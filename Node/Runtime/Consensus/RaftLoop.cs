@@ -293,6 +293,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     void ILoopBody<RaftEvent>.Turn(List<RaftEvent> arrived, bool isTick)
     {
+        long? started = Metrics.BusyTime.Enabled ? Stopwatch.GetTimestamp() : null;
         if (arrived.Count > 0)
         {
             _pace.Hear(Now);
@@ -315,6 +316,10 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         }
 
         _completions.Flush();
+        if (started is { } since)
+        {
+            Metrics.BusyTime.Add(Stopwatch.GetElapsedTime(since).TotalSeconds);
+        }
     }
 
     void ILoopBody<RaftEvent>.End(List<RaftEvent> rest, Exception? failure)

@@ -93,6 +93,7 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
         var text = await ExpectAsync(200, served.Node, "GET /metrics");
         Assert.Matches("""\nwetware_queue_size_bytes\{messaging_destination_name="a\\"b\\\\c",.*\} 3\n""", text);
         Assert.Contains("\nwetware_cluster_others_total 0\n", text, StringComparison.Ordinal);
+        Assert.Matches("""\nwetware_raft_busy_time_seconds_total [0.]*[1-9]""", text);
         Assert.Contains("wetware_log_sync_duration_seconds_bucket{le=\"+Inf\"} ", text, StringComparison.Ordinal);
         Assert.All(text.TrimEnd().Split('\n'), line =>
             Assert.Matches("""^(# (HELP|TYPE) .*|\w+(\{(\w+="([^"\\]|\\.)*",?)+\})? \S+)$""", line)
