@@ -15,8 +15,8 @@ internal sealed class Child : IDisposable
     public Child(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
         : this(With(environment, new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }))
     {
-        // The output must be read, because the program waits when the pipe is full.
-        _process.ErrorDataReceived += (_, line) => _lastError = string.IsNullOrWhiteSpace(line.Data) ? _lastError : line.Data;
+        // The output must be read, because the program waits when the pipe is full. Indented lines are stack frames.
+        _process.ErrorDataReceived += (_, line) => _lastError = line.Data is null or [] or [' ' or '\t', ..] ? _lastError : line.Data;
         _process.BeginErrorReadLine();
     }
 
@@ -92,9 +92,20 @@ internal sealed class Child : IDisposable
     /// <summary>The most memory that the process had until the last read of <see cref="Usage"/>.</summary>
     public long PeakResidentBytes => _process.PeakWorkingSet64;
 
+    /// <summary>What it has written to storage, as Linux accounts it; null elsewhere.</summary>
+    public long? WrittenBytes =>
+        File.Exists($"/proc/{Id}/io")
+            ? long.Parse(
+                File.ReadLines($"/proc/{Id}/io").First(static line => line.StartsWith("write_bytes", StringComparison.Ordinal)).Split(' ')[
+                    1
+                ]
+            )
+            : null;
+
     /// <summary>Reads the next line that it prints.</summary>
     public async Task<string> LineAsync(CancellationToken cancellationToken) =>
-        await Output.ReadLineAsync(cancellationToken) ?? throw new InvalidOperationException("a process that this one started has ended");
+        await Output.ReadLineAsync(cancellationToken)
+        ?? throw new InvalidOperationException($"a process that this one started has ended{ExitReport}");
 
     /// <summary>Waits for its end.</summary>
     /// <returns>Its exit code.</returns>

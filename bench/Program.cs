@@ -11,7 +11,12 @@ Area[] areas =
     new(Wetware.Bench.Footprint.FootprintBench.Command(), "--smoke"),
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Machines.DeadlineBench.Command(), "--smoke"),
-    new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
+    new(Wetware.Bench.Brokers.BrokerBench.Command(), "ww floor --smoke --metrics"),
+    new(Wetware.Bench.Growth.KeysBench.Command(), "ww --keys 10000"),
+    new(Wetware.Bench.Growth.SoakBench.Command(), "--minutes 0.05"),
+    new(Wetware.Bench.Lifecycle.ColdBench.Command(), "ww --smoke"),
+    new(Wetware.Bench.Lifecycle.FailoverBench.Command(), "ww --kills 1 --warm-up 0"),
+    new(Wetware.Bench.Lifecycle.IdleBench.Command(), "ww --smoke"),
     new(Wetware.Bench.Brokers.HttpBench.Command(), "--smoke"),
     new(Wetware.Bench.Embedding.EmbedBench.Command(), "--smoke"),
     new(Wetware.Bench.Embedding.LockBench.Command(), "--smoke"),
@@ -36,6 +41,11 @@ Area[] areas =
 
 return Areas.Run(
     "Measures Wetware, and compares it with other installed implementations.",
-    [.. areas, new(Wetware.Bench.Reports.AllBench.Command(areas)), new(Wetware.Bench.Reports.PublishBench.Command(areas))],
+    [
+        new(Wetware.Bench.Brokers.BrokerBench.QuickCommand(), "--smoke"),
+        .. areas,
+        new(Wetware.Bench.Reports.AllBench.Command(areas)),
+        new(Wetware.Bench.Reports.PublishBench.Command(areas)),
+    ],
     args
 );

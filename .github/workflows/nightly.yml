@@ -23,7 +23,7 @@ jobs:
         with: { name: mutants, path: artifacts/mutants/*/report.txt }
   bench:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5

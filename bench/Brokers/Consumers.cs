@@ -1,8 +1,11 @@
+using System.Diagnostics;
+
 namespace Wetware.Bench.Brokers;
 
 /// <summary>The consumers of a load, each with its own connection.</summary>
 internal sealed class Consumers : IAsyncDisposable
 {
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(40);
     private readonly CancellationTokenSource _stop = new();
     private readonly List<(IPublisher Client, Task Work)> _all = [];
     private long _acked;
@@ -12,18 +15,26 @@ internal sealed class Consumers : IAsyncDisposable
         while (_all.Count < count)
         {
             var client = await broker.ConnectAsync(_all.Count, stop);
-            await ((IConsumer)client).PurgeAsync();
             _all.Add((client, ((IConsumer)client).ConsumeAsync(() => Interlocked.Increment(ref _acked), _stop.Token)));
         }
     }
 
     /// <summary>Waits until they have acked some messages, if there are consumers.</summary>
     /// <exception cref="InvalidDataException">They have got another number of messages.</exception>
-    public async Task AwaitAsync(long count)
+    public async Task AwaitAsync(long count, CancellationToken stop)
     {
-        for (var pauses = 0; _all.Count > 0 && Volatile.Read(ref _acked) != count; pauses++)
+        var quiet = Stopwatch.StartNew();
+        while (_all.Count > 0 && Volatile.Read(ref _acked) is var acked && acked != count)
         {
-            await Task.Delay(pauses < 10_000 ? 4 : throw new InvalidDataException($"{count} messages were published, and {_acked} acked"));
+            await Task.Delay(4, stop);
+            if (Volatile.Read(ref _acked) != acked)
+            {
+                quiet.Restart();
+            }
+            else if (acked > count || quiet.Elapsed > s_timeout)
+            {
+                throw new InvalidDataException($"{count} messages were published, and {acked} acked");
+            }
         }
     }
 

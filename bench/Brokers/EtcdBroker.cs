@@ -6,13 +6,15 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Three servers of etcd with default options, without TLS. A message is a new key.</summary>
+/// <summary>Three servers of etcd without TLS, with a quota that long rounds do not reach. A message is a new key.</summary>
 internal sealed class EtcdBroker : IBroker
 {
     private const int Nodes = 3;
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
     private int _leader;
+    private long _published;
+    private long _purged;
 
     private EtcdBroker(TemporaryFolder folder, string version)
     {
@@ -31,6 +33,7 @@ internal sealed class EtcdBroker : IBroker
                     $"--initial-advertise-peer-urls={Url(Nodes + i)}",
                     $"--initial-cluster={peers}",
                     "--log-level=error",
+                    $"--quota-backend-bytes={8L << 30}",
                 ]
             );
         }
@@ -40,25 +43,31 @@ internal sealed class EtcdBroker : IBroker
 
     public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, Nodes).Select(Url)];
 
-    public bool HasKeys => true;
-
-    public TimeSpan Processor => _servers.Processor;
+    public Servers Servers => _servers;
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
         var broker = new EtcdBroker(folder, await Servers.VersionAsync("etcd", cancellationToken));
-        return await broker._servers.ReadyAsync(
-            async () =>
-            {
-                await using var publisher = new Publisher(broker.Url(++broker._leader % Nodes), 0);
-                return await publisher.IsLeaderAsync() ? broker : throw new InvalidDataException("etcd has no leader");
-            },
-            cancellationToken
-        );
+        await broker.FindLeaderAsync(cancellationToken);
+        return broker;
     }
 
+    public Task<Child> FindLeaderAsync(CancellationToken stop) =>
+        _servers.ReadyAsync(
+            async () =>
+            {
+                _leader = (_leader + 1) % Nodes;
+                await using var publisher = new Publisher(this, Url(_leader));
+                return await publisher.IsLeaderAsync() ? _servers.All[_leader] : throw new InvalidDataException("etcd has no leader");
+            },
+            stop
+        );
+
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(Url((_leader + number) % Nodes), number));
+        Task.FromResult<IPublisher>(new Publisher(this, Url((_leader + number) % Nodes)));
+
+    /// <summary>The key of a new message. Keys ascend, as the positions in a queue do.</summary>
+    public string NextKey() => Key(Interlocked.Increment(ref _published));
 
     public ValueTask DisposeAsync()
     {
@@ -66,18 +75,20 @@ internal sealed class EtcdBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
+    private static string Key(long number) => $"m/{number:d12}";
+
     private string Url(int port) => $"http://127.0.0.1:{_ports[port]}";
 
-    private sealed class Publisher(string url, int number) : IPublisher, IKeyClient
+    private sealed class Publisher(EtcdBroker broker, string url) : IPublisher, IKeyClient
     {
-        private static readonly string s_run = Guid.NewGuid().ToString("N");
+        /// <summary>Keys that one request deletes within its timeout.</summary>
+        private const int PurgeKeysMax = 10_000;
+
         private readonly EtcdClient _client = new(url, configureChannelOptions: options =>
             options.Credentials = ChannelCredentials.Insecure
         );
-        private int _count;
 
-        public Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            PutAsync($"m/{s_run}/{number}/{GetHashCode()}/{Interlocked.Increment(ref _count)}", payload);
+        public Task PublishAsync(ReadOnlyMemory<byte> payload) => PutAsync(broker.NextKey(), payload);
 
         public async Task<bool> IsLeaderAsync() =>
             await _client.StatusAsync(new StatusRequest()) is var status && status.Leader == status.Header.MemberId;
@@ -87,12 +98,34 @@ internal sealed class EtcdBroker : IBroker
 
         public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await _client.GetAsync(key)).Kvs[0].Value.Memory;
 
-        public async Task<long?> CountAsync()
+        public async Task PurgeAsync()
+        {
+            long? revision = null;
+            while (broker._purged < broker._published)
+            {
+                broker._purged = Math.Min(broker._published, broker._purged + PurgeKeysMax);
+                var range = new DeleteRangeRequest
+                {
+                    Key = ByteString.CopyFromUtf8(Key(0)),
+                    RangeEnd = ByteString.CopyFromUtf8(Key(broker._purged + 1)),
+                };
+                revision = (await _client.DeleteAsync(range)).Header.Revision;
+            }
+
+            if (revision is not null)
+            {
+                await _client.CompactAsync(new CompactionRequest { Revision = revision.Value, Physical = true });
+            }
+        }
+
+        public Task<long> CountAsync() => CountKeysAsync("m/");
+
+        public async Task<long> CountKeysAsync(string prefix)
         {
             var all = new RangeRequest
             {
-                Key = ByteString.CopyFromUtf8("m/"),
-                RangeEnd = ByteString.CopyFromUtf8("m0"),
+                Key = ByteString.CopyFromUtf8(prefix),
+                RangeEnd = ByteString.CopyFromUtf8(prefix[..^1] + (char)(prefix[^1] + 1)),
                 CountOnly = true,
             };
             return (await _client.GetAsync(all)).Count;

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text;
+using Wetware.Bench.Measurements;
+using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
-using Wetware.Tooling;
 
 namespace Wetware.Bench.Brokers;
 
@@ -11,51 +13,58 @@ internal static class HttpBench
 
     public static Command Command()
     {
-        var rounds = new CountOption("--rounds", 5, "How often the load is run.", min: 1);
-        var seconds = new CountOption("--seconds", 4, "The duration of a round, after a warm-up of a quarter of it.", min: 1);
-        var smoke = new SmokeOption();
-        var command = new Command("http", "64 publishers over HTTP: three nodes, compared with etcd's JSON gateway.")
-        {
-            rounds,
-            seconds,
-            smoke,
-        };
-        command.SetAction(
-            (parsed, stop) =>
-                parsed.GetValue(smoke)
-                    ? RunAsync(withEtcd: false, 1, TimeSpan.FromMilliseconds(200), stop)
-                    : RunAsync(Servers.IsInstalled("etcd"), parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(seconds)), stop)
-        );
-        return command;
+        var command = new Command("http", "64 publishers over HTTP: three nodes, compared with etcd's JSON gateway.");
+        var schedule = new ScheduleOptions(command);
+        return command.WithReport((parsed, stop) => RunAsync(schedule.Read(parsed), stop));
     }
 
-    private static async Task RunAsync(bool withEtcd, int rounds, TimeSpan time, CancellationToken stop)
+    private static async Task RunAsync(Schedule schedule, CancellationToken stop)
     {
         using var folder = new TemporaryFolder();
-        using var ours = new HttpNodes();
-        await ours.StartAsync(folder, stop);
-        await using var etcd = withEtcd ? (EtcdBroker)await EtcdBroker.StartAsync(folder, stop) : null;
-        await using var counter = etcd is null ? null : await etcd.ConnectAsync(0, stop);
-        List<IBroker> brokers = [HttpBroker.Of(ours, isIdempotent: false), HttpBroker.Of(ours, isIdempotent: true)];
-        if (etcd is not null)
+        await using var owner = new Resources();
+        var cells = new List<Comparison.Cell>();
+        foreach (var isIdempotent in (bool[])[false, true])
         {
-            brokers.Add(HttpBroker.Of(etcd, counter!));
+            var ours = owner.Add(await new WwBroker(folder, WwBuild.Own) { HasHttp = true }.StartAsync(stop));
+            await AddAsync(ours.Name + (isIdempotent ? " with Idempotency-Key" : ""), ours, ours.Urls, (payload, _) =>
+                Publish(payload, isIdempotent)
+            );
         }
 
-        // Young processes compile their code while they work.
-        _ = await s_load.RunAsync(brokers[0], TimeSpan.Zero, 7 * time, stop);
-        var runs = new List<(string Name, Load.Measured Run)>();
-        foreach (var broker in Enumerable.Repeat(brokers, rounds).SelectMany(static round => round))
+        if (Servers.IsInstalled("etcd"))
         {
-            runs.Add((broker.Name, await s_load.RunAsync(broker, time / 4, time, stop)));
-            await Console.Error.WriteLineAsync($"{broker.Name}: {runs[^1].Run.PerSecond:N0}/s");
+            var etcd = owner.Add((EtcdBroker)await EtcdBroker.StartAsync(folder, stop));
+            await AddAsync(etcd.Name, etcd, etcd.Urls, (payload, _) => Put(Encoding.UTF8.GetBytes(etcd.NextKey()), payload.Span));
         }
 
-        Console.WriteLine($"| {s_load.Name} | throughput | median latency |\n| --- | --- | --- |");
-        foreach (var system in runs.GroupBy(static one => one.Name, static one => one.Run))
+        var comparison = new Comparison(schedule);
+        await comparison.MeasureAsync(cells);
+        comparison.Print();
+
+        async Task AddAsync(string name, IBroker system, IReadOnlyList<string> urls, HttpBroker.RequestFactory request)
         {
-            var median = system.OrderBy(static run => run.PerSecond).ElementAt(rounds / 2);
-            Console.WriteLine($"| {system.Key} | {median.PerSecond:N0}/s | {median.Median:0.00} ms |");
+            var native = owner.Add(await system.ConnectAsync(0, stop));
+            cells.Add(await s_load.ConnectAsync(new HttpBroker(name, system, native, urls, request), owner, stop));
         }
     }
+
+    private static HttpRequestMessage Publish(ReadOnlyMemory<byte> payload, bool isIdempotent)
+    {
+        var post = new HttpRequestMessage(HttpMethod.Post, $"/v1/queues/{WwBroker.Queue}/messages")
+        {
+            Content = new ReadOnlyMemoryContent(payload),
+        };
+        if (isIdempotent)
+        {
+            post.Headers.Add("Idempotency-Key", $"{Guid.NewGuid()}");
+        }
+
+        return post;
+    }
+
+    private static HttpRequestMessage Put(byte[] key, ReadOnlySpan<byte> value) =>
+        new(HttpMethod.Post, "/v3/kv/put")
+        {
+            Content = new StringContent($$"""{"key":"{{Convert.ToBase64String(key)}}","value":"{{Convert.ToBase64String(value)}}"}"""),
+        };
 }

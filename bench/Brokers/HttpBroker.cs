@@ -1,88 +1,57 @@
-using System.Text;
-
 namespace Wetware.Bench.Brokers;
 
 /// <summary>Publishes to a running system over HTTP/1.1.</summary>
 /// <param name="name">The name in the table.</param>
-/// <param name="processor">Returns the processor time of its servers.</param>
-/// <param name="stored">Counts its messages.</param>
-/// <param name="urls">Its servers.</param>
+/// <param name="system">Its servers, which the caller owns.</param>
+/// <param name="native">Counts and removes its messages.</param>
+/// <param name="urls">Its HTTP ports.</param>
 /// <param name="request">Makes the request for a payload.</param>
 internal sealed class HttpBroker(
     string name,
-    Func<TimeSpan> processor,
-    Func<Task<long?>> stored,
+    IBroker system,
+    IPublisher native,
     IReadOnlyList<string> urls,
-    Func<ReadOnlyMemory<byte>, HttpRequestMessage> request
+    HttpBroker.RequestFactory request
 ) : IBroker
 {
+    public delegate HttpRequestMessage RequestFactory(ReadOnlyMemory<byte> payload, Operation operation);
+
     public string Name => name;
 
-    public TimeSpan Processor => processor();
+    public Servers Servers => system.Servers;
 
-    public static HttpBroker Of(HttpNodes ours, bool isIdempotent) =>
-        new(
-            isIdempotent ? "Wetware with Idempotency-Key" : "Wetware",
-            () => ours.Processor,
-            ours.CountAsync,
-            ours.Urls,
-            payload =>
-            {
-                var post = new HttpRequestMessage(HttpMethod.Post, HttpNodes.Queue + "/messages")
-                {
-                    Content = new ReadOnlyMemoryContent(payload),
-                };
-                if (isIdempotent)
-                {
-                    post.Headers.Add("Idempotency-Key", $"{Guid.NewGuid()}");
-                }
-
-                return post;
-            }
-        );
-
-    public static HttpBroker Of(EtcdBroker etcd, IPublisher counter)
-    {
-        var count = 0L;
-        return new(
-            etcd.Name,
-            () => etcd.Processor,
-            counter.CountAsync,
-            etcd.Urls,
-            payload =>
-            {
-                var key = Convert.ToBase64String(Encoding.UTF8.GetBytes($"m/{Interlocked.Increment(ref count):d12}"));
-                return new(HttpMethod.Post, "/v3/kv/put")
-                {
-                    Content = new StringContent($$"""{"key":"{{key}}","value":"{{Convert.ToBase64String(payload.Span)}}"}"""),
-                };
-            }
-        );
-    }
+    public Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => system.ReadLoopTimesAsync(stop);
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(urls[number % urls.Count], request, stored));
+        Task.FromResult<IPublisher>(new Publisher(urls[number % urls.Count], request, native));
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private sealed class Publisher(string url, Func<ReadOnlyMemory<byte>, HttpRequestMessage> request, Func<Task<long?>> stored)
-        : IPublisher
+    private sealed class Publisher(string url, RequestFactory request, IPublisher native) : IPublisher, IRequestClient
     {
         private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(url) };
 
-        public async Task PublishAsync(ReadOnlyMemory<byte> payload)
-        {
-            using var post = request(payload);
-            using var response = await _http.SendAsync(post);
-            response.EnsureSuccessStatusCode();
-        }
+        public Task PublishAsync(ReadOnlyMemory<byte> payload) => SendAsync(payload, Operation.Publish);
 
-        public Task<long?> CountAsync() => stored();
+        public Task PublishTracedAsync(ReadOnlyMemory<byte> payload) => SendAsync(payload, Operation.TracedPublish);
+
+        public Task OpenAndPublishAsync(ReadOnlyMemory<byte> payload) => SendAsync(payload, Operation.OpenAndPublish);
+
+        public Task<long> CountAsync() => native.CountAsync();
+
+        public Task PurgeAsync() => native.PurgeAsync();
 
         public ValueTask DisposeAsync()
         {
             _http.Dispose();
             return ValueTask.CompletedTask;
+        }
+
+        private async Task SendAsync(ReadOnlyMemory<byte> payload, Operation operation)
+        {
+            using var post = request(payload, operation);
+            using var response = await _http.SendAsync(post);
+            response.EnsureSuccessStatusCode();
         }
     }
 }

@@ -6,14 +6,13 @@ internal interface IBroker : IAsyncDisposable
     /// <summary>The name and version in the table.</summary>
     string Name { get; }
 
-    /// <summary>The processor time of the servers.</summary>
-    TimeSpan Processor { get; }
+    Servers Servers { get; }
 
-    /// <summary>Whether its clients implement <see cref="IKeyClient"/>.</summary>
-    bool HasKeys => false;
+    /// <summary>The busy time of each server's Raft loop so far, in seconds; empty if they do not report it.</summary>
+    Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => Task.FromResult<double[]>([]);
 
-    /// <summary>Whether its clients implement <see cref="IConsumer"/>.</summary>
-    bool HasLeases => false;
+    /// <summary>Asks which server leads. Later clients are numbered from it. Needs <see cref="Features.Failover"/>.</summary>
+    Task<Child> FindLeaderAsync(CancellationToken stop) => throw new NotSupportedException($"{Name} does not name its leader");
 
     /// <summary>Connects a client. Clients are spread over the servers, the leader first.</summary>
     /// <param name="number">The number of the client, from 0.</param>

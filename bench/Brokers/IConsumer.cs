@@ -6,9 +6,6 @@ internal interface IConsumer
     /// <summary>Messages that it can have without an ack.</summary>
     const ushort Prefetch = 256;
 
-    /// <summary>Removes the messages of earlier loads.</summary>
-    Task PurgeAsync();
-
     /// <summary>Acks each message by itself, and reports that, until the token is cancelled.</summary>
     Task ConsumeAsync(Action acked, CancellationToken stop);
 }

@@ -8,4 +8,7 @@ internal interface IKeyClient
 
     /// <summary>Reads a value linearizably.</summary>
     Task<ReadOnlyMemory<byte>> GetAsync(string key);
+
+    /// <summary>The number of keys that start with a prefix.</summary>
+    Task<long> CountKeysAsync(string prefix);
 }

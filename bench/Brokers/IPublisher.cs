@@ -6,6 +6,9 @@ internal interface IPublisher : IAsyncDisposable
     /// <summary>Publishes a message, and returns when a majority of the servers has it.</summary>
     Task PublishAsync(ReadOnlyMemory<byte> payload);
 
-    /// <summary>The number of messages that the system has stored, to check the benchmark; null if it cannot say.</summary>
-    Task<long?> CountAsync();
+    /// <summary>The number of messages that the system holds.</summary>
+    Task<long> CountAsync();
+
+    /// <summary>Removes all messages.</summary>
+    Task PurgeAsync();
 }

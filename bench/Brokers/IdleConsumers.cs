@@ -55,9 +55,9 @@ internal static class IdleConsumers
 
         async Task<double> ShareAsync(TimeSpan time)
         {
-            var used = broker.Processor;
+            var used = broker.Servers.Processor;
             await Task.Delay(time, cancellationToken);
-            return 100 * (broker.Processor - used) / time / 3;
+            return 100 * (broker.Servers.Processor - used) / time / 3;
         }
 
         async Task ConsumeAsync(MessageQueue queue)

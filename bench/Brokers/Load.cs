@@ -1,112 +1,117 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
+using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>A number of clients, each with messages in flight.</summary>
+/// <summary>A number of clients, each with operations in flight.</summary>
 /// <param name="Clients">The number of connections.</param>
-/// <param name="InFlight">The callers of each. A caller publishes its next message when the previous one is acknowledged.</param>
-/// <param name="Bytes">The size of a message.</param>
-/// <param name="ReadPercent">For keys instead of messages: how many of a hundred calls read. Each caller has its own key.</param>
-internal sealed record Load(int Clients, int InFlight, int Bytes, int? ReadPercent = null)
+/// <param name="InFlight">The callers of each.</param>
+/// <param name="Bytes">The size of a message or value.</param>
+/// <param name="Operation">What they do.</param>
+/// <param name="ReadPercent">For keys: how many of a hundred calls read.</param>
+internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Operation = Operation.Publish, int ReadPercent = 0)
 {
-    /// <summary>Whether as many other clients lease and ack the messages. The time ends with the last ack.</summary>
-    public bool IsConsumed { get; init; }
+    /// <summary>The load of the benchmarks that have only one.</summary>
+    public static Load Standard { get; } = new(1, 64, 256);
 
     public string Name =>
-        (
-            ReadPercent is not null ? $"keys at followers, {ReadPercent} % reads, "
-            : IsConsumed ? "end to end, "
-            : "publish, "
-        ) + $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
-
-    /// <summary>Whether a system has what the load needs.</summary>
-    public bool Suits(IBroker broker) => (ReadPercent is null || broker.HasKeys) && (!IsConsumed || broker.HasLeases);
-
-    /// <summary>Opens the connections of the load.</summary>
-    public async Task ConnectAsync(Connections connections, CancellationToken cancellationToken)
-    {
-        for (var all = connections.Publishers; all.Count < Clients; )
+        Operation switch
         {
-            all.Add(await connections.Broker.ConnectAsync(ReadPercent is null ? all.Count : 1 + (all.Count % 2), cancellationToken));
+            Operation.Keys => $"keys at followers, {ReadPercent} % reads",
+            Operation.EndToEnd => "end to end",
+            Operation.TracedPublish => "publish in a recorded span",
+            Operation.OpenAndPublish => "open and publish",
+            _ => "publish",
+        } + $", {(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
+
+    public Features Needs =>
+        Operation switch
+        {
+            Operation.Keys => Features.Keys,
+            Operation.EndToEnd => Features.Leases,
+            _ => Features.None,
+        };
+
+    /// <summary>Checks the number of stored messages. It waits for that number, because RabbitMQ's can be some seconds old.</summary>
+    /// <exception cref="InvalidDataException">The system has more or fewer.</exception>
+    public static Task CheckAsync(IBroker broker, IPublisher client, long expected, CancellationToken stop) =>
+        Servers.UntilAsync(
+            async () =>
+                await client.CountAsync() is var stored && stored == expected
+                    ? stored
+                    : throw new InvalidDataException($"{broker.Name} has {stored} messages instead of {expected}"),
+            stop
+        );
+
+    /// <summary>Opens the connections. They stay open for all rounds, so that no round pays for handshakes.</summary>
+    public async Task<Comparison.Cell> ConnectAsync(IBroker broker, Resources owner, CancellationToken stop)
+    {
+        var clients = new IPublisher[Clients];
+        for (var i = 0; i < Clients; i++)
+        {
+            clients[i] = owner.Add(await broker.ConnectAsync(Operation == Operation.Keys ? 1 + (i % 2) : i, stop));
         }
+
+        return new(Name, broker.Name, time => RunAsync(broker, clients, time, stop));
     }
 
-    /// <summary>Connects, and publishes for a while.</summary>
-    /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
-    public async Task<Measured> RunAsync(IBroker broker, TimeSpan warmUp, TimeSpan time, CancellationToken cancellationToken)
-    {
-        await using var connections = new Connections(broker);
-        await ConnectAsync(connections, cancellationToken);
-        return await RunAsync(connections, warmUp, time, cancellationToken);
-    }
+    public Func<ValueTask>[] Callers(params IPublisher[] clients) =>
+        [.. clients.SelectMany(client => Enumerable.Repeat(client, InFlight)).Select(NewCaller)];
 
-    /// <summary>Publishes for a while.</summary>
-    /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
-    public async Task<Measured> RunAsync(Connections connections, TimeSpan warmUp, TimeSpan time, CancellationToken cancellationToken)
+    /// <summary>Runs a round, checks it, and leaves the queue empty.</summary>
+    private async Task<Round> RunAsync(IBroker broker, IPublisher[] clients, TimeSpan time, CancellationToken stop)
     {
-        var (broker, publishers) = (connections.Broker, connections.Publishers);
         await using var consumers = new Consumers();
-        await consumers.StartAsync(broker, IsConsumed ? Clients : 0, cancellationToken);
-        var before = await publishers[0].CountAsync();
-        var (warm, _) = await PublishAsync(publishers, warmUp);
-        await consumers.AwaitAsync(warm);
-        var used = broker.Processor;
-        var began = Stopwatch.GetTimestamp();
-        var (count, times) = await PublishAsync(publishers, time);
-        await consumers.AwaitAsync(warm + count);
-        var took = Stopwatch.GetElapsedTime(began);
-        used = broker.Processor - used;
-        var stored = await publishers[0].CountAsync() - before;
-        if (ReadPercent is null && stored < warm + count)
-        {
-            throw new InvalidDataException($"{broker.Name} acknowledged {warm + count} messages, but stored {stored}");
-        }
-
-        times.Sort();
-        return new Measured(count / took.TotalSeconds, times[times.Count / 2], used.TotalMilliseconds / count);
+        await consumers.StartAsync(broker, Operation == Operation.EndToEnd ? Clients : 0, stop);
+        var callers = Callers(clients);
+        var meter = new CostMeter(broker.Servers.All, await broker.ReadLoopTimesAsync(stop));
+        var round = await ClosedLoop.RunAsync(callers, time, stop);
+        var rest = Stopwatch.StartNew();
+        await consumers.AwaitAsync(round.Operations, stop);
+        round = meter.Charge(round with { Time = round.Time + rest.Elapsed }, await broker.ReadLoopTimesAsync(stop));
+        await CheckAsync(broker, clients[0], Operation is Operation.Keys or Operation.EndToEnd ? 0 : round.Operations, stop);
+        await Task.WhenAll(callers.Select(static call => call.Target).OfType<KeyCaller>().Select(static caller => caller.ReadAsync()));
+        await clients[0].PurgeAsync().WaitAsync(TimeSpan.FromMinutes(2) + time, stop);
+        await CheckAsync(broker, clients[0], 0, stop);
+        await broker.Servers.SettleAsync(time / 4, stop);
+        return round;
     }
 
-    private async Task<(long Count, List<double> Milliseconds)> PublishAsync(List<IPublisher> publishers, TimeSpan time)
+    private Func<ValueTask> NewCaller(IPublisher client)
     {
-        var end = Stopwatch.GetTimestamp() + (long)(time.TotalSeconds * Stopwatch.Frequency);
-        var callers = publishers.SelectMany(publisher => Enumerable.Range(0, InFlight).Select(_ => Task.Run(() => CallAsync(publisher))));
-        var times = (await Task.WhenAll(callers)).SelectMany(static each => each).ToList();
-        return (times.Count, times);
-
-        async Task<List<double>> CallAsync(IPublisher publisher)
+        var payload = RandomNumberGenerator.GetBytes(Bytes);
+        return Operation switch
         {
-            var payload = new byte[Bytes];
-            Random.Shared.NextBytes(payload);
-            var (mine, key) = (new List<double>(), $"k/{Guid.NewGuid():N}");
-            for (var now = Stopwatch.GetTimestamp(); now < end; )
+            Operation.Keys => new KeyCaller((IKeyClient)client, payload, ReadPercent).CallAsync,
+            Operation.TracedPublish => () => new(((IRequestClient)client).PublishTracedAsync(payload)),
+            Operation.OpenAndPublish => () => new(((IRequestClient)client).OpenAndPublishAsync(payload)),
+            _ => () => new(client.PublishAsync(payload)),
+        };
+    }
+
+    private sealed class KeyCaller(IKeyClient client, byte[] value, int readPercent)
+    {
+        private readonly string _key = $"k/{Guid.NewGuid():N}";
+        private int _puts;
+
+        public ValueTask CallAsync()
+        {
+            if (_puts > 0 && Random.Shared.Next(100) < readPercent)
             {
-                await (ReadPercent is null ? publisher.PublishAsync(payload) : UseAsync((IKeyClient)publisher, key, payload, mine.Count));
-                var then = now;
-                now = Stopwatch.GetTimestamp();
-                mine.Add(Stopwatch.GetElapsedTime(then, now).TotalMilliseconds);
+                return new(ReadAsync());
             }
 
-            return mine;
+            BitConverter.TryWriteBytes(value, ++_puts);
+            return new(client.PutAsync(_key, value));
+        }
+
+        public async Task ReadAsync()
+        {
+            if (!(await client.GetAsync(_key)).Span.SequenceEqual(value))
+            {
+                throw new InvalidDataException($"the value of {_key} is not the last one");
+            }
         }
     }
-
-    /// <exception cref="InvalidDataException">A read has not returned the last written value.</exception>
-    private async Task UseAsync(IKeyClient client, string key, byte[] value, int call)
-    {
-        if (call == 0 || Random.Shared.Next(100) >= ReadPercent)
-        {
-            BitConverter.TryWriteBytes(value, call);
-            await client.PutAsync(key, value);
-        }
-        else if (!(await client.GetAsync(key)).Span.SequenceEqual(value))
-        {
-            throw new InvalidDataException($"the value of {key} is not the last one");
-        }
-    }
-
-    /// <summary>The result of a run.</summary>
-    /// <param name="PerSecond">Messages per second.</param>
-    /// <param name="Median">The time of a message in milliseconds.</param>
-    /// <param name="Processor">The processor time of all servers for a message, in milliseconds.</param>
-    internal readonly record struct Measured(double PerSecond, double Median, double Processor);
 }

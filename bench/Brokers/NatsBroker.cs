@@ -16,7 +16,7 @@ internal sealed class NatsBroker : IBroker
 
     private NatsBroker(TemporaryFolder folder, string version, bool wantsSync)
     {
-        var syncs = wantsSync && Version.Parse(version.Split('-')[0]) >= new Version(2, 10);
+        var syncs = wantsSync && CanSync(version);
         Name = $"NATS {version}, {(syncs ? "synced" : "not synced")}";
         var config = Path.Combine(Directory.CreateDirectory(folder.Take()).FullName, "nats.conf");
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
@@ -41,7 +41,9 @@ internal sealed class NatsBroker : IBroker
 
     public string Name { get; }
 
-    public TimeSpan Processor => _servers.Processor;
+    public Servers Servers => _servers;
+
+    public static bool CanSync(string version) => Version.Parse(version.Split('-')[0]) >= new Version(2, 10);
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
     {
@@ -57,7 +59,11 @@ internal sealed class NatsBroker : IBroker
     }
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes) })));
+        Task.FromResult<IPublisher>(
+            new Publisher(
+                new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes), RequestTimeout = TimeSpan.FromMinutes(1) })
+            )
+        );
 
     public ValueTask DisposeAsync()
     {
@@ -74,7 +80,9 @@ internal sealed class NatsBroker : IBroker
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
             (await _context.PublishAsync(Stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default)).EnsureSuccess();
 
-        public async Task<long?> CountAsync() => (await _context.GetStreamAsync(Stream)).Info.State.Messages;
+        public async Task PurgeAsync() => await _context.PurgeStreamAsync(Stream, new StreamPurgeRequest());
+
+        public async Task<long> CountAsync() => (await _context.GetStreamAsync(Stream)).Info.State.Messages;
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
     }

@@ -17,7 +17,7 @@ internal sealed class RabbitBroker : IBroker
     private readonly List<string> _folders = [];
     private readonly int[] _ports = Servers.FreePorts((2 * Nodes) + 1);
 
-    private RabbitBroker(TemporaryFolder folder)
+    private RabbitBroker(TemporaryFolder folder, int messageBytes)
     {
         var home = folder.Take();
         Directory.CreateDirectory(home);
@@ -27,6 +27,10 @@ internal sealed class RabbitBroker : IBroker
             config,
             [
                 "cluster_formation.peer_discovery_backend = classic_config",
+                // Its guide to quorum queues recommends this for messages below 8 KiB.
+                messageBytes < 8 << 10
+                    ? "raft.segment_max_entries = 32768"
+                    : "",
                 .. names.Select((name, i) => $"cluster_formation.classic_config.nodes.{i + 1} = {name}"),
             ]
         );
@@ -69,13 +73,11 @@ internal sealed class RabbitBroker : IBroker
 
     public string Name { get; private set; } = "RabbitMQ";
 
-    public bool HasLeases => true;
+    public Servers Servers => _servers;
 
-    public TimeSpan Processor => _servers.Processor;
-
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
+    public static async Task<IBroker> StartAsync(TemporaryFolder folder, int messageBytes, CancellationToken cancellationToken)
     {
-        var broker = new RabbitBroker(folder);
+        var broker = new RabbitBroker(folder, messageBytes);
         try
         {
             // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
@@ -93,6 +95,7 @@ internal sealed class RabbitBroker : IBroker
                         : throw new InvalidDataException("the queue of RabbitMQ is not on all servers"),
                 cancellationToken
             );
+            await publisher.PurgeAsync();
             return broker;
         }
         catch
@@ -185,8 +188,7 @@ internal sealed class RabbitBroker : IBroker
             await channel.BasicConsumeAsync(Queue, autoAck: false, consumer, stop);
         }
 
-        // Its counts are some seconds old.
-        public Task<long?> CountAsync() => Task.FromResult<long?>(null);
+        public async Task<long> CountAsync() => await channel.MessageCountAsync(Queue);
 
         public async ValueTask DisposeAsync()
         {

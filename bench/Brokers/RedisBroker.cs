@@ -13,9 +13,9 @@ internal sealed class RedisBroker : IBroker
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(3);
 
-    public string Name => "Redis, synced";
+    public string Name { get; private set; } = "Redis";
 
-    public TimeSpan Processor => _servers.Processor;
+    public Servers Servers => _servers;
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
@@ -23,6 +23,8 @@ internal sealed class RedisBroker : IBroker
         foreach (var port in broker._ports)
         {
             var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
+            // A rewrite of the log frees nothing while a stream grows, so it waits for the purge.
+            options += " --auto-aof-rewrite-percentage 0 --client-output-buffer-limit replica 0 0 0";
             options += port == broker._ports[0] ? " --repl-diskless-sync-delay 0" : $" --replicaof 127.0.0.1 {broker._ports[0]}";
             broker._servers.Start(
                 "redis-server",
@@ -30,15 +32,21 @@ internal sealed class RedisBroker : IBroker
             );
         }
 
-        await using var first = (Publisher)
-            await broker._servers.ReadyAsync(() => broker.ConnectAsync(0, cancellationToken), cancellationToken);
-        await first.PublishAsync(new byte[1]);
-        await first.WaitAsync(replicas: 2);
-        return broker;
+        return await broker._servers.ReadyAsync(
+            async () =>
+            {
+                await using var first = (Publisher)await broker.ConnectAsync(0, cancellationToken);
+                await first.PublishAsync(new byte[1]);
+                await first.PurgeAsync();
+                broker.Name = $"Redis {first.Version}, synced";
+                return broker;
+            },
+            cancellationToken
+        );
     }
 
     public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        new Publisher(await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"));
+        new Publisher(await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"), _ports);
 
     public ValueTask DisposeAsync()
     {
@@ -46,12 +54,14 @@ internal sealed class RedisBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
-    private sealed class Publisher(ConnectionMultiplexer connection) : IPublisher
+    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports) : IPublisher
     {
         private readonly IDatabase _database = connection.GetDatabase();
         private readonly Lock _gate = new();
         private Task _last = Task.CompletedTask;
         private bool _isSent = true;
+
+        public Version Version => connection.GetServers()[0].Version;
 
         /// <summary>WAIT blocks its connection, and covers all earlier writes. So concurrent callers share one.</summary>
         public Task PublishAsync(ReadOnlyMemory<byte> payload)
@@ -72,7 +82,19 @@ internal sealed class RedisBroker : IBroker
             }
         }
 
-        public async Task<long?> CountAsync() => await _database.StreamLengthAsync(Stream);
+        public async Task PurgeAsync()
+        {
+            await _database.KeyDeleteAsync(Stream);
+            await WaitAsync(replicas: 2);
+            foreach (var port in ports)
+            {
+                await using var admin = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},allowAdmin=true");
+                // It refuses while the last rewrite still runs.
+                await Servers.UntilAsync(() => admin.GetServer("127.0.0.1", port).ExecuteAsync("BGREWRITEAOF"), CancellationToken.None);
+            }
+        }
+
+        public async Task<long> CountAsync() => await _database.StreamLengthAsync(Stream);
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
 

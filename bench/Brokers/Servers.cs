@@ -1,12 +1,15 @@
+using Wetware.Bench.Measurements;
 using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>The server processes of another system. They are killed at the end.</summary>
+/// <summary>The server processes of a system. They are killed at the end.</summary>
 internal sealed class Servers : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private readonly List<Child> _all = [];
+
+    public IReadOnlyList<Child> All => _all;
 
     public TimeSpan Processor => _all.Aggregate(TimeSpan.Zero, (sum, server) => sum + server.Usage.Processor);
 
@@ -29,8 +32,36 @@ internal sealed class Servers : IDisposable
     /// <inheritdoc cref="Ports"/>
     public static int[] FreePorts(int count) => [.. Enumerable.Range(0, count).Select(static _ => Ports.Take())];
 
-    public void Start(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
-        _all.Add(new Child(program, arguments, environment));
+    public Child Start(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
+        Add(new Child(program, arguments, environment));
+
+    public Child Add(Child server)
+    {
+        _all.Add(server);
+        return server;
+    }
+
+    /// <summary>Runs a round, and adds what it has cost the servers and this process.</summary>
+    public async Task<Round> MeasureAsync(Func<Task<Round>> run)
+    {
+        var meter = new CostMeter(_all, []);
+        return meter.Charge(await run(), []);
+    }
+
+    /// <summary>Waits until they take less than a quarter of a core, so that their background work does not slow the next system.</summary>
+    public async Task SettleAsync(TimeSpan timeMax, CancellationToken stop)
+    {
+        var step = TimeSpan.FromMilliseconds(250);
+        for (var waited = step; waited <= timeMax; waited += step)
+        {
+            var before = Processor;
+            await Task.Delay(step, stop);
+            if (Processor - before < step / 4)
+            {
+                return;
+            }
+        }
+    }
 
     /// <summary>Repeats an attempt until the servers answer it. If they never do, it kills them.</summary>
     /// <exception cref="InvalidOperationException">They have not answered. The message has the last errors of those that have exited.</exception>
@@ -44,7 +75,7 @@ internal sealed class Servers : IDisposable
         {
             var exits = string.Concat(_all.Select(static server => server.ExitReport));
             Dispose();
-            throw new InvalidOperationException($"the servers of a rival have not started: {failure.Message}{exits}", failure);
+            throw new InvalidOperationException($"the servers have not started: {failure.Message}{exits}", failure);
         }
     }
 
@@ -57,7 +88,7 @@ internal sealed class Servers : IDisposable
         {
             try
             {
-                return await attempt();
+                return await attempt().WaitAsync(s_patience, cancellationToken);
             }
             catch (Exception) when (!limit.IsCancellationRequested)
             {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Protocol.Members;
@@ -5,21 +6,35 @@ using Wetware.Protocol.Members;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>Three nodes of Wetware with default options, so with TLS.</summary>
-/// <param name="folder">Holds their data.</param>
-/// <param name="program">Another build of <c>ww</c>, or null for this one.</param>
-internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroker
+internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
 {
-    private const int Nodes = 3;
-    private readonly List<Child> _nodes = [];
-    private readonly List<string> _addresses = [];
+    public const string Queue = "bench";
 
-    public string Name => program ?? "Wetware";
+    private const int Nodes = 3;
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromMinutes(2);
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly List<string> _addresses = [];
+    private int _leader;
+
+    public string Name => build.Name;
+
+    public Servers Servers { get; } = new();
 
     public IReadOnlyList<string> Addresses => _addresses;
 
-    public bool HasLeases => true;
+    public List<string> Folders { get; } = [];
 
-    public bool HasKeys => true;
+    /// <summary>The HTTP ports of the nodes that have one.</summary>
+    public List<string> Urls { get; } = [];
+
+    /// <summary>Whether each node has an HTTP port. With one, it collects all its metrics, which takes time.</summary>
+    public bool HasHttp { get; init; }
+
+    /// <summary>Further options of <c>ww start</c>.</summary>
+    public string[] Options { get; init; } = [];
+
+    /// <summary>Starts the first node on a data folder, in place of <c>ww start --json</c>. It must print the same line.</summary>
+    public Func<string, Child>? Founder { get; init; }
 
     /// <summary>The partitions of the queue for new clients, which publish to them in turn.</summary>
     public int Partitions { get; set; } = 1;
@@ -28,39 +43,66 @@ internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroke
     public bool IsKeyed { get; set; }
 
     /// <summary>The mean memory of a node.</summary>
-    public long ResidentBytes => _nodes.Sum(static node => node.Usage.ResidentBytes) / Nodes;
+    public long ResidentBytes => Servers.All.Sum(static node => node.Usage.ResidentBytes) / Nodes;
 
-    public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
-
-    public static Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken) =>
-        StartAsync(folder, null, cancellationToken);
-
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, string? program, CancellationToken cancellationToken)
+    /// <summary>Starts the nodes, and waits until all vote.</summary>
+    public async Task<WwBroker> StartAsync(CancellationToken stop)
     {
-        var broker = new WwBroker(folder, program);
-        while (broker._nodes.Count < Nodes)
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(s_startTimeout);
+        try
         {
-            await broker.AddAsync(cancellationToken);
-        }
+            await AddAsync(1, limit.Token);
+            await AddAsync(Nodes - 1, limit.Token);
+            await using var client = await WetwareClient.ConnectAsync(_addresses, WetwareClientOptions.Default, limit.Token);
+            while ((await client.Session.Members.ListAsync(limit.Token)).Count(member => member.Role == MemberRole.Voter) < Nodes)
+            {
+                await Task.Delay(50, limit.Token);
+            }
 
-        await using var client = await WetwareClient.ConnectAsync(broker._addresses, WetwareClientOptions.Default, cancellationToken);
-        while ((await client.Session.Members.ListAsync(cancellationToken)).Count(member => member.Role == MemberRole.Voter) < Nodes)
+            await FindLeaderAsync(limit.Token);
+            return this;
+        }
+        catch
         {
-            await Task.Delay(50, cancellationToken);
+            await DisposeAsync();
+            throw;
         }
-
-        return broker;
     }
 
-    /// <summary>Empties the queues, adds groups, and waits until their leaders are spread.</summary>
+    public Task<Child> FindLeaderAsync(CancellationToken stop) =>
+        Servers.UntilAsync(
+            async () =>
+            {
+                for (_leader = 0; _leader < Nodes; _leader++)
+                {
+                    await using var client = await WetwareClient.ConnectAsync([_addresses[_leader]], WetwareClientOptions.Default, stop);
+                    if ((await client.Session.StatusAsync(stop))[0].IsLeader)
+                    {
+                        return Servers.All[_leader];
+                    }
+                }
+
+                throw new InvalidDataException($"{Name} has no leader");
+            },
+            stop
+        );
+
+    public Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => ReadMetricAsync("wetware_raft_busy_time_seconds_total", stop);
+
+    /// <summary>The value of a metric without labels, on each node that reports it.</summary>
+    public async Task<double[]> ReadMetricAsync(string name, CancellationToken stop) =>
+        [
+            .. from page in HasHttp ? await Task.WhenAll(Urls.Select(url => _http.GetStringAsync(url + "/metrics", stop))) : []
+            from line in page.Split('\n')
+            where line.StartsWith(name + " ", StringComparison.Ordinal)
+            select double.Parse(line.Split(' ')[1]),
+        ];
+
+    /// <summary>Adds groups, and waits until their leaders are spread.</summary>
     public async Task GrowAsync(int groups, CancellationToken stop)
     {
         await using var client = await WetwareClient.ConnectAsync(_addresses, WetwareClientOptions.Default, stop);
-        foreach (var queue in await client.Session.Queues.ListAsync(stop))
-        {
-            await (await client.Session.Queues.FindAsync(queue.Name, stop)).PurgeAsync(stop);
-        }
-
         await client.Session.Groups.GrowAsync(groups, Nodes, TimeSpan.FromMinutes(1), stop);
         while ((await client.Session.Groups.ListAsync(stop)).Skip(1).Any(static group => group.Leader != group.Wanted[0]))
         {
@@ -68,57 +110,42 @@ internal sealed class WwBroker(TemporaryFolder folder, string? program) : IBroke
         }
     }
 
-    public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken)
-    {
-        string[] addresses = [_addresses[number % Nodes]];
-        var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);
-        return new Publisher(
-            client,
-            IsKeyed,
-            await client
-                .Session.Queues.Placed(Partitions > 1 ? QueuePlacement.Spread : default)
-                .OpenPartitionedAsync($"bench{Partitions}", Partitions, cancellationToken: cancellationToken)
-        );
-    }
+    public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
+        await ConnectAsync(number, Queue, cancellationToken);
+
+    public async Task<LinkedClient> ConnectAsync(int number, string queue, CancellationToken stop) =>
+        new(await build.Link(WwClient.ConnectAsync)(_addresses[(_leader + number) % Nodes], queue, Partitions, IsKeyed, stop));
 
     public ValueTask DisposeAsync()
     {
-        _nodes.ForEach(static node => node.Dispose());
+        _http.Dispose();
+        Servers.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    private async Task AddAsync(CancellationToken cancellationToken)
+    private async Task AddAsync(int count, CancellationToken stop)
     {
-        var node = new WwProgram(program ?? WwProgram.Built).Start(WwNode.Arguments(folder.Take(), _addresses.FirstOrDefault()));
-        _nodes.Add(node);
-        _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
-    }
-
-    private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient, IConsumer
-    {
-        public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishPooledAsync(payload);
-
-        public Task PurgeAsync() => queue.Partitions[0].PurgeAsync();
-
-        public Task ConsumeAsync(Action acked, CancellationToken stop) =>
-            Parallel.ForEachAsync(
-                queue.ConsumeAsync(new() { Prefetch = IConsumer.Prefetch / 2 }, stop),
-                new ParallelOptions { MaxDegreeOfParallelism = IConsumer.Prefetch / 2 },
-                async (lease, _) =>
-                {
-                    await lease.AckPooledAsync(CancellationToken.None);
-                    acked();
-                }
+        var join = _addresses.FirstOrDefault();
+        string[] http = HasHttp ? ["--http", "http://127.0.0.1:0"] : [];
+        string[] founding = join is null ? ["--found-after", "0"] : [];
+        for (var i = 0; i < count; i++)
+        {
+            Folders.Add(folder.Take());
+            Servers.Add(
+                join is null && Founder is not null
+                    ? Founder(Folders[^1])
+                    : new Child(build.Program, [.. WwNode.Arguments(Folders[^1], join), .. founding, .. http, .. Options])
             );
+        }
 
-        public Task PutAsync(string key, ReadOnlyMemory<byte> value) => client.Session.Keys.PutAsync(key, value);
-
-        public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await client.Session.Keys.GetAsync(key))!.Value;
-
-        public async Task<long?> CountAsync() =>
-            (await Task.WhenAll(queue.Partitions.Select(static one => one.StatsAsync()))).Sum(static stats => (long)stats.Accepted);
-
-        public ValueTask DisposeAsync() => client.DisposeAsync();
+        foreach (var node in Servers.All.TakeLast(count))
+        {
+            var line = await node.LineAsync(stop);
+            _addresses.Add(WwNode.AddressIn(line));
+            if ((string?)JsonNode.Parse(line)!["http"] is { Length: > 0 } url)
+            {
+                Urls.Add(url);
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Protocol.Crawls;
@@ -10,25 +11,26 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;
 
-/// <summary>One node crawls generated sites, in turns with rivals. Each must request each page once. Their starts are not timed.</summary>
+/// <summary>
+/// One node crawls a generated site, in turns with rivals. Each is a new process, whose start is not timed. It must request each page once,
+/// and store its title and links, which it selects from the page's tree.
+/// </summary>
 internal static class CrawlBench
 {
-    /// <summary>Rivals get a smaller site, because they take much longer.</summary>
-    private const int RivalPagesMax = 700;
-
     private const string Spider = """
-        import os, sys, time, scrapy
+        import sys, time, scrapy
         from scrapy.crawler import CrawlerProcess
         class Site(scrapy.Spider):
-            name, start_urls, began = 'site', sys.argv[1:], None
+            name, start_urls, began = 'site', sys.argv[2:], None
             def parse(self, page):
                 self.began = self.began or (time.time(), time.process_time())
-                yield {'url': page.url, 'title': page.css('title::text').get()}
-                yield from page.follow_all(link for link in page.css('a::attr(href)').getall() if link != '/0')
+                links = page.css('a::attr(href)').getall()
+                yield {'url': page.url, 'title': page.css('title::text').get(), 'links': links}
+                yield from page.follow_all(link for link in links if link != '/0')
             def closed(self, reason):
                 print(time.time() - self.began[0], time.process_time() - self.began[1], scrapy.__version__)
         process = CrawlerProcess({'LOG_LEVEL': 'ERROR', 'ROBOTSTXT_OBEY': True, 'CONCURRENT_REQUESTS_PER_DOMAIN': 16,
-            'TELNETCONSOLE_ENABLED': False, 'HTTPPROXY_ENABLED': False, 'FEEDS': {os.devnull: {'format': 'jsonlines'}}})
+            'TELNETCONSOLE_ENABLED': False, 'HTTPPROXY_ENABLED': False, 'FEEDS': {sys.argv[1]: {'format': 'jsonlines'}}})
         process.crawl(Site)
         process.start()
         """;
@@ -36,21 +38,23 @@ internal static class CrawlBench
     private const string Crawlee = """
         const { CheerioCrawler, Configuration, log } = require(require('path').resolve(process.argv[1], 'node_modules/@crawlee/cheerio'));
         const now = () => [Date.now() / 1e3, (process.cpuUsage().user + process.cpuUsage().system) / 1e6];
+        const items = require('fs').createWriteStream(process.argv[2]);
         let began, ended;
         log.setLevel(log.LEVELS.ERROR);
         new CheerioCrawler({ minConcurrency: 16, maxConcurrency: 16, respectRobotsTxtFile: true, async requestHandler(page) {
             began ??= now();
-            await page.pushData({ url: page.request.url, title: page.$('title').text() });
+            const links = page.$('a').toArray().map(a => a.attribs.href);
+            items.write(JSON.stringify({ url: page.request.url, title: page.$('title').text(), links }) + '\n');
             await page.enqueueLinks();
             ended = now();
-        } }, new Configuration({ persistStorage: false })).run([process.argv[2]])
+        } }, new Configuration({ persistStorage: false })).run([process.argv[3]])
             .then(() => console.log(`${ended[0] - began[0]} ${ended[1] - began[1]}`));
         """;
 
     public static Command Command()
     {
-        var (pages, hosts) = (new CountOption("--pages", 20_000, "Pages of each host.", 1), new CountOption("--hosts", 1, "Hosts.", 1));
-        var (runs, delay) = (new CountOption("--runs", 5, "Crawls.", 1), new CountOption("--delay", 0, "Crawl-delay in milliseconds."));
+        var (pages, hosts) = (new CountOption("--pages", 10_000, "Pages of each host.", 1), new CountOption("--hosts", 1, "Hosts.", 1));
+        var (runs, delay) = (new CountOption("--runs", 3, "Crawls.", 1), new CountOption("--delay", 0, "Crawl-delay in milliseconds."));
         var ww = new Option<string>("--ww") { Description = "The program of the node.", DefaultValueFactory = _ => WwProgram.Built };
         var python = new Option<string?>("--scrapy")
         {
@@ -59,13 +63,18 @@ internal static class CrawlBench
         };
         var npm = new Option<string?>("--crawlee") { Description = "Where npm has installed @crawlee/cheerio.", HelpName = "folder" };
         var all = new Option<bool>("--all") { Description = "Also archive, follow all kinds of links, normalize, and match patterns." };
-        var command = new Command("crawl", "Pages per second of one node, and of Scrapy and Crawlee.")
+        var scan = new Option<bool>("--scan") { Description = "Select no fields, so that no tree is built." };
+        var command = new Command(
+            "crawl",
+            "Pages per second of one node, and of Scrapy and Crawlee unless --hosts, --delay, --all or --scan change the work."
+        )
         {
             pages,
             hosts,
             delay,
             runs,
             all,
+            scan,
             ww,
             python,
             npm,
@@ -73,15 +82,17 @@ internal static class CrawlBench
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var folder = new TemporaryFolder();
-                await using var node = new WwNode(new WwProgram(parsed.GetValue(ww)!), folder.Take(), join: null, expected: 1);
-                await node.ReadyAsync(stop);
                 var (count, pause) = (parsed.GetValue(pages), TimeSpan.FromMilliseconds(parsed.GetValue(delay)));
                 var rounds = new List<Round>();
                 for (var run = 0; run < parsed.GetValue(runs); run++)
                 {
                     var sites = Sites(parsed.GetValue(hosts), count, pause);
-                    rounds.Add(await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop));
+                    rounds.Add(await CrawlAsync(parsed.GetValue(ww)!, [.. sites], parsed.GetValue(all), parsed.GetValue(scan), stop));
+                    if (parsed.GetValue(hosts) > 1 || pause > TimeSpan.Zero || parsed.GetValue(all) || parsed.GetValue(scan))
+                    {
+                        continue;
+                    }
+
                     if ((parsed.GetValue(python) ?? ScrapyPython()) is { } program)
                     {
                         rounds.Add(await RivalAsync("Scrapy", program, ["-c", Spider], count, stop));
@@ -119,16 +130,21 @@ internal static class CrawlBench
 
     private static async Task<Round> RivalAsync(string name, string program, string[] arguments, int pages, CancellationToken stop)
     {
-        using var host = new GeneratedHost(Math.Min(pages, RivalPagesMax), TimeSpan.Zero);
-        using var rival = new Child(program, [.. arguments, host.Root + "0"]);
+        using var folder = new TemporaryFolder();
+        var items = folder.Take();
+        using var host = new GeneratedHost(pages, TimeSpan.Zero);
+        using var rival = new Child(program, [.. arguments, items, host.Root + "0"]);
         var words = (await rival.LineAsync(stop)).Split(' ');
         var times = Array.ConvertAll(words[..2], static text => double.Parse(text, CultureInfo.InvariantCulture));
         await rival.EndedAsync(stop);
-        return Report(string.Join(' ', words[2..].Prepend(name)), [host], times[0], times[1], 0);
+        return Report(string.Join(' ', words[2..].Prepend(name)), [host], File.ReadLines(items).Count(), times[0], times[1], 0);
     }
 
-    private static async Task<Round> CrawlAsync(WwNode node, GeneratedHost[] hosts, bool hasAll, CancellationToken stop)
+    private static async Task<Round> CrawlAsync(string ww, GeneratedHost[] hosts, bool hasAll, bool isScan, CancellationToken stop)
     {
+        using var folder = new TemporaryFolder();
+        await using var node = new WwNode(new WwProgram(ww), folder.Take(), join: null, expected: 1);
+        await node.ReadyAsync(stop);
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, stop);
         var all = new FetchSettings
         {
@@ -139,6 +155,9 @@ internal static class CrawlBench
         var request = new CrawlRequest([.. hosts.Select(static host => host.Root + "0")])
         {
             Fetch = (hasAll ? all : FetchSettings.Default) with { AllowedNetworks = ["loopback"] },
+            Extract = isScan
+                ? ExtractSettings.None
+                : new() { Fields = [new("heading", "title::text"), new("targets", "a::attr(href)") { IsList = true }] },
             Exclude = hasAll ? ["*.pdf", "re:/print/[0-9]+"] : [],
         };
         var (clock, before, memory) = (Stopwatch.StartNew(), node.Process.Usage.Processor, 0L);
@@ -149,13 +168,16 @@ internal static class CrawlBench
             memory = Math.Max(memory, node.Process.Usage.ResidentBytes);
         }
 
-        var round = Report("Wetware", hosts, clock.Elapsed.TotalSeconds, (node.Process.Usage.Processor - before).TotalSeconds, memory);
-        await client.Session.Crawls.DeleteAsync(id, stop);
+        var seconds = clock.Elapsed.TotalSeconds;
+        var processor = node.Process.Usage.Processor - before;
+        var stored = await client
+            .Session.Crawls.ResultsAsync(id, cancellationToken: stop)
+            .CountAsync(result => isScan || result.Item.Extracted != "", stop);
         Array.ForEach(hosts, static host => host.Dispose());
-        return round;
+        return Report("Wetware", hosts, stored, seconds, processor.TotalSeconds, memory);
     }
 
-    private static Round Report(string name, GeneratedHost[] hosts, double seconds, double processor, long memory)
+    private static Round Report(string name, GeneratedHost[] hosts, int stored, double seconds, double processor, long memory)
     {
         if (Array.Find(hosts, static host => host.Requests != host.Pages || host.GapMin < host.Delay) is { } wrong)
         {
@@ -163,20 +185,24 @@ internal static class CrawlBench
         }
 
         var pages = hosts.Sum(static host => host.Pages);
-        return new Round(name, pages / seconds, 1000 * processor / pages, memory);
+        return stored == pages
+            ? new Round(name, pages / seconds, 1000 * processor / pages, memory)
+            : throw new InvalidOperationException($"{name} stored {stored} items of {pages} pages");
     }
 
     private static void ReportMedians(List<Round> rounds)
     {
-        Console.WriteLine("| crawler | pages/s | processor time for a page | peak memory |\n| --- | --- | --- | --- |");
-        foreach (var own in rounds.GroupBy(static round => round.Name, StringComparer.Ordinal))
-        {
-            var memory = own.Max(static round => round.ResidentBytes) is > 0 and var bytes ? $"{bytes / 1_000_000} MB" : "-";
-            var (rate, time) = (Median(static round => round.Rate), Median(static round => round.Milliseconds));
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| {own.Key} | {rate:N0} | {time:0.00} ms | {memory} |"));
+        var rates = new Samples("throughput", "/s");
+        rounds.ForEach(round => rates.Add("pages", round.Name, round.Rate));
+        rates.PrintWithRatios(isMoreBetter: true);
+        Table.Print(["crawler", "processor time for a page", "peak memory"], rounds.GroupBy(static round => round.Name).Select(Costs));
 
-            double Median(Func<Round, double> of) => own.Select(of).Order().ElementAt(own.Count() / 2);
-        }
+        static string[] Costs(IGrouping<string, Round> own) =>
+            [
+                own.Key,
+                Spread.Of(own.Select(static round => (double?)round.Milliseconds))!.Value.Describe(" ms"),
+                own.Max(static round => round.ResidentBytes) is > 0 and var bytes ? $"{bytes / 1_000_000} MB" : "-",
+            ];
     }
 
     private sealed record Round(string Name, double Rate, double Milliseconds, long ResidentBytes);

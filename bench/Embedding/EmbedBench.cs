@@ -1,5 +1,7 @@
 using System.CommandLine;
-using Wetware.Tooling;
+using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
+using Wetware.Bench.Reports;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Embedding;
@@ -14,32 +16,42 @@ internal static class EmbedBench
     private const double KeepsUp = 0.9;
 
     private static readonly int[] s_rates = [500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000];
+    private static readonly string[] s_parts = ["bytes", "calls", "latency", "client", "host", "suite"];
     private static readonly string[] s_roles = ["single node", "leader of three", "follower of three"];
 
     public static Command Command()
     {
         var chosen = new Argument<string[]>("part") { Description = "The parts to run. [default: all]", Arity = ArgumentArity.ZeroOrMore };
-        chosen.AcceptOnlyFromAmong("bytes", "calls", "latency", "suite");
-        var smoke = new SmokeOption();
-        var command = new Command("embed", "An embedded node through the public API: allocations, and latency against the offered rate.")
+        chosen.AcceptOnlyFromAmong(s_parts);
+        var builds = new BuildsOption();
+        var command = new Command(
+            "embed",
+            "An application's view: allocations, latency, and requests. Rounds and baselines apply to 'client' and 'host'."
+        )
         {
             chosen,
-            smoke,
+            builds,
+            OrderHost.Command(),
         };
-        command.SetAction(
+        var schedule = new ScheduleOptions(command);
+        return command.WithReport(
             async (parsed, stop) =>
             {
-                var isSmoke = parsed.GetValue(smoke);
-                var parts =
-                    parsed.GetValue(chosen) is [_, ..] some ? some
-                    : isSmoke ? ["bytes", "calls", "latency"]
-                    : ["bytes", "calls", "latency", "suite"];
+                var isSmoke = schedule.IsSmoke(parsed);
+                var parts = parsed.GetValue(chosen) is [_, ..] some ? some : Array.FindAll(s_parts, part => !isSmoke || part != "suite");
                 var isRight = !parts.ContainsAny("bytes", "latency") || await RunAsync(parts, isSmoke, stop);
                 isRight &= !parts.Contains("calls") || await CallBench.RunAsync(isSmoke, stop);
-                return isRight && (!parts.Contains("suite") || Suites.Suites.Run([typeof(EmbedSuite)], isSmoke, "*") == 0) ? 0 : 1;
+                foreach (var part in parts.Intersect(["client", "host"]))
+                {
+                    await RequestBench.RunAsync(isWebHost: part == "host", builds.Read(parsed), schedule.Read(parsed), stop);
+                }
+
+                if (!isRight || (parts.Contains("suite") && Suites.Suites.Run([typeof(EmbedSuite)], isSmoke, "*") != 0))
+                {
+                    throw new InvalidDataException("an operation has failed its check");
+                }
             }
         );
-        return command;
     }
 
     private static async Task<bool> RunAsync(string[] parts, bool isSmoke, CancellationToken stop)
@@ -115,15 +127,15 @@ internal static class EmbedBench
     {
         var time = TimeSpan.FromSeconds(isSmoke ? 0.1 : 2);
         await loads.PublishManyAsync((isSmoke ? 1 : 200) * HostLoads.InFlight, published: null, stop);
-        Console.WriteLine($"| offered rate of publishes, {role} | acknowledged | p50 | p99 | p99.9 |");
+        Console.WriteLine($"| {LineCharts.Offered} of publishes, {role} | acknowledged | latency: p50 | latency: p99 | latency: p99.9 |");
         Console.WriteLine("| --- | --- | --- | --- | --- |");
         foreach (var rate in s_rates.Take(isSmoke ? 2 : s_rates.Length))
         {
             await loads.PurgeAsync(stop);
             using var load = new OpenLoop(loads, rate);
             var reached = await load.RunAsync(time, stop);
-            var latencies = new[] { 0.5, 0.99, 0.999 }.Select(share => Invariant($"{load.Milliseconds(share):0.00} ms"));
-            Console.WriteLine(Invariant($"| {rate:N0}/s | {reached:N0}/s | {string.Join(" | ", latencies)} |"));
+            var (p50, p99, p999, _) = load.Summarize();
+            Console.WriteLine(Invariant($"| {rate:N0}/s | {reached:N0}/s | {p50:0.00} ms | {p99:0.00} ms | {p999:0.00} ms |"));
             if (!isSmoke && reached < KeepsUp * rate)
             {
                 break;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Wetware.Bench.Raft;
+using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Embedding;
 
@@ -32,8 +32,7 @@ internal sealed class OpenLoop(HostLoads loads, int perSecond) : IDisposable
         return _latencies.Count / Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
 
-    /// <summary>The latency that a share of the messages did not exceed, in milliseconds.</summary>
-    public double Milliseconds(double share) => _latencies.Quantile(share) * 1000 / Stopwatch.Frequency;
+    public Percentiles Summarize() => _latencies.Summarize();
 
     public void Dispose() => _latencies.Dispose();
 

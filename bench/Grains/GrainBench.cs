@@ -1,9 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
+using System.Text.Json;
 using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
+using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
 using Wetware.Fuzz.Processes;
-using Wetware.Tooling;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Grains;
@@ -15,54 +16,39 @@ internal static class GrainBench
 
     public static Command Command()
     {
-        var smoke = new SmokeOption();
-        var seconds = new CountOption("--seconds", 20, "The length of a round.", min: 1);
-        var command = new Command("grains", "Writes of Orleans grains, beside Microsoft's provider for Redis. Needs redis-server.")
-        {
-            smoke,
-            seconds,
-        };
-        command.SetAction((parsed, stop) => RunAsync(parsed.GetValue(smoke) ? 20 : 1_000 * parsed.GetValue(seconds), stop));
-        return command;
+        var command = new Command("grains", "Writes of Orleans grains, beside Microsoft's provider for Redis. Needs redis-server.");
+        var schedule = new ScheduleOptions(command);
+        return command.WithReport((parsed, stop) => RunAsync(schedule.Read(parsed), stop));
     }
 
-    private static async Task<int> RunAsync(int milliseconds, CancellationToken stop)
+    private static async Task RunAsync(Schedule schedule, CancellationToken stop)
     {
         if (!Servers.IsInstalled("redis-server"))
         {
-            await Console.Error.WriteLineAsync("bench: redis-server is not on the PATH");
-            return 1;
+            throw new FileNotFoundException("redis-server is not on the PATH");
         }
 
         using var folder = new TemporaryFolder();
-        using var servers = new Servers();
+        using var ours = new Servers();
+        using var theirs = new Servers();
         var port = Ports.Take();
         var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
-        servers.Start("redis-server", ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')]);
-        using var ours = Silo($"--Wetware:DataFolder={folder.Take()}");
-        using var theirs = Silo($"--Redis=127.0.0.1:{port}");
-        await RoundAsync(s_inFlight[1], 5 * Math.Min(milliseconds, 4_000));
-        Console.WriteLine("| grains that write | Wetware | Redis, `appendfsync always` | Wetware / Redis |");
-        Console.WriteLine("| --- | --- | --- | --- |");
+        theirs.Start("redis-server", ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')]);
+        ours.Add(Silo($"--Wetware:DataFolder={folder.Take()}"));
+        theirs.Add(Silo($"--Redis=127.0.0.1:{port}"));
+        var comparison = new Comparison(schedule);
         foreach (var callers in s_inFlight)
         {
-            var rounds = new List<(double Ours, double Theirs)>();
-            while (rounds.Count < 3)
-            {
-                rounds.Add(await RoundAsync(callers, milliseconds));
-            }
-
-            double[] one = [.. rounds.Select(static round => round.Ours).Order()];
-            double[] other = [.. rounds.Select(static round => round.Theirs).Order()];
-            Console.WriteLine(Invariant($"| {callers:N0} | {Cell(one)} | {Cell(other)} | {one[1] / other[1]:0.00} |"));
+            await comparison.MeasureAsync(Cell("Wetware", ours, callers), Cell("Redis, synced", theirs, callers));
         }
 
-        return 0;
+        comparison.Print();
 
-        async Task<(double, double)> RoundAsync(int callers, int time) =>
-            (await RateAsync(ours, callers, time, stop), await RateAsync(theirs, callers, time, stop));
-
-        static string Cell(double[] rates) => Invariant($"{rates[1]:N0}/s ({rates[0]:N0} to {rates[2]:N0})");
+        Comparison.Cell Cell(string name, Servers servers, int callers) => new($"{callers:N0} in flight", name, async time =>
+            {
+                var round = await servers.MeasureAsync(() => AskAsync(servers.All[^1], callers, time, stop));
+                return round with { ClientTime = null };
+            });
     }
 
     private static Child Silo(string storage) =>
@@ -75,10 +61,9 @@ internal static class GrainBench
             ]
         );
 
-    private static async Task<double> RateAsync(Child silo, int callers, int milliseconds, CancellationToken stop)
+    private static async Task<Round> AskAsync(Child silo, int callers, TimeSpan time, CancellationToken stop)
     {
-        await silo.Input.WriteLineAsync(Invariant($"{callers} {milliseconds}"));
-        var rate = await silo.LineAsync(stop).WaitAsync(TimeSpan.FromMinutes(2, milliseconds: milliseconds), stop);
-        return double.Parse(rate, CultureInfo.InvariantCulture);
+        await silo.Input.WriteLineAsync(Invariant($"{callers} {time.TotalMilliseconds:0}"));
+        return JsonSerializer.Deserialize<Round>(await silo.LineAsync(stop).WaitAsync(TimeSpan.FromMinutes(2) + time, stop))!;
     }
 }

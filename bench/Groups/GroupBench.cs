@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Tooling;
 
@@ -21,41 +22,28 @@ internal static class GroupBench
     private static async Task<bool> PublishAsync(bool isSmoke)
     {
         (int Groups, bool IsKeyed)[] counts = [(1, false), (4, false), (16, false), (16, true)];
-        var (load, time, rounds) = (new Load(8, 128, 256), TimeSpan.FromSeconds(isSmoke ? 0.2 : 1.8), isSmoke ? 1 : 5);
         using var folder = new TemporaryFolder();
-        await using var broker = (WwBroker)await WwBroker.StartAsync(folder, default);
-        var results = new List<(string Groups, Load.Measured Run)>();
-        for (var round = 0; round <= rounds; round++)
+        await using var broker = await new WwBroker(folder, WwBuild.Own).StartAsync(default);
+        await broker.GrowAsync(counts[^1].Groups, default);
+        await using var clients = new Resources();
+        var cells = new List<Comparison.Cell>();
+        foreach (var count in counts)
         {
-            foreach (var count in counts)
-            {
-                await broker.GrowAsync(counts[^1].Groups, default);
-                (broker.Partitions, broker.IsKeyed) = count;
-                results.Add(
-                    (
-                        $"{count.Groups}{(count.IsKeyed ? ", by key" : "")}",
-                        await load.RunAsync(broker, round == 0 ? time : time / 3, time, default)
-                    )
-                );
-            }
+            (broker.Partitions, broker.IsKeyed) = count;
+            var cell = await new Load(8, 128, 256).ConnectAsync(broker, clients, default);
+            cells.Add(cell with { Load = $"{cell.Load}, groups: {count.Groups}{(count.IsKeyed ? ", by key" : "")}" });
         }
 
-        Console.WriteLine($"{load.Name}, to one partition in each group in turn; medians of {rounds} rounds");
-        Console.WriteLine("| groups | messages/s | median | processor time of all nodes for a message |\n| --- | --- | --- | --- |");
-        // In the first round, the processes compile their code.
-        foreach (var runs in results.Skip(counts.Length).GroupBy(static result => result.Groups, static result => result.Run))
-        {
-            var median = runs.OrderBy(static run => run.PerSecond).ElementAt(rounds / 2);
-            Console.WriteLine($"| {runs.Key} | {median.PerSecond:#,0} | {median.Median:0.0} ms | {median.Processor:0.000} ms |");
-        }
-
+        var comparison = new Comparison(isSmoke ? Schedule.Smoke : Schedule.Default) { HasVariants = true };
+        await comparison.MeasureAsync(cells);
+        comparison.Print();
         return true;
     }
 
     private static async Task<bool> IdleAsync(bool isSmoke)
     {
         using var folder = new TemporaryFolder();
-        await using var broker = (WwBroker)await WwBroker.StartAsync(folder, default);
+        await using var broker = await new WwBroker(folder, WwBuild.Own).StartAsync(default);
         Console.WriteLine("| groups on each of three nodes | ready after | of a core, each node | memory |\n| --- | --- | --- | --- |");
         foreach (var count in new[] { 1, isSmoke ? 10 : 1_000 })
         {
@@ -69,9 +57,9 @@ internal static class GroupBench
                     : 30
                 )
             );
-            var (used, time) = (broker.Processor, TimeSpan.FromSeconds(isSmoke ? 0.2 : 10));
+            var (used, time) = (broker.Servers.Processor, TimeSpan.FromSeconds(isSmoke ? 0.2 : 10));
             await Task.Delay(time);
-            var share = (broker.Processor - used) / time / 3;
+            var share = (broker.Servers.Processor - used) / time / 3;
             Console.WriteLine($"| {count} | {ready.TotalSeconds:0.0} s | {share * 100:0.0} % | {broker.ResidentBytes >> 20} MB |");
         }
 

@@ -95,11 +95,12 @@ internal static class SyncBench
         return group.DurableIndex.Value == (ulong)rounds * (ulong)entries;
     }
 
-    private static IFile MakeRaw(DiskFileSystem files, string name)
+    /// <summary>Creates a file of zeros, so that a sync changes no metadata.</summary>
+    public static IFile MakeRaw(DiskFileSystem files, string name, int bytes = RawBytes)
     {
-        var file = files.Create(name, RawBytes);
+        var file = files.Create(name, bytes);
         var zeros = new byte[1 << 20];
-        for (var at = 0; at < RawBytes; at += zeros.Length)
+        for (var at = 0; at < bytes; at += zeros.Length)
         {
             file.WriteAt(zeros, at);
         }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Wetware.Bench.Measurements;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -77,11 +78,11 @@ internal static class ClosedLoopBench
             var clock = Stopwatch.StartNew();
             using var latencies = await DriveAsync(leader, clients, budget).ConfigureAwait(false);
             var rate = latencies.Count / clock.Elapsed.TotalSeconds;
-            double Micros(double at) => latencies.Quantile(at) * 1e6 / Stopwatch.Frequency;
+            var latency = latencies.Summarize();
             Console.WriteLine(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {Micros(0.5):0} | {Micros(0.99):0} | "
+                    $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {1000 * latency.P50:0} | {1000 * latency.P99:0} | "
                         + $"{1e9 / rate / MachineSpeed.MeasureUnit():0} |"
                 )
             );

@@ -21,7 +21,7 @@ internal static class AllBench
         {
             Description = "Compare with the last results in this file, and add the new ones.",
         };
-        var minutes = new CountOption("--minutes", 30, "After this time, an area is stopped and counts as failed.", min: 1);
+        var minutes = new CountOption("--minutes", 120, "After this time, an area is stopped and counts as failed.", min: 1);
         var smoke = new SmokeOption();
         var command = new Command("all", "Every area against the installed rivals, as one HTML page.")
         {

@@ -12,8 +12,8 @@ internal static class AreaProcess
     public static async Task<AreaRun> RunAsync(string line, bool canCancel, TimeSpan time, CancellationToken stop)
     {
         Console.WriteLine($"-- bench {line}");
-        var (began, output) = (DateTimeOffset.UtcNow, new List<string>());
-        var load = SystemLines("/proc/loadavg").FirstOrDefault("unknown").Split(' ')[0];
+        var run = Begin(line);
+        var output = new List<string>();
         var start = new ProcessStartInfo("dotnet", [typeof(AreaProcess).Assembly.Location, .. line.Split(' ')])
         {
             RedirectStandardOutput = true,
@@ -34,12 +34,19 @@ internal static class AreaProcess
         }
 
         await process.WaitForExitAsync(stop);
+        return run with { ExitCode = process.ExitCode, Output = output };
+    }
+
+    /// <summary>The conditions of a run that begins now.</summary>
+    public static AreaRun Begin(string line)
+    {
+        var load = SystemLines("/proc/loadavg").FirstOrDefault("unknown").Split(' ')[0];
         var model = SystemLines("/proc/cpuinfo").FirstOrDefault(static one => one.StartsWith("model name", StringComparison.Ordinal));
         var machine =
             $"{model?.Split(':')[1].Trim() ?? $"{RuntimeInformation.OSArchitecture}"}, {Environment.ProcessorCount} cores, "
             + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 30} GiB, {RuntimeInformation.OSDescription}";
         var versions = $"Wetware {WetwareOptions.Version}, {RuntimeInformation.FrameworkDescription}";
-        return new AreaRun(line, began, machine, versions, load, process.ExitCode, output);
+        return new AreaRun(line, DateTimeOffset.UtcNow, machine, versions, load, ExitCode: 0, []);
     }
 
     /// <summary>Lets an area stop its nodes and delete its folders.</summary>

@@ -8,12 +8,17 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>The most important first. Together they take about fifteen minutes on two cores.</summary>
+    /// <summary>The most important first. Together they take about two hours.</summary>
     private static readonly string[] s_lines =
     [
-        "broker --rounds 3 --seconds 1 --load publish --load end --load keys",
+        "broker --load publish --load end --load keys",
         "machine",
-        "embed bytes",
+        "embed bytes client host",
+        "failover",
+        "idle",
+        "cold ww",
+        "keys ww",
+        "http",
         "footprint",
         "cluster gaps --rounds 3",
         "rpc compare 3",
@@ -23,7 +28,7 @@ internal static class PublishBench
         "membership table",
     ];
 
-    private static readonly TimeSpan s_areaTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_areaTimeout = TimeSpan.FromHours(2);
 
     public static Command Command(Area[] areas)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Bench.Measurements;
 using static System.Net.WebUtility;
 
 namespace Wetware.Bench.Reports;
@@ -9,7 +10,7 @@ internal static class ReportPage
     /// <summary>The share of its earlier speed below which a figure is marked. Runs on a shared machine differ by less.</summary>
     private const double SlowerBelow = 0.8;
 
-    private const int BarPixels = 140;
+    private const int BarPixels = 72;
 
     private const string Head = """
         <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -21,16 +22,21 @@ internal static class ReportPage
         table { width: 100%; margin: 1rem 0; border-collapse: collapse }
         th, td { padding: .4rem .7rem; border-bottom: 1px solid #8884; text-align: left; vertical-align: top }
         .bar { height: .5rem; border-radius: 2px; background: #18a394 } strong { color: light-dark(#b0231c, #ff958c) }
-        svg { max-width: 45rem; font-size: 12px; fill: currentColor } .grid { stroke: #8884 } polyline { fill: none; stroke-width: 2 }
+        img { max-width: 100% } .table { overflow-x: auto } td + td { min-width: 5rem }
         </style>
         <h1>Wetware benchmarks</h1>
-        <p>All times of a table have one scale, and so have all its rates, so bars compare a column as well as a row. "× last" is the speed
-        relative to the last run in the history. If a rival that ran beside has changed by the same factor, the machine is the cause.</p>
         """;
 
     public static string Render(List<AreaRun> runs, List<AreaRun> history)
     {
         var page = new StringBuilder(Head).Append($"<p>{HtmlEncode(runs[0].Machine)}<br>{HtmlEncode(runs[0].Versions)}</p>");
+        if (history.Count > 0)
+        {
+            page.Append(
+                "<p>\"× last\" is the speed relative to the last run. If a rival has changed by the same factor, the machine is the cause.</p>"
+            );
+        }
+
         foreach (var run in runs)
         {
             var last = history.FindLast(one => one.Command == run.Command);
@@ -82,8 +88,9 @@ internal static class ReportPage
     {
         var headings = Cells(lines[0]);
         var rows = lines.Skip(1).Select(line => Figures(Cells(line))).ToList();
-        var most = rows.SelectMany(static row => row).OfType<Figure>().ToLookup(static one => one.Unit, static one => one.Value);
-        var table = new StringBuilder(LatencyCurve.Draw(headings, rows)).Append("<table><tr>");
+        var charts = LineCharts.Draw(headings, [.. lines.Skip(1).Select(Cells).Where(row => row.Length == headings.Length)]);
+        var isScaledByColumn = charts != "" || headings[0].EndsWith(Comparison.BySystem, StringComparison.Ordinal);
+        var table = new StringBuilder("<div class=table><table><tr>");
         table.AppendJoin("", headings.Select(static heading => $"<th>{HtmlEncode(heading)}"));
         foreach (var (row, cells) in lines.Select(Cells).Index().Skip(1))
         {
@@ -92,17 +99,26 @@ internal static class ReportPage
             table.Append("<tr>");
             foreach (var (i, figure) in figures.Index())
             {
-                table.Append($"<td>{HtmlEncode(cells[i])}");
-                table.Append(figure is null ? "" : Bar(figure, most[figure.Unit]) + Change(figure, before.ElementAtOrDefault(i)));
+                var range = i > 0 && cells[i].EndsWith(')') ? cells[i].LastIndexOf(" (", StringComparison.Ordinal) : -1;
+                table.Append("<td>").Append(HtmlEncode(range < 0 ? cells[i] : cells[i][..range]));
+                table.Append(figure is null ? "" : Bar(figure, Scale(i, figure.Unit)) + Change(figure, before.ElementAtOrDefault(i)));
+                table.Append(range < 0 ? "" : $"<small>{HtmlEncode(cells[i][(range + 2)..^1])}</small>");
             }
         }
 
-        return table.Append("</table>").ToString();
+        table.Append("</table></div>");
+        return charts == "" ? table.ToString() : $"{charts}<details><summary>The figures</summary>{table}</details>";
+
+        IEnumerable<double> Scale(int column, string unit) =>
+            from row in rows
+            from one in isScaledByColumn ? row.Skip(column).Take(1) : row
+            where one?.Unit == unit
+            select one.Value;
 
         Figure?[] Figures(string[] cells) => [.. cells.Select((cell, i) => Figure.Read(cell, headings.ElementAtOrDefault(i) ?? ""))];
     }
 
-    /// <summary>Draws a figure in proportion to the largest of its table with the same unit, if there are several.</summary>
+    /// <summary>Draws a figure in proportion to the largest of its scale, if there are several.</summary>
     private static string Bar(Figure figure, IEnumerable<double> values) =>
         values.Skip(1).Any() ? $"<div class=bar style='width:{1 + (BarPixels * figure.Value / values.Max()):0}px'></div>" : "";
 

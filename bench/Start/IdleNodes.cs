@@ -2,17 +2,17 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Start;
 
-/// <summary>An idle cluster of three nodes: measures how fast a command is answered, and the resources of each node.</summary>
+/// <summary>An idle cluster of three nodes: measures how fast a node starts, and a command is answered.</summary>
 internal static class IdleNodes
 {
     private const int Nodes = 3;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    public static async Task RunAsync(WwProgram program, TimeSpan quiet, int runs, CancellationToken cancellationToken)
+    public static async Task RunAsync(WwProgram program, int runs, CancellationToken cancellationToken)
     {
         using var folder = new TemporaryFolder();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience + (2 * quiet));
+        limit.CancelAfter(s_patience);
         var nodes = new List<Child>();
         try
         {
@@ -28,16 +28,6 @@ internal static class IdleNodes
                 "`ww ls` against a running node, median / worst",
                 await program.TimeAsync(runs, limit.Token, "ls", "--join", address),
                 "ms"
-            );
-            await Task.Delay(quiet, limit.Token);
-            var before = nodes.Select(node => node.Usage.Processor).ToArray();
-            await Task.Delay(quiet, limit.Token);
-            var used = nodes.Select((node, i) => (node.Usage.Processor - before[i]) / quiet * 100);
-            Report.Row($"processor of an idle node of {Nodes}, median / worst", used, "%");
-            Report.Row(
-                $"resident memory of an idle node of {Nodes}, median / worst",
-                nodes.Select(node => node.Usage.ResidentBytes / 1e6),
-                "MB"
             );
         }
         finally

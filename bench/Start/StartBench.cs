@@ -4,8 +4,8 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Start;
 
 /// <summary>
-/// Measures the basic costs of <c>ww</c>: the duration of a command, the time until nodes that start together know each other, and the
-/// memory and processor time of an idle node. Fails if a running node is declared dead, or if the nodes do not find each other.
+/// Measures the basic costs of <c>ww</c>: the duration of a command, and the time until nodes that start together know each other.
+/// Fails if a running node is declared dead, or if the nodes do not find each other.
 /// </summary>
 internal static class StartBench
 {
@@ -15,7 +15,6 @@ internal static class StartBench
     public static Command Command()
     {
         var nodes = new CountOption("--nodes", NodesTogether, "How many nodes start together.", min: 3);
-        var quiet = new CountOption("--quiet", 30, "How many seconds idle nodes are watched.", min: 1);
         var program = new Option<string>("--ww")
         {
             Description = "The program to measure; by default the build of this checkout.",
@@ -23,19 +22,12 @@ internal static class StartBench
             DefaultValueFactory = _ => WwProgram.Built,
         };
         var smoke = new SmokeOption();
-        var command = new Command("start", "What ww costs: commands, nodes that start together, idle nodes.")
-        {
-            nodes,
-            quiet,
-            program,
-            smoke,
-        };
+        var command = new Command("start", "What ww costs: commands, and nodes that start together.") { nodes, program, smoke };
         command.SetAction(
             (parsed, cancellationToken) =>
                 RunAsync(
                     new WwProgram(parsed.GetValue(program)!),
                     parsed.GetValue(smoke) ? NodesTogetherInSmoke : parsed.GetValue(nodes),
-                    TimeSpan.FromSeconds(parsed.GetValue(smoke) ? 2 : parsed.GetValue(quiet)),
                     parsed.GetValue(smoke) ? 1 : 11,
                     cancellationToken
                 )
@@ -43,12 +35,12 @@ internal static class StartBench
         return command;
     }
 
-    private static async Task<int> RunAsync(WwProgram program, int together, TimeSpan quiet, int runs, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(WwProgram program, int together, int runs, CancellationToken cancellationToken)
     {
         Console.WriteLine("| what | measured |");
         Console.WriteLine("| --- | --- |");
         Report.Row("`ww --version`, median / worst", await program.TimeAsync(runs, cancellationToken, "--version"), "ms");
-        await IdleNodes.RunAsync(program, quiet, runs, cancellationToken);
+        await IdleNodes.RunAsync(program, runs, cancellationToken);
         return await ManyAtOnce.RunAsync(program, together, cancellationToken) ? 0 : 1;
     }
 }

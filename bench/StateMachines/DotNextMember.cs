@@ -46,7 +46,13 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
         Array.ForEach(addresses, one => members.Add(one));
         members.Build();
         var log = new WriteAheadLog(
-            new() { Location = Path.Combine(folder, $"{index}"), ChunkSize = 16 << 20 },
+            new()
+            {
+                Location = Path.Combine(folder, $"{index}"),
+                ChunkSize = 16 << 20,
+                // Its reference names this as the fastest for writes.
+                MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory,
+            },
             IStateMachine.CreateNoOp(1L << 40)
         );
         var member = new RaftCluster(options) { AuditTrail = log };
@@ -54,11 +60,21 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
         return new DotNextMember(member, log);
     }
 
-    public Task LeadAsync() => member.WaitForLeadershipAsync(default);
+    public async Task LeadAsync()
+    {
+        await member.WaitForLeadershipAsync(default);
+        // After a first command, the leader's own entry is in the log, and cannot count as one of a load.
+        await NewCaller([0])();
+    }
 
     public Func<ValueTask> NewCaller(byte[] command) => () => member.ReplicateAsync((ReadOnlyMemory<byte>)command);
 
-    public Task<long?> CountAsync() => Task.FromResult<long?>(null);
+    public async Task<long> CountAsync()
+    {
+        var last = log.LastEntryIndex;
+        await log.WaitForApplyAsync(last, CancellationToken.None);
+        return last;
+    }
 
     public async ValueTask DisposeAsync()
     {

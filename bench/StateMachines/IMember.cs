@@ -9,6 +9,6 @@ internal interface IMember : IAsyncDisposable
     /// <summary>Returns a function with which one caller executes a command, and waits until it is committed and applied.</summary>
     Func<ValueTask> NewCaller(byte[] command);
 
-    /// <summary>The number of commands in the state; null if the system does not say.</summary>
-    Task<long?> CountAsync();
+    /// <summary>A count that each applied command raises by one.</summary>
+    Task<long> CountAsync();
 }

@@ -1,5 +1,6 @@
-using System.Globalization;
+using System.Text.Json;
 using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.StateMachines;
 
@@ -8,37 +9,45 @@ internal sealed class MemberGroup(string system, string folder, CancellationToke
 {
     public const int Size = 3;
     private readonly int[] _ports = Servers.FreePorts(Size);
-    private readonly List<Child> _members = [];
+    private readonly Servers _members = new();
 
     /// <summary>The index of the leader, after <see cref="CompleteAsync"/>.</summary>
     public int Leader { get; private set; }
 
     public async Task AddAsync()
     {
-        _members.Add(new(["machine", "member", system, folder, $"{_members.Count}", .. _ports.Select(static port => $"{port}")]));
-        await _members[^1].LineAsync(stop);
+        _members.Add(new(["machine", "member", system, folder, $"{_members.All.Count}", .. _ports.Select(static port => $"{port}")]));
+        await _members.All[^1].LineAsync(stop);
     }
 
     /// <summary>Starts the remaining members, and waits until one leads them all.</summary>
     public async Task CompleteAsync()
     {
-        while (_members.Count < Size)
+        while (_members.All.Count < Size)
         {
             await AddAsync();
         }
 
-        for (; await AskAsync(Leader, MemberProcess.Leads) is [0]; Leader = (Leader + 1) % Size)
+        for (; await AskAsync<int>(Leader, MemberProcess.Leads) == 0; Leader = (Leader + 1) % Size)
         {
             await Task.Delay(30, stop);
         }
     }
 
-    public async Task<double[]> AskAsync(int member, string request)
+    public async Task<T> AskAsync<T>(int member, string request)
     {
-        await _members[member].Input.WriteLineAsync(request);
-        var answer = await _members[member].LineAsync(stop);
-        return Array.ConvertAll(answer.Split(' '), static text => double.Parse(text, CultureInfo.InvariantCulture));
+        await _members.All[member].Input.WriteLineAsync(request);
+        return JsonSerializer.Deserialize<T>(await _members.All[member].LineAsync(stop))!;
     }
 
-    public void Dispose() => _members.ForEach(static member => member.Dispose());
+    /// <summary>Callers in the leader's process.</summary>
+    public Comparison.Cell Load(int callers) => new($"{callers:N0} in flight", system, async time =>
+        {
+            var round = await _members.MeasureAsync(() =>
+                AskAsync<Round>(Leader, $"{MemberProcess.Load} {callers} {time.TotalMilliseconds:0}")
+            );
+            return round with { ClientTime = null };
+        });
+
+    public void Dispose() => _members.Dispose();
 }

@@ -1,6 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
 using Wetware.Bench.Embedding;
+using Wetware.Bench.Measurements;
 using Wetware.Raft.Log;
 using static System.FormattableString;
 
@@ -15,9 +16,10 @@ internal static class MemberProcess
     /// <summary>With the windows of a round: asks for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.</summary>
     public const string Gate = "gate";
 
-    /// <summary>With the callers and the milliseconds: asks for the rate, and the bytes per command.</summary>
+    /// <summary>With the callers and the milliseconds: asks for a <see cref="Round"/> as JSON.</summary>
     public const string Load = "load";
 
+    private const int CommandBytes = 16;
     private const int GateCallers = 64;
     private const int GateCommands = 128 * GateCallers;
 
@@ -59,16 +61,20 @@ internal static class MemberProcess
     private static async Task<string> LoadAsync(IMember member, int callers, TimeSpan time)
     {
         var before = await member.CountAsync();
-        var (allocated, clock) = (AllocationMeter.Total, Stopwatch.StartNew());
-        var count = await DriveAsync(member, callers, _ => clock.Elapsed < time);
-        var figures = Invariant($"{count / clock.Elapsed.TotalSeconds} {(double)(AllocationMeter.Total - allocated) / count}");
-        return await member.CountAsync() - before is { } counted && counted != count
-            ? throw new InvalidOperationException($"{count} commands have returned, but the machine has counted {counted}")
-            : figures;
+        var calls = Enumerable.Range(0, callers).Select(_ => member.NewCaller(new byte[CommandBytes])).ToArray();
+        var allocated = AllocationMeter.Total;
+        var round = await ClosedLoop.RunAsync(calls, time, CancellationToken.None) with
+        {
+            AllocatedBytes = AllocationMeter.Total - allocated,
+        };
+        var counted = await member.CountAsync() - before;
+        return counted == round.Operations
+            ? JsonSerializer.Serialize(round)
+            : throw new InvalidOperationException($"{round.Operations} commands have returned, but the machine has counted {counted}");
     }
 
     /// <summary>Each caller executes commands while a function of their number says so. Returns the number of all.</summary>
-    private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn, int commandBytes = 16)
+    private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn, int commandBytes = CommandBytes)
     {
         return (await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => CallAsync(member.NewCaller(new byte[commandBytes]))))).Sum();
 

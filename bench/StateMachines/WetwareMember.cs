@@ -48,7 +48,7 @@ internal sealed class WetwareMember(WetwareNode node) : IMember
         };
     }
 
-    public async Task<long?> CountAsync() => BitConverter.ToInt64(await node.Session.Machines.Get(Name).QueryAsync([]));
+    public async Task<long> CountAsync() => BitConverter.ToInt64(await node.Session.Machines.Get(Name).QueryAsync([]));
 
     public ValueTask DisposeAsync() => node.DisposeAsync();
 

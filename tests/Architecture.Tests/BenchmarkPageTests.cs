@@ -1,4 +1,5 @@
 using Wetware.Architecture.Tests.Code;
+using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 
 namespace Wetware.Architecture.Tests;
@@ -31,4 +32,13 @@ public class BenchmarkPageTests
     [Fact]
     public void A_quotation_without_results_is_an_error() =>
         Assert.Throws<InvalidDataException>(() => _results.Render("<!-- bench absent --><!-- /bench -->"));
+
+    [Theory]
+    [InlineData(new double[] { 40, 20, 21 }, new double[] { 10, 10, 19 }, true, "2.10 x, better")]
+    [InlineData(new double[] { 40, 20, 21 }, new double[] { 10, 10, 19 }, false, "2.10 x, worse")]
+    [InlineData(new double[] { 40, 20, 21 }, new double[] { 10, 10, 20 }, true, "2.10 x, tie")]
+    [InlineData(new double[] { 1, 3 }, new double[] { 4, 4 }, true, "0.50 x, worse")]
+    [InlineData(new double[] { 9 }, new double[] { 1 }, true, "9.00 x, undecided")]
+    public void Only_a_lead_beyond_the_spread_is_a_win(double[] ours, double[] theirs, bool isMoreBetter, string verdict) =>
+        Assert.Equal(verdict, Spread.Of(ours.Cast<double?>())!.Value.Versus(Spread.Of(theirs.Cast<double?>())!.Value, isMoreBetter));
 }

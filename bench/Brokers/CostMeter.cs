@@ -1,0 +1,35 @@
+using Wetware.Bench.Measurements;
+
+namespace Wetware.Bench.Brokers;
+
+/// <summary>Charges rounds with what servers and this process have used since the last round, so that consecutive ones miss nothing.</summary>
+/// <param name="servers">The processes.</param>
+/// <param name="loopTimes">The first result of <see cref="IBroker.ReadLoopTimesAsync"/>.</param>
+internal sealed class CostMeter(IReadOnlyList<Child> servers, double[] loopTimes)
+{
+    private Totals _last = Read(servers, loopTimes);
+
+    public Round Charge(Round round, double[] loopTimes)
+    {
+        var before = _last;
+        _last = Read(servers, loopTimes);
+        return round with
+        {
+            ClientTime = _last.Client - before.Client,
+            ServerTime = _last.Servers - before.Servers,
+            WrittenBytes = _last.Written - before.Written,
+            LoopTime = before.Loops.Zip(loopTimes, static (start, end) => (TimeSpan?)TimeSpan.FromSeconds(end - start)).Max(),
+            PeakBytes = servers.Max(static server => Math.Max(server.Usage.ResidentBytes, server.PeakResidentBytes)),
+        };
+    }
+
+    private static Totals Read(IReadOnlyList<Child> servers, double[] loopTimes) =>
+        new(
+            Environment.CpuUsage.TotalTime,
+            TimeSpan.FromTicks(servers.Sum(static server => server.Usage.Processor.Ticks)),
+            servers.Aggregate((long?)0, static (sum, server) => sum + server.WrittenBytes),
+            loopTimes
+        );
+
+    private sealed record Totals(TimeSpan Client, TimeSpan Servers, long? Written, double[] Loops);
+}

@@ -1,0 +1,19 @@
+namespace Wetware.Bench.Brokers;
+
+/// <summary>What the callers of a load do.</summary>
+internal enum Operation
+{
+    Publish,
+
+    /// <inheritdoc cref="IRequestClient.PublishTracedAsync"/>
+    TracedPublish,
+
+    /// <inheritdoc cref="IRequestClient.OpenAndPublishAsync"/>
+    OpenAndPublish,
+
+    /// <summary>They publish, and as many other clients lease and ack. A round ends with the last ack.</summary>
+    EndToEnd,
+
+    /// <summary>Each puts and gets a key of its own, at a follower.</summary>
+    Keys,
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.Loader;
+using Wetware.Bench.Start;
+
+namespace Wetware.Bench.Brokers;
+
+/// <summary>A build of <c>ww</c> with the libraries in its folder, so that a baseline is measured with its own client and embedded node.</summary>
+internal sealed class WwBuild
+{
+    private readonly Assembly _bench = typeof(WwBuild).Assembly;
+
+    public WwBuild(string program)
+    {
+        Program = program;
+        if (program != WwProgram.Built)
+        {
+            var folder = Path.GetDirectoryName(program)!;
+            var version = FileVersionInfo.GetVersionInfo(ClientOf(program)).ProductVersion!.Split('+')[0];
+            Name = $"Wetware {version} in {folder}";
+            _bench = new Libraries(folder).LoadFromAssemblyPath(_bench.Location);
+        }
+    }
+
+    public static WwBuild Own { get; } = new(WwProgram.Built);
+
+    public string Name { get; } = "Wetware";
+
+    public string Program { get; }
+
+    public static string ClientOf(string program) => Path.Combine(Path.GetDirectoryName(program)!, "Wetware.Client.dll");
+
+    /// <summary>Returns a static method of this program, linked to the build's libraries. Its signature can name only the base library.</summary>
+    public T Link<T>(T method)
+        where T : Delegate => ((MethodInfo)_bench.ManifestModule.ResolveMethod(method.Method.MetadataToken)!).CreateDelegate<T>();
+
+    private sealed class Libraries(string folder) : AssemblyLoadContext
+    {
+        // A library that the build lacks is an error. The default context would silently supply ours.
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            assemblyName.Name!.StartsWith("Wetware.", StringComparison.Ordinal)
+                ? LoadFromAssemblyPath(Path.Combine(folder, assemblyName.Name + ".dll"))
+                : null;
+    }
+}

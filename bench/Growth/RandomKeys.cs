@@ -1,0 +1,48 @@
+using System.Security.Cryptography;
+using Wetware.Bench.Brokers;
+
+namespace Wetware.Bench.Growth;
+
+/// <summary>One caller's keys, which are scattered over the key space. It derives each from its number, and so stores none.</summary>
+internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
+{
+    private const string Prefix = "user/";
+
+    private readonly byte[] _value = RandomNumberGenerator.GetBytes(valueBytes);
+    private int _count;
+
+    /// <summary>Checks the number of all keys, and one value of each caller.</summary>
+    public static async Task CheckAsync(IKeyClient client, RandomKeys[] callers, CancellationToken stop)
+    {
+        var expected = callers.Sum(static one => (long)one._count);
+        if (await client.CountKeysAsync(Prefix).WaitAsync(stop) is var stored && stored != expected)
+        {
+            throw new InvalidDataException($"{expected} puts were acknowledged, but {stored} keys are stored");
+        }
+
+        await Task.WhenAll(callers.Where(static one => one._count > 0).Select(static one => one.GetAsync())).WaitAsync(stop);
+    }
+
+    /// <summary>Puts a new key.</summary>
+    public Task PutAsync() => client.PutAsync(Prepare(_count++), _value);
+
+    /// <summary>Reads any of its keys, of which it must have one.</summary>
+    public async Task GetAsync()
+    {
+        var key = Prepare(Random.Shared.Next(_count));
+        if (!(await client.GetAsync(key)).Span.SequenceEqual(_value))
+        {
+            throw new InvalidDataException($"{key} has a wrong value");
+        }
+    }
+
+    /// <summary>Returns a key, and sets its value. Each step of the hash is invertible, so no two keys are equal.</summary>
+    private string Prepare(int number)
+    {
+        const ulong Odd = 0x9e3779b97f4a7c15;
+        var hash = (((ulong)caller << 32) + (ulong)number) * Odd;
+        hash = (hash ^ (hash >> 32)) * Odd;
+        BitConverter.TryWriteBytes(_value, hash);
+        return $"{Prefix}{hash:x16}";
+    }
+}

@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using HdrHistogram;
+
+namespace Wetware.Bench.Measurements;
+
+/// <summary>Callers that each begin an operation when their last one has returned. They run from the constructor on.</summary>
+internal sealed class ClosedLoop : IDisposable
+{
+    /// <summary>The time without an answer after which a system counts as hung.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
+
+    private readonly Lock _gate = new();
+    private readonly LongHistogram _latencies = Percentiles.NewHistogram();
+    private readonly Task[] _callers;
+    private readonly Task<Task> _firstEnded;
+    private long _since = Stopwatch.GetTimestamp();
+    private long _answered = Stopwatch.GetTimestamp();
+    private long _total;
+    private volatile bool _isStopping;
+
+    public ClosedLoop(IEnumerable<Func<ValueTask>> callers)
+    {
+        _callers = [.. callers.Select(call => Task.Run(() => CallAsync(call)))];
+        _firstEnded = Task.WhenAny(_callers);
+    }
+
+    /// <summary>The operations that have returned since the start.</summary>
+    public long Total => Volatile.Read(ref _total);
+
+    /// <summary>Runs one round, which ends with the last answer.</summary>
+    public static async Task<Round> RunAsync(IEnumerable<Func<ValueTask>> callers, TimeSpan time, CancellationToken stop)
+    {
+        using var loop = new ClosedLoop(callers);
+        await loop.WaitAsync(time, stop);
+        await loop.DrainAsync(stop);
+        return loop.Take();
+    }
+
+    /// <summary>Lets the callers work for a time. Throws as soon as one fails.</summary>
+    public async Task WaitAsync(TimeSpan time, CancellationToken stop)
+    {
+        await await Task.WhenAny(_firstEnded.Unwrap(), Task.Delay(time > TimeSpan.Zero ? time : TimeSpan.Zero, stop));
+        if (Stopwatch.GetElapsedTime(Volatile.Read(ref _answered)) > s_timeout)
+        {
+            throw new TimeoutException($"no operation has returned for {s_timeout.TotalSeconds} s");
+        }
+    }
+
+    /// <summary>Returns the operations since the last call. The callers go on.</summary>
+    public Round Take()
+    {
+        lock (_gate)
+        {
+            var now = Stopwatch.GetTimestamp();
+            var round = new Round(_latencies.TotalCount, Stopwatch.GetElapsedTime(_since, now), Percentiles.Of(_latencies));
+            _latencies.Reset();
+            _since = now;
+            return round;
+        }
+    }
+
+    /// <summary>Begins no more operations, and waits for those in flight.</summary>
+    public Task DrainAsync(CancellationToken stop)
+    {
+        _isStopping = true;
+        return Task.WhenAll(_callers).WaitAsync(s_timeout, stop);
+    }
+
+    public void Dispose() => _isStopping = true;
+
+    private async Task CallAsync(Func<ValueTask> call)
+    {
+        var began = Stopwatch.GetTimestamp();
+        do
+        {
+            await call();
+            var now = Stopwatch.GetTimestamp();
+            lock (_gate)
+            {
+                _latencies.RecordValue(now - began);
+                _answered = now;
+                _total++;
+            }
+
+            began = now;
+        } while (!_isStopping);
+    }
+}

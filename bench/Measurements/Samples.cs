@@ -1,0 +1,43 @@
+namespace Wetware.Bench.Measurements;
+
+/// <summary>One figure of each round, by row and system, in the order of their first rounds.</summary>
+internal sealed class Samples(string title, string unit)
+{
+    private readonly List<(string Row, string System, double Value)> _all = [];
+
+    private string[] Systems => [.. _all.Select(static one => one.System).Distinct()];
+
+    public void Add(string row, string system, double value) => _all.Add((row, system, value));
+
+    /// <summary>Prints the medians with their ranges.</summary>
+    public void Print() => Print(title, Systems, (row, system) => Find(row, system)?.Describe(unit));
+
+    /// <summary>Also prints how the first system compares with each other one.</summary>
+    public void PrintWithRatios(bool isMoreBetter)
+    {
+        Print();
+        if (Systems is [var first, .. var others])
+        {
+            Print($"{first} relative to", others, (row, system) =>
+                Find(row, system) is { } other ? Find(row, first)?.Versus(other, isMoreBetter) : null
+            );
+        }
+    }
+
+    /// <summary>Prints how each later row compares with the first one. More is better.</summary>
+    public void PrintShares() =>
+        Print("relative to the first row", Systems, (row, system) =>
+            row != _all[0].Row && Find(_all[0].Row, system) is { } first ? Find(row, system)?.Versus(first, isMoreBetter: true) : null
+        );
+
+    private Spread? Find(string row, string system) =>
+        Spread.Of(_all.Where(one => one.Row == row && one.System == system).Select(static one => (double?)one.Value));
+
+    private void Print(string heading, string[] systems, Func<string, string, string?> cell) =>
+        Table.Print(
+            [heading, .. systems],
+            from row in _all.Select(static one => one.Row).Distinct()
+            where Array.Exists(systems, system => cell(row, system) is not null)
+            select systems.Select(system => cell(row, system) ?? "-").Prepend(row).ToArray()
+        );
+}

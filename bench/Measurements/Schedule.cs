@@ -1,0 +1,17 @@
+namespace Wetware.Bench.Measurements;
+
+/// <summary>The warm-up and the rounds, which are the same for every system of a comparison.</summary>
+internal sealed record Schedule(TimeSpan WarmUp, int Rounds, TimeSpan Time)
+{
+    /// <summary>Shorter rounds miss snapshots, collections and the end of a disk's burst, and so change the order of systems.</summary>
+    public static Schedule Default { get; } = new(TimeSpan.FromSeconds(20), 3, TimeSpan.FromSeconds(20));
+
+    public static Schedule Smoke { get; } = new(TimeSpan.FromMilliseconds(50), 1, TimeSpan.FromMilliseconds(100));
+
+    public void Print() =>
+        Console.WriteLine(
+            $"Each system has a warm-up of {WarmUp.TotalSeconds} s, and {Rounds} x {Time.TotalSeconds} s of rounds. "
+                + "Cells have the median of the rounds and their range. Ranges that overlap are a tie."
+                + (Time < Default.Time || Rounds < 2 ? " This run is too short to quote.\n" : "\n")
+        );
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+
+namespace Wetware.Bench.Measurements;
+
+/// <summary>The median and the range of a figure over some rounds.</summary>
+internal readonly record struct Spread(double Median, double Min, double Max, int Rounds)
+{
+    /// <summary>Returns null if no round has the figure.</summary>
+    public static Spread? Of(IEnumerable<double?> values) =>
+        values.OfType<double>().Order().ToArray() is [var min, ..] all
+            ? new((all[(all.Length - 1) / 2] + all[all.Length / 2]) / 2, min, all[^1], all.Length)
+            : null;
+
+    /// <summary>A figure with its unit, or a dash.</summary>
+    public static string Format(double? value, string unit = "") =>
+        value is { } number && double.IsFinite(number)
+            ? number.ToString(
+                number >= 100 ? "N0"
+                    : number >= 10 ? "N1"
+                    : "N2",
+                CultureInfo.InvariantCulture
+            ) + unit
+            : "-";
+
+    public string Describe(string unit) => Format(Median, unit) + (Rounds > 1 ? $" ({Format(Min)} to {Format(Max)})" : "");
+
+    /// <summary>The ratio of the medians, and a verdict. Ranges that overlap are a tie, and one round has no range.</summary>
+    public string Versus(Spread other, bool isMoreBetter)
+    {
+        var verdict =
+            Math.Min(Rounds, other.Rounds) < 2 ? "undecided"
+            : Min <= other.Max && other.Min <= Max ? "tie"
+            : (Median > other.Median) == isMoreBetter ? "better"
+            : "worse";
+        return $"{Format(Median / other.Median, " x")}, {verdict}";
+    }
+}
