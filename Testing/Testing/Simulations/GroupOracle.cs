@@ -14,6 +14,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
 {
     private readonly Dictionary<ulong, ulong> _leaders = [];
     private readonly Dictionary<(ulong Node, ulong Term), ulong> _votes = [];
+    private readonly Dictionary<(NodeId Node, Term Term), (Term Term, LogIndex Index)> _candidates = [];
     private readonly Dictionary<(ulong Index, ulong Term), (ulong Content, ulong PreviousTerm)> _entries = [];
     private readonly Dictionary<ulong, ulong> _applied = [];
     private readonly Dictionary<ulong, (ulong Command, ulong Reply)> _executed = [];
@@ -98,14 +99,18 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
             return;
         }
 
-        if (message.Type == MessageType.MsgVoteResp)
+        if (message.Type == MessageType.MsgVote)
+        {
+            _candidates[(message.From, message.Term)] = (message.LogTerm, message.Index);
+        }
+        else if (message.Type == MessageType.MsgVoteResp)
         {
             var key = (message.From.Value, message.Term.Value);
             _votes.TryAdd(key, message.To.Value);
             Require(_votes[key] == message.To.Value, $"node {key.Item1} votes for {_votes[key]} and for {message.To} in term {key.Item2}");
             Require(
-                !member.Stored.HasUnknown,
-                $"node {member.Id} votes in term {message.Term} while entries that it acknowledged are missing"
+                !member.Stored.HasUnknown || _candidates.GetValueOrDefault((message.To, message.Term)).CompareTo(member.EndMax) >= 0,
+                $"node {member.Id} votes in term {message.Term} for a log that may lack entries which it has acknowledged and lost"
             );
             member.LastVote = (message.Term, message.To);
         }

@@ -43,6 +43,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The highest index that damage has removed from this member and that is not yet restored.</summary>
     public LogIndex LostUpTo { get; private set; }
 
+    /// <summary>How up to date its log can have been at its start, with the entries that it cannot read.</summary>
+    public (Term Term, LogIndex Index) EndMax { get; private set; }
+
     /// <summary>
     /// What it had promised when its disk was replaced by an older copy, until a leader tells it so; null if there is nothing to tell.
     /// </summary>
@@ -79,6 +82,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public void Start(RawNode raft, GroupLog stored, LogIndex lostUpTo)
     {
         (Raft, Stored, LostUpTo) = (raft, stored, lostUpTo);
+        EndMax = (stored.HardState.Term, stored.StoredLast);
         (_seenApplied, _seen, _termLed, Acknowledged) = (raft.Applied, MemberState.Of(raft), default, default);
         if (Told is { } told && (raft.RepairsUpTo == LogIndex.Zero || HoldsDurably(told.Last, told.LastTerm)))
         {
