@@ -31,7 +31,7 @@ public sealed class MachineCommandTests
 
         Assert.Equal(3, lines.Length);
         Assert.Equal(
-            $"ledger   2      1        9         {nodes[0]}* {nodes[1]}  version 2 waits for {nodes[1]}; {nodes[1]}: bad\\x0aline",
+            $"ledger   2      1        9         {nodes[0]}* {nodes[1]}  version 2 waits for {nodes[1]}; {nodes[1]}: bad\\x0aline; two replicas survive no failure",
             lines[1]
         );
         Assert.EndsWith("  starting", lines[2], StringComparison.Ordinal);
