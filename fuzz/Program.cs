@@ -33,4 +33,10 @@ Area[] areas =
     },
 ];
 
+// "copies" is the deprecated name of a run with only deployments.
+if (args is ["copies", .. var options])
+{
+    args = ["cluster", "--faults", "Operator", .. options];
+}
+
 return Areas.Run("Looks for what breaks Wetware: simulations, hostile input and planted bugs. Every run prints its seed.", areas, args);

@@ -23,12 +23,14 @@ internal static class ControlMutants
         var count = new CountOption("--count", 100, "The size of the sample.", min: 5);
         var drills = new CountOption("--drills", 200, "The seeds with drills that a mutant must pass to survive.");
         var web = new CountOption("--web", 100, "The same for seeds with web hosts, which take longer.");
+        web.Aliases.Add("--seeds");
         var command = new Command("control", "Generated mutants of the control plane and of retries, against 'fuzz cluster'.")
         {
             seed,
             count,
             drills,
             web,
+            new Option<int>("--tries") { Description = "Deprecated: each mutant runs all seeds.", Hidden = true },
         };
         command.SetAction(
             (parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(count), parsed.GetValue(drills), parsed.GetValue(web), stop)
