@@ -93,6 +93,11 @@ for (var repeat = 0; repeat < 2; repeat++)
 
 Check(await sum.QueryPooledAsync(0) == 7 && ((WetwareRuntime)node).Conditions is not null);
 #endif
+#if !V0_1 && !V0_2 && !V0_3 && !V0_4
+var results = new PublishResult[2];
+await once.PublishBatchAsync([2, 3], results);
+Check(results[1].Offset == 2 && (await session.GetLineageAsync()).Count == 1);
+#endif
 await app.StopAsync();
 Check(node.Completion.IsCompletedSuccessfully);
 
