@@ -24,8 +24,11 @@ internal static class Limits
     /// <summary>Chunks that can be unused besides a third of the others, because a queue in order leaves parts of a few chunks.</summary>
     internal const int SparseChunks = 16;
 
-    /// <summary>Payload bytes that a snapshot copies, and that are verified when it is loaded. Both take less than a second.</summary>
-    internal const long PayloadBytesCopied = 64 << 20;
+    /// <summary>
+    /// Payload bytes that a snapshot copies, and that are verified when it is loaded. A growing backlog passes this well before its first
+    /// snapshot, which then finds the payloads in files.
+    /// </summary>
+    internal const long PayloadBytesCopied = 32 << 20;
 
     /// <summary>Chunks that are written at once before their memory is needed: few enough that the machine does not wait.</summary>
     internal const int EarlyWritesMax = 8;

@@ -38,4 +38,10 @@ public interface IFile : IDisposable
 
     /// <summary>Gives the room of the zeros from <paramref name="offset"/> on back to the disk, if it can. The content stays the same.</summary>
     void Deallocate(long offset) { }
+
+    /// <summary>Like <see cref="WriteAt"/>, for a long sequential write. It can pause, so that it delays no sync of the log.</summary>
+    internal void WriteThrottled(ReadOnlySpan<byte> source, long offset) => WriteAt(source, offset);
+
+    /// <summary>Like <see cref="WriteAt"/>, for bytes that nobody reads.</summary>
+    internal void WriteUncached(ReadOnlySpan<byte> source, long offset, bool isThrottled) => WriteAt(source, offset);
 }

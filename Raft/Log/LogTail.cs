@@ -356,6 +356,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             RemovePadding();
         }
 
+        maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
+
         // A log that is short gets no entries, so it would never pass its beginning.
         if ((IsPastBeginning || IsScarce || Space != LogSpace.Enough) && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
         {

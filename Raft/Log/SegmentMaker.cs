@@ -12,7 +12,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     private const int ChunkBytes = 1 << 20;
     private const int ChunksPerSync = 8;
 
-    private static readonly byte[] Zeros = new byte[ChunkBytes];
+    private static readonly AlignedBytes Zeros = new(ChunkBytes);
 
     // Names of unused segments whose blocks are reused.
     private readonly Queue<string> _spares = new();
@@ -23,6 +23,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     private ulong _number;
     private int _bytes;
     private volatile bool _isHurried;
+    private volatile bool _isThrottled;
 
     /// <summary>The free bytes of the disk that the log can use.</summary>
     public long FreeBytes => Math.Max(0, files.FreeBytes - ForState.WithheldBytes);
@@ -56,6 +57,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     /// <summary>Whether a start has room without the next segment.</summary>
     public bool HasBallast => _forStart.Bytes > 0;
+
+    /// <summary>Says whether the next segment has time, so that its zeros can yield to the log's batches.</summary>
+    public void Throttle(bool hasTime) => _isThrottled = hasTime;
 
     /// <summary>Completes the ballast on a disk with room. Not while it <see cref="IsWorking"/>.</summary>
     public void HoldBallast()
@@ -141,6 +145,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     public Segment Take(ulong number, int bytes, bool isForBulk = false)
     {
         _isHurried = isForBulk;
+        _isThrottled = false;
         if (_work is not null && _bytes < bytes)
         {
             // The new file replaces the unused one under its name.
@@ -214,7 +219,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         {
             if (isPadded)
             {
-                file.WriteAt(Zeros.AsSpan(0, sectorBytes), sizes.Full - sectorBytes);
+                file.WriteAt(Zeros.Slice(0, sectorBytes), sizes.Full - sectorBytes);
             }
 
             // The room of a new file is reserved, and reads as zeros. Its last sector gives it its length.
@@ -256,7 +261,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         for (var at = from; at < bytes; at += ChunkBytes)
         {
             at = isNew && _isHurried ? bytes - sectorBytes : at;
-            file.WriteAt(Zeros.AsSpan(0, Math.Min(ChunkBytes, bytes - at)), at);
+            file.WriteUncached(Zeros.Slice(0, Math.Min(ChunkBytes, bytes - at)), at, _isThrottled);
             if (at / ChunkBytes % ChunksPerSync == ChunksPerSync - 1)
             {
                 // Writes in small parts, so that the log's own syncs do not wait behind a large one.

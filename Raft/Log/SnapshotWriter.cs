@@ -176,7 +176,7 @@ public sealed class SnapshotWriter : IDisposable
     private void WriteChunk()
     {
         SnapshotChunk.Seal(_buffer, _chunks, _filled);
-        _file.WriteAt(_buffer.AsSpan(0, SnapshotChunk.HeaderBytes + _filled), SnapshotChunk.OffsetOf(_chunks));
+        _file.WriteThrottled(_buffer.AsSpan(0, SnapshotChunk.HeaderBytes + _filled), SnapshotChunk.OffsetOf(_chunks));
         _chunks++;
         _filled = 0;
         if (_chunks % ChunksPerSync == 0)

@@ -62,7 +62,7 @@ internal static class Limits
     public const long LogMoveBytesMax = 1L << 20;
 
     /// <summary>
-    /// While batches have this many bytes, only an oversized log copies old entries. The next snapshot soon frees them without a copy.
+    /// While this many bytes arrive in 20 ticks, only an oversized log copies old entries. A snapshot soon frees them without a copy.
     /// </summary>
     public const long LogBulkBytes = 128L << 10;
 

@@ -4,16 +4,16 @@ using Wetware.Core.Files;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>A file of a real disk.</summary>
-internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
+internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle? throttle = null) : IFile
 {
-    /// <summary>The size from which on the system can take longer than a heartbeat to free a file.</summary>
-    public const long LargeBytes = 32 << 20;
-
     // A second handle that bypasses the kernel's cache. Its writes are on disk when they return. Null if the system does not support it.
     private SafeFileHandle? _direct;
     private bool _isDirectTried;
     private bool _isDisposed;
     private FileLink? _link;
+
+    // The bytes that were written since the last pause.
+    private long _stepped;
 
     public long Length => RandomAccess.GetLength(handle);
 
@@ -53,6 +53,23 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
                 Sync();
             }
         }
+
+        throttle?.Count(source.Length);
+    }
+
+    void IFile.WriteThrottled(ReadOnlySpan<byte> source, long offset) => WriteInSteps(handle, source, offset, throttle);
+
+    void IFile.WriteUncached(ReadOnlySpan<byte> source, long offset, bool isThrottled)
+    {
+        using var direct = NativeDisk.TryOpenDirect(handle, syncs: false);
+        try
+        {
+            WriteInSteps(direct ?? handle, source, offset, isThrottled ? throttle : null);
+        }
+        catch (IOException failure) when (NativeDisk.IsRefused(failure))
+        {
+            WriteInSteps(handle, source, offset, isThrottled ? throttle : null);
+        }
     }
 
     public void Shorten(long length)
@@ -80,14 +97,33 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
             return;
         }
 
-        // The last close of a deleted file frees its blocks.
-        if (FileLink.IsDeleted(handle) && Length >= LargeBytes)
+        if (FileLink.IsDeleted(handle) && Length >= DeletedFile.LargeBytes)
         {
-            _ = new DiskWork(handle.Dispose);
+            DeletedFile.Close(handle, throttle);
         }
         else
         {
             handle.Dispose();
+        }
+    }
+
+    private void WriteInSteps(SafeFileHandle to, ReadOnlySpan<byte> source, long offset, DiskThrottle? limit)
+    {
+        while (!source.IsEmpty)
+        {
+            var step = limit?.StepBytes ?? int.MaxValue;
+            var piece = source[..Math.Min(step, source.Length)];
+            Write(to, piece, offset);
+            source = source[piece.Length..];
+            offset += piece.Length;
+            _stepped += piece.Length;
+            if (_stepped >= step)
+            {
+                // The next write may continue the last page.
+                NativeDisk.StartWriteback(to, 0, offset & -Environment.SystemPageSize);
+                _stepped = 0;
+                limit?.Pause();
+            }
         }
     }
 
@@ -96,7 +132,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
         if (!_isDirectTried)
         {
             _isDirectTried = true;
-            _direct = NativeDisk.TryOpenDirect(handle);
+            _direct = NativeDisk.TryOpenDirect(handle, syncs: true);
         }
 
         if (_direct is null)

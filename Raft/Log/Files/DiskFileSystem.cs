@@ -10,12 +10,14 @@ public sealed class DiskFileSystem : IFileSystem
     private const long AmpleBytes = 1L << 30;
 
     private readonly string _folder;
+    private readonly DiskThrottle _throttle;
 
     /// <summary>Opens a folder. Creates it if necessary.</summary>
     public DiskFileSystem(string folder)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
         _folder = Path.GetFullPath(folder);
+        _throttle = new(TimeProvider.System, () => FreeBytes >= AmpleBytes);
         DiskSync.CreateFolder(_folder);
     }
 
@@ -48,9 +50,10 @@ public sealed class DiskFileSystem : IFileSystem
 
     /// <inheritdoc/>
     public IFile Open(string name) =>
-        Access(name, static path => new DiskFile(
+        Access(name, path => new DiskFile(
             File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete),
-            path
+            path,
+            _throttle
         ));
 
     /// <inheritdoc/>
@@ -75,7 +78,7 @@ public sealed class DiskFileSystem : IFileSystem
                 FileShare.ReadWrite | FileShare.Delete,
                 preallocationSize: bytes
             );
-            return new DiskFile(Own(file), PathOf(name));
+            return new DiskFile(Own(file), PathOf(name), _throttle);
         }
         // The base library does not report why a file's room could not be reserved.
         catch (IOException failure) when (DiskSync.IsFull(failure) || FreeBytes < bytes)
@@ -127,10 +130,8 @@ public sealed class DiskFileSystem : IFileSystem
         try
         {
             return
-                OperatingSystem.IsLinux()
-                && new FileInfo(path) is { Exists: true, Length: >= DiskFile.LargeBytes }
-                && FreeBytes >= AmpleBytes
-                ? OpenToRead(path)
+                OperatingSystem.IsLinux() && new FileInfo(path) is { Exists: true, Length: >= DeletedFile.LargeBytes } && _throttle.HasRoom
+                ? Open(Path.GetFileName(path))
                 : null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -19,10 +19,10 @@ internal static partial class NativeDisk
     public static bool IsUnreadable(IOException failure) => failure.HResult is 5 or unchecked((int)0x80070017);
 
     /// <summary>
-    /// Opens a file a second time, so that writes bypass the kernel's cache and are on disk when they return. This takes one call instead
-    /// of two and copies nothing. Returns null if the system or the file system does not support it.
+    /// Opens a file a second time, so that writes bypass the kernel's cache and copy nothing. If it <paramref name="syncs"/>, they are on
+    /// disk when they return, with one call instead of two. Returns null if the system or the file system does not support it.
     /// </summary>
-    public static SafeFileHandle? TryOpenDirect(SafeFileHandle file)
+    public static SafeFileHandle? TryOpenDirect(SafeFileHandle file, bool syncs)
     {
         var direct = RuntimeInformation.ProcessArchitecture switch
         {
@@ -36,7 +36,7 @@ internal static partial class NativeDisk
         }
 
         // Opens it by its descriptor, because its name may have changed.
-        var descriptor = Open($"/proc/self/fd/{file.DangerousGetHandle()}", ReadWrite | DataSync | CloseOnExec | direct);
+        var descriptor = Open($"/proc/self/fd/{file.DangerousGetHandle()}", ReadWrite | (syncs ? DataSync : 0) | CloseOnExec | direct);
         return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
@@ -56,6 +56,50 @@ internal static partial class NativeDisk
             _ = Allocate((int)file.DangerousGetHandle(), Mode, offset, length);
         }
     }
+
+    /// <summary>Lets the system begin to write a range to the disk. It does not wait, so the next sync still reports any error.</summary>
+    public static void StartWriteback(SafeFileHandle file, long offset, long length)
+    {
+        // SYNC_FILE_RANGE_WRITE
+        const int Flags = 2;
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+        {
+            _ = SyncRange((int)file.DangerousGetHandle(), offset, length, Flags);
+        }
+    }
+
+    /// <summary>Whether any process has opened a file a second time; null if that is unknown. Linux then refuses a write lease.</summary>
+    public static bool? IsOpenElsewhere(SafeFileHandle file)
+    {
+        // F_SETSIG, SIGURG, F_SETLEASE, F_WRLCK, F_UNLCK and EAGAIN.
+        const int SetSignal = 10;
+        const int IgnoredSignal = 23;
+        const int SetLease = 1024;
+        const int Exclusive = 1;
+        const int Unlock = 2;
+        const int TryAgain = 11;
+
+        // An open during the lease sends a signal, and the default one would end the process.
+        var descriptor = (int)file.DangerousGetHandle();
+        if (!OperatingSystem.IsLinux() || Control(descriptor, SetSignal, IgnoredSignal) != 0)
+        {
+            return null;
+        }
+
+        if (Control(descriptor, SetLease, Exclusive) != 0)
+        {
+            return Marshal.GetLastPInvokeError() == TryAgain ? true : null;
+        }
+
+        _ = Control(descriptor, SetLease, Unlock);
+        return false;
+    }
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(int descriptor, int command, nint argument);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range")]
+    private static partial int SyncRange(int descriptor, long offset, long length, int flags);
 
     [LibraryImport("libc", EntryPoint = "fallocate")]
     private static partial int Allocate(int descriptor, int mode, long offset, long length);

@@ -69,7 +69,7 @@ public sealed class PartStore
         try
         {
             using var file = Create(FileNames.Part(reference.Number));
-            file.WriteAt(bytes, 0);
+            file.WriteThrottled(bytes, 0);
             file.Sync();
             lock (_gate)
             {

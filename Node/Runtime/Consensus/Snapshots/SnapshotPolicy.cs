@@ -79,7 +79,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         if (!IsAtRest)
         {
             stateBytes = Math.Max(stateBytes, _decayingBytes);
-            stateBytes += Math.Max(0, stateBytes - SharedBytes - Limits.LogBytesBeforeSnapshot) / StaggerShare * Rank;
+            stateBytes +=
+                (SharedBytes > 0 ? Cost(stateBytes) : Math.Max(0, stateBytes - Limits.LogBytesBeforeSnapshot)) / StaggerShare * Rank;
         }
 
         return entries > 0

@@ -41,8 +41,8 @@ internal sealed class LogWriter : ILogWriter
     private int _reclaimPause;
     private int _loanPause;
 
-    // Ticks until the last large batch is a second old.
-    private int _bulkTicks;
+    // Bytes that were flushed since the last periodic check, and in the interval before.
+    private (long Current, long Last) _recentBytes;
     private uint _ticks;
     private uint _flushedAt;
     private uint? _toldAt;
@@ -207,7 +207,6 @@ internal sealed class LogWriter : ILogWriter
     public void Tick()
     {
         _reclaimPause = Math.Max(0, _reclaimPause - 1);
-        _bulkTicks = Math.Max(0, _bulkTicks - 1);
         _loanPause = Math.Max(0, _loanPause - 1);
         _disk.Tick(_isBusy);
         if (_log.Room.AwaitsSegment)
@@ -222,6 +221,7 @@ internal sealed class LogWriter : ILogWriter
 
         Look();
         _isFileCheckDue = true;
+        _recentBytes = (0, _recentBytes.Current);
         // After a crash, the commit index decides which voters this member knows, and which entries it defends.
         _isFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
     }
@@ -264,6 +264,7 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
+        var appended = _log.PendingBytes;
         var isAnyUrgent = _log.Room.Recycle(Limits.LogMoveBytesMax) || _isFlushDue || TryMoveOldest();
         foreach (var job in _waiting)
         {
@@ -276,6 +277,7 @@ internal sealed class LogWriter : ILogWriter
         {
             (_waiting, _flushing) = (_flushing, _waiting);
             _flushingBytes = bytes;
+            _recentBytes.Current += appended;
             _replacedFlushing = _replaced.Count;
             _isFlushDue = false;
             _flushedAt = _ticks;
@@ -288,14 +290,14 @@ internal sealed class LogWriter : ILogWriter
 
     private bool TryMoveOldest()
     {
-        _bulkTicks = _log.PendingBytes >= Limits.LogBulkBytes ? LookTicks : _bulkTicks;
         if (!_log.Room.IsSparse)
         {
             return false;
         }
 
+        var isBusy = Math.Max(_recentBytes.Current + _log.PendingBytes, _recentBytes.Last) >= Limits.LogBulkBytes;
         return Space == LogSpace.Enough
-            && (_bulkTicks == 0 || _log.Room.IsOversized)
+            && (!isBusy || _log.Room.IsOversized)
             && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax));
     }
 

@@ -9,10 +9,11 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>The functions that take the descriptor of a file.</summary>
 internal static unsafe class FileHooks
 {
-    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, DT_DIR and DT_REG.
+    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, F_SETLEASE, DT_DIR and DT_REG.
     private const int Ext4 = 0xEF53;
     private const int LockExclusive = 2;
     private const int Unlock = 8;
+    private const int SetLease = 1024;
     private const long FolderEntry = 4;
     private const long FileEntry = 8;
 
@@ -29,8 +30,15 @@ internal static unsafe class FileHooks
     public static long SetTimes(int descriptor, long* times) =>
         With(descriptor, file => file.Node.Modified = TimeSpan.FromSeconds(times[2]));
 
-    [Hook("PosixFAdvise", "LockFileRegion", "libc.posix_fadvise", "libc.fallocate")]
+    [Hook("PosixFAdvise", "LockFileRegion", "libc.posix_fadvise", "libc.fallocate", "libc.sync_file_range")]
     public static long Ignore(int descriptor) => With(descriptor, static _ => { });
+
+    /// <summary>Wetware asks for a lease, to learn whether a file is open elsewhere.</summary>
+    [Hook("libc.fcntl")]
+    public static long Control(int descriptor, int command) =>
+        Find(descriptor) is OpenFile file
+            ? Result(command == SetLease && Kernel.Current.Descriptors.CountOpen(file.Node) > 1 ? Errno.Again : Errno.None)
+            : Hook.Real;
 
     [Hook("GetFileSystemType")]
     public static long FileSystemType(int descriptor) => Find(descriptor) is OpenFile ? Ext4 : Hook.Real;

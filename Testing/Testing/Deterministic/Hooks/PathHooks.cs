@@ -14,6 +14,9 @@ internal static unsafe class PathHooks
     private const int PrivateFile = 0b110_000_000;
     private const int PrivateFolder = 0b111_000_000;
 
+    // O_DSYNC
+    private const int DataSync = 0x1000;
+
     private static FileSystem Disk => OsProcess.Current.Computer.Disk;
 
     [Hook("GetCwd")]
@@ -46,11 +49,11 @@ internal static unsafe class PathHooks
         return Result(flags.HasFlag(OpenFlags.Truncate) ? file.Truncate(0) : Errno.None, Kernel.Current.Descriptors.Add(file));
     }
 
-    /// <summary>Wetware opens a folder to sync it, and an open file again for synchronous writes.</summary>
+    /// <summary>Wetware opens a folder to sync it, and an open file again for direct writes.</summary>
     [Hook("libc.open")]
-    public static long OpenDirectly(byte* name) =>
+    public static long OpenDirectly(byte* name, int flags) =>
         ReadText(name).Split(OwnDescriptors) is ["", var number] && Find(long.Parse(number, CultureInfo.InvariantCulture)) is OpenFile file
-            ? Kernel.Current.Descriptors.Add(new OpenFile(Disk, file.Node, syncsWrites: true))
+            ? Kernel.Current.Descriptors.Add(new OpenFile(Disk, file.Node, syncsWrites: (flags & DataSync) != 0))
             : Open(name, default, 0);
 
     /// <summary>Wetware has a fallback for each call that old kernels lack.</summary>

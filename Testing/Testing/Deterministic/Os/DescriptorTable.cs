@@ -35,6 +35,8 @@ internal sealed class DescriptorTable
         return true;
     }
 
+    public int CountOpen(FileNode node) => _slots.Count(slot => slot.Open is OpenFile file && file.Node == node);
+
     public void Clear() => _slots.Clear();
 
     public void CloseAll(OsProcess process)
