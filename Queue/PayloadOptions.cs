@@ -43,4 +43,7 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// damage can be in a neighbouring payload.
     /// </summary>
     internal bool IsLastCopy { get; init; }
+
+    /// <summary>Each machine sets its own.</summary>
+    internal Storage.QueryReads? Queries { get; init; }
 }

@@ -23,6 +23,7 @@ public sealed class QueueMachine : IDisposable
 {
     private readonly ReplyWriter _reply = new();
     private readonly QueryHandler _queries = new();
+    private readonly QueryReads _reads = new();
     private readonly MessageReader _incoming = new();
     private readonly byte[] _small = new byte[4096];
     private byte[]? _large;
@@ -40,7 +41,9 @@ public sealed class QueueMachine : IDisposable
     public QueueMachine(PayloadOptions payloads)
     {
         Limits.Check();
-        (_payloads, _state) = (payloads, new QueueState(payloads));
+        ArgumentNullException.ThrowIfNull(payloads);
+        _payloads = payloads with { Queries = _reads };
+        _state = new QueueState(_payloads);
         _commands = new CommandHandler(_state, _sessions, _reply, _incoming);
         Repair = new PayloadRepair(_state);
     }
@@ -200,6 +203,28 @@ public sealed class QueueMachine : IDisposable
         finally
         {
             Close();
+        }
+    }
+
+    /// <summary>Like <see cref="Query"/>, but instead of waiting for the disk, it writes nothing and returns what it lacks.</summary>
+    /// <param name="query">The encoded query.</param>
+    /// <param name="answer">Receives the encoded answer.</param>
+    /// <param name="fetched">What earlier attempts have lacked; null to wait for the disk.</param>
+    internal ColdRead? TryQuery(ReadOnlySpan<byte> query, IBufferWriter<byte> answer, List<ColdRead>? fetched)
+    {
+        _reads.Fetched = fetched;
+        try
+        {
+            Query(query, answer);
+            return null;
+        }
+        catch (ColdReadException miss)
+        {
+            return miss.Read;
+        }
+        finally
+        {
+            _reads.Fetched = null;
         }
     }
 

@@ -12,9 +12,18 @@ namespace Wetware.Queue.Keys;
 /// <param name="leaves">Has the first key of each leaf.</param>
 internal sealed class LeafIndex(LeafCache leaves)
 {
+    /// <summary>Several times the keys of a batch, and a power of two.</summary>
+    private const int RecentKeys = 2048;
+
+    /// <summary>A lower tree is searched faster than a key is hashed.</summary>
+    private const int RecentHeightMin = 8;
+
     /// <summary>By the number of the leaf. Node 0 stands for none, and has no height and no sum.</summary>
     private readonly PagedArray<Node> _nodes = new(PagedArray<Node>.PageLength);
     private int _root;
+
+    /// <summary>The leaves that were found, by the hash of the key. Each pass of a transaction searches the same keys.</summary>
+    private int[]? _recent;
 
     /// <summary>The cost of all leaves.</summary>
     public long Total => _nodes[_root].Sum;
@@ -23,19 +32,19 @@ internal sealed class LeafIndex(LeafCache leaves)
     public int Find(ReadOnlySpan<byte> key, int likely)
     {
         var prefix = PrefixOf(key);
-        if (!IsBefore(key, prefix, likely) && (leaves[likely].Next is not (> 0 and var next) || IsBefore(key, prefix, next)))
+        if (Covers(likely, key, prefix))
         {
             return likely;
         }
 
-        var found = 0;
-        for (var node = _root; node != 0; )
+        if (_nodes[_root].Height < RecentHeightMin)
         {
-            (found, node) = IsBefore(key, prefix, node) ? (found, _nodes[node].Left) : (node, _nodes[node].Right);
+            return Search(key, prefix);
         }
 
-        Invariant.Check(found != 0);
-        return found;
+        ref var recent = ref (_recent ??= new int[RecentKeys])[Crc32C.Of(key) % RecentKeys];
+        var isKnown = recent != 0 && _nodes[recent].Height > 0 && Covers(recent, key, prefix);
+        return isKnown ? recent : recent = Search(key, prefix);
     }
 
     /// <summary>The cost of the leaves before one.</summary>
@@ -72,6 +81,7 @@ internal sealed class LeafIndex(LeafCache leaves)
     {
         Invariant.Check(_nodes[leaf].Cost == 0);
         SetRoot(Remove(_root, leaf));
+        _nodes.Own(leaf) = default;
     }
 
     /// <summary>The first bytes of a key, padded with zeros. Different prefixes have the order of their keys.</summary>
@@ -86,6 +96,21 @@ internal sealed class LeafIndex(LeafCache leaves)
         padded.Clear();
         key.CopyTo(padded);
         return BinaryPrimitives.ReadUInt128BigEndian(padded);
+    }
+
+    private bool Covers(int leaf, ReadOnlySpan<byte> key, UInt128 prefix) =>
+        !IsBefore(key, prefix, leaf) && (leaves[leaf].Next is not (> 0 and var next) || IsBefore(key, prefix, next));
+
+    private int Search(ReadOnlySpan<byte> key, UInt128 prefix)
+    {
+        var found = 0;
+        for (var node = _root; node != 0; )
+        {
+            (found, node) = IsBefore(key, prefix, node) ? (found, _nodes[node].Left) : (node, _nodes[node].Right);
+        }
+
+        Invariant.Check(found != 0);
+        return found;
     }
 
     private void SetRoot(int root) => _nodes.Own(_root = root).Parent = 0;

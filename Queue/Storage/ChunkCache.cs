@@ -92,7 +92,16 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: true });
         var bytes = _pages.Rent(chunk.Used);
-        Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
+        try
+        {
+            Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
+        }
+        catch (ColdReadException)
+        {
+            _pages.Return(bytes);
+            throw;
+        }
+
         Hold(chunk, bytes);
         if (chunk.Next is { Bytes: null, File: { } next })
         {
@@ -107,8 +116,11 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public void Read(Chunk chunk, int start, Memory<byte> destination)
     {
         Invariant.Check(start + destination.Length <= chunk.Used);
-        var (source, position) = SourceOf(chunk);
-        Read(source, position + start, destination);
+        if (chunk.File is null || options.Queries?.TryRead(chunk.File, start, destination.Span) != true)
+        {
+            var (source, position) = SourceOf(chunk);
+            Read(source, position + start, destination);
+        }
     }
 
     /// <summary>Reads a range of a stored chunk whose file is damaged. Returns whether the file has it.</summary>

@@ -405,7 +405,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return Note(new(queue, offset, place, PayloadHealth.Missing));
         }
 
-        return PayloadRecord.Matches(payload, message)
+        return PayloadRecord.Matches(payload, message, queue)
             ? PayloadHealth.Sound
             : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
     }

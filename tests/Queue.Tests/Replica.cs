@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Fuzz.Raft;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 
@@ -43,12 +44,23 @@ internal sealed class Replica(QueueMachine? machine = null)
         return QueueCodec.DecodeReply(_reply.WrittenMemory);
     }
 
+    public int ColdReads { get; private set; }
+
     public QueueAnswer Ask(QueueQuery query)
     {
         var question = new ArrayBufferWriter<byte>();
         var answer = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, question);
-        Machine.Query(question.WrittenSpan, answer);
+
+        // As a node does: the first reads from a file happen outside the machine.
+        List<ColdRead>? fetched = [];
+        while (Machine.TryQuery(question.WrittenSpan, answer, fetched) is { } missing)
+        {
+            Assert.Equal(0, answer.WrittenCount);
+            ColdReads++;
+            fetched = fetched!.Count < 3 && missing.TryFetch() ? [.. fetched, missing] : null;
+        }
+
         return QueueCodec.DecodeAnswer(answer.WrittenMemory);
     }
 

@@ -1,21 +1,51 @@
-using Wetware.Host.Consensus.StateMachines;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Queue;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>A query on its way to the loop, which writes the answer to the caller's buffer. Reused.</summary>
 internal sealed class MachineQuery
 {
+    /// <summary>Each attempt starts again, so a long list or scan is cheaper if it waits for the rest.</summary>
+    private const int FetchesMax = 16;
+
+    private readonly List<ColdRead> _fetched = [];
+    private bool _mayWait;
+
     public MachineQuery() => Ask = Answer;
 
     /// <summary>Answers the query from the current state. Must be called on the loop.</summary>
     public Action Ask { get; }
 
-    public (IStateMachine Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
+    public (QueueStateMachine Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
     /// <summary>The payload because of which there is no answer; null if there is one.</summary>
     public DamagedPayload? Damaged { get; private set; }
+
+    /// <summary>What must be read from the disk before there is an answer.</summary>
+    public ColdRead? Missing { get; private set; }
+
+    /// <summary>Ends the read of <see cref="Missing"/>. After a failure the machine reads it, and so learns of damage or a hung disk.</summary>
+    public void EndFetch(bool isRead)
+    {
+        if (isRead)
+        {
+            _fetched.Add(Missing!);
+        }
+
+        _mayWait = !isRead || _fetched.Count == FetchesMax;
+    }
+
+    public void Return()
+    {
+        _fetched.ForEach(static read => read.Release());
+        _fetched.Clear();
+        _mayWait = false;
+        Request = default;
+        Pool<MachineQuery>.Return(this);
+    }
 
     private void Answer()
     {
@@ -23,8 +53,9 @@ internal sealed class MachineQuery
         try
         {
             Damaged = null;
+            Missing = null;
             answer.Clear();
-            machine.Query(query.Span, answer);
+            Missing = machine.Current.TryQuery(query.Span, answer, _mayWait ? null : _fetched);
         }
         catch (DamagedPayloadException failure)
         {

@@ -1,0 +1,30 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>Keeps the query that a machine is answering from waiting for the disk.</summary>
+internal sealed class QueryReads
+{
+    /// <summary>What the caller has read for the query; null while reads may wait.</summary>
+    public List<ColdRead>? Fetched { get; set; }
+
+    /// <summary>Reads without waiting. Returns false outside such a query.</summary>
+    /// <exception cref="ColdReadException">Only the disk has the bytes.</exception>
+    public bool TryRead(IStoredBytes file, long position, Span<byte> destination)
+    {
+        if (Fetched is null)
+        {
+            return false;
+        }
+
+        foreach (var read in Fetched)
+        {
+            if (read.TryCopy(file, position, destination))
+            {
+                return true;
+            }
+        }
+
+        return file.TryReadCached(position, destination) ? true : throw new ColdReadException(new(file, position, destination.Length));
+    }
+}
