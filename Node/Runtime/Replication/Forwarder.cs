@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
@@ -47,12 +48,8 @@ internal sealed class Forwarder(
 
     protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight < Consensus.Limits.ForwardsMax;
 
-    // A request carries one trace, so a traced command has its own.
     protected override bool Fits(List<Forward> batch, Forward next, long bytes) =>
-        batch[0].Trace is null
-        && next.Trace is null
-        && batch.Count < Consensus.Limits.ForwardedCommandsMax
-        && bytes <= Consensus.Limits.RequestBytesMax;
+        batch.Count < Consensus.Limits.ForwardedCommandsMax && bytes <= Consensus.Limits.RequestBytesMax;
 
     protected override int SizeOf(Forward request) => request.Command.Length;
 
@@ -108,13 +105,9 @@ internal sealed class Forwarder(
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask RequestAsync(RemoteNode remote, NodeId leader, List<Forward> commands, Deadline patience)
     {
-        if (Activity.Current != commands[0].Trace)
-        {
-            Activity.Current = commands[0].Trace;
-        }
-
         try
         {
+            using var span = BatchTrace.Enter(commands, static command => command.Trace);
             var request = remote.Consensus.ProposeRequest();
             request.Params.Group = group.Id.Value;
             var wire = request.Params.InitCommands(commands.Count);

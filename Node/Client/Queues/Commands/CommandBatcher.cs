@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Wetware.Core;
 using Wetware.Core.Threading;
 
 namespace Wetware.Client;
@@ -108,39 +107,13 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return true;
     }
 
-    /// <summary>Starts the trace of a batch, with links to the recorded spans of its commands; null if they have none.</summary>
-    private static Activity? StartSpan(List<TCommand> batch)
-    {
-        List<ActivityLink>? links = null;
-        foreach (var command in batch)
-        {
-            if (command.Trace is { Recorded: true } trace)
-            {
-                (links ??= []).Add(new(trace.Context));
-            }
-        }
-
-        return links is null
-            ? null
-            : WetwareTelemetry
-                .Activities.StartActivity(ActivityKind.Client, links: links, name: "batch")
-                ?.SetTag("wetware.batch.size", batch.Count);
-    }
-
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask RunAsync(List<TCommand> batch)
     {
         batch.RemoveAll(static command => TryCancel(command));
-        // A joined command does not belong to the trace of the caller whose thread sends it.
-        var trace = batch.Count == 1 && batch[0].Trace is { IsStopped: false } own ? own : null;
-        if (Activity.Current != trace)
-        {
-            Activity.Current = trace;
-        }
-
         if (batch.Count > 0)
         {
-            using var span = batch.Count > 1 && WetwareTelemetry.Activities.HasListeners() ? StartSpan(batch) : null;
+            using var span = BatchTrace.Enter(batch, static command => command.Trace);
             var started = Time.GetTimestamp();
             await SendAsync(batch).ConfigureAwait(false);
             _isNear = Time.GetElapsedTime(started) < s_nearMax;

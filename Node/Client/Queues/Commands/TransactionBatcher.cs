@@ -20,6 +20,9 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     /// <summary>Bytes of payloads in a batch. A larger transaction is sent alone.</summary>
     private const int PayloadBytesMax = 256 << 10;
 
+    // The hashes of the keys of the batch that is being formed.
+    private readonly HashSet<uint> _keys = [];
+
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
     private int _operations;
 
@@ -70,9 +73,18 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     protected override bool Fits(List<PooledCommand> batch, PooledCommand next, long bytes)
     {
         _operations = (batch.Count == 1 ? batch[0].Operations.Count : _operations) + next.Operations.Count;
-        return _operations <= OperationsMax
-            && bytes <= PayloadBytesMax
-            && !(IsPut(next) && HasKeyOf(CollectionsMarshal.AsSpan(batch), next));
+        return _operations <= OperationsMax && bytes <= PayloadBytesMax && !(IsPut(next) && RepeatsKey(batch, next));
+    }
+
+    private bool RepeatsKey(List<PooledCommand> batch, PooledCommand put)
+    {
+        if (batch.Count == 1)
+        {
+            _keys.Clear();
+            _keys.Add(Crc32C.Of(KeyOf(batch[0])));
+        }
+
+        return !_keys.Add(Crc32C.Of(KeyOf(put))) && HasKeyOf(CollectionsMarshal.AsSpan(batch), put);
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
