@@ -1,47 +1,47 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>
-/// Compares the loads with the same in a rival. The two take turns, so that both run under the same conditions. Prints the medians of the
-/// rounds as one table. Client and server are separate processes.
-/// </summary>
+/// <summary>Compares the loads with the same in a rival. The two take turns, and each round has a new client and a new server process.</summary>
 internal static class Compare
 {
     private static readonly Row[] s_rows =
     [
-        new("ping, one at a time", "tcp", ["ping", "100000"], ["ping", "50000"], "rate"),
-        new("ping over a Unix socket", "unix", ["ping", "100000"], ["ping", "60000"], "rate"),
-        new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "80000"], "rate"),
-        new("1024 outstanding", "tcp", ["conc", "1024", "800000"], ["conc", "1024", "80000"], "rate"),
-        new("3-deep pipelined chain", "tcp", ["chain", "40000"], ["chain", "15000"], "p50"),
-        new("stream of 64 KiB", "tcp", ["stream", "65536", "3000000000"], ["stream", "65536", "2000000000"], "MB/s"),
-        new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s"),
+        new("ping, one at a time, default options", ["ping"], 10_000) { Options = Driver.DefaultPrefix },
+        new("ping, one at a time, inline", ["ping"], 10_000),
+        new("64 outstanding, inline", ["conc", "64"], 80_000),
+        new("1024 outstanding, inline", ["conc", "1024"], 80_000),
+        new("ping over a Unix socket, inline", ["ping"], 10_000) { IsUnix = true },
+        new("3-deep pipelined chain, inline", ["chain"], 5_000),
+        new("MB in a stream of 64 KiB, inline", ["stream", "65536"], 500_000_000),
+        new("MB in a stream of 1 KiB, inline", ["stream", "1024"], 50_000_000),
     ];
 
     /// <summary>Compares with C++, with all processes on one core.</summary>
-    public static Task<int> WithCppAsync(int rounds) =>
-        RunAsync("C++ | Wetware | Wetware / C++", s_rows, Peer.BuildCpp()?.Pinned(), Peer.Ours.Pinned(), rounds);
+    public static Task<int> WithCppAsync(Schedule schedule) =>
+        RunAsync("C++", s_rows, Peer.BuildCpp()?.Pinned(), Peer.Ours.Pinned(), schedule);
 
     /// <summary>Compares with the calls of a grain. Orleans is made for several cores, so no process is pinned.</summary>
-    public static async Task<int> WithOrleansAsync(int rounds)
+    public static async Task<int> WithOrleansAsync(Schedule schedule)
     {
         var folder = Directory.CreateTempSubdirectory("ww-orleans");
         try
         {
-            Row[] rows =
-            [
-                new("ping, one at a time", "tcp", ["ping", "50000"], ["ping", "20000"], "rate"),
-                new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "200000"], "rate"),
-            ];
+            // The warm-up of PingGrain.cs.
+            const int WarmUpSeconds = 10;
+            var ours = Peer.Ours with { WarmUp = ["warm", $"{WarmUpSeconds}"] };
             return await RunAsync(
-                "Orleans 10.4 | Wetware | Wetware / Orleans",
-                rows,
+                "Orleans 10.4",
+                s_rows[..3],
                 Peer.BuildOrleans(folder.FullName),
-                Peer.Ours,
-                rounds
+                ours,
+                schedule with
+                {
+                    WarmUp = TimeSpan.FromSeconds(WarmUpSeconds),
+                }
             );
         }
         finally
@@ -50,42 +50,60 @@ internal static class Compare
         }
     }
 
-    private static async Task<int> RunAsync(string headings, Row[] rows, Peer? rival, Peer ours, int rounds)
+    private static async Task<int> RunAsync(string rivalName, Row[] rows, Peer? rival, Peer ours, Schedule schedule)
     {
-        Console.WriteLine($"| load | {headings} |\n| --- |{string.Concat(headings.Split('|').Select(static _ => " --- |"))}");
+        var rates = new Samples("throughput", "/s");
+        var latencies = new Samples("p50", " us");
         foreach (var row in rows)
         {
-            var theirFigures = new List<Figures>();
-            var ourFigures = new List<Figures>();
-            for (var round = 0; round < rounds; round++)
+            List<(string Name, Peer Peer, Row Row)> sides = [("Wetware", ours, await FitAsync(ours, row, schedule.Time))];
+            if (rival is not null)
             {
-                if (rival is not null)
-                {
-                    theirFigures.Add(Parse(await OnceAsync(rival, row.Transport, row.RivalLoad)));
-                }
-
-                ourFigures.Add(Parse(await OnceAsync(ours, row.Transport, row.Load)));
+                sides.Add((rivalName, rival, await FitAsync(rival, row with { Options = "" }, schedule.Time)));
             }
 
-            Console.WriteLine(
-                $"| {row.Name} | {Cell(row, theirFigures)} | {Cell(row, ourFigures)} | {Ratio(row, theirFigures, ourFigures)} |"
-            );
+            foreach (var side in Enumerable.Repeat(sides, schedule.Rounds).SelectMany(static round => round))
+            {
+                var figures = await OnceAsync(side.Peer, side.Row);
+                rates.Add(row.Name, side.Name, figures.TryGetValue("MB/s", out var megabytes) ? megabytes : figures["rate"]);
+                if (figures.TryGetValue("p50", out var median))
+                {
+                    latencies.Add(row.Name, side.Name, median);
+                }
+            }
         }
 
+        schedule.Print();
+        rates.PrintWithRatios(isMoreBetter: true);
+        latencies.Print();
         return 0;
     }
 
-    private static async Task<string> OnceAsync(Peer peer, string transport, string[] load)
+    /// <summary>Finds the count that takes a peer about the time of a round.</summary>
+    private static async Task<Row> FitAsync(Peer peer, Row row, TimeSpan time)
     {
-        if (transport == "tcp")
-        {
-            return await peer.RunAsync($"127.0.0.1:{FreePort()}", load);
-        }
+        var figures = await OnceAsync(peer, row);
+        var rate = figures.TryGetValue("MB/s", out var megabytes) ? megabytes * 1e6 : figures["rate"];
+        return row with { Count = (long)(rate * time.TotalSeconds) };
+    }
 
+    private static async Task<Dictionary<string, double>> OnceAsync(Peer peer, Row row)
+    {
         var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
         try
         {
-            return await peer.RunAsync("unix:" + path, load);
+            // rate=62123 p50=14.9 p99=19.7, or MB/s=2708.4
+            var line = await peer.RunAsync(
+                row.Options + (row.IsUnix ? "unix:" + path : $"127.0.0.1:{FreePort()}"),
+                [.. row.Load, $"{row.Count}"]
+            );
+            return line.Split(' ')
+                .Select(static part => part.Split('='))
+                .ToDictionary(
+                    static pair => pair[0],
+                    static pair => double.Parse(pair[1], CultureInfo.InvariantCulture),
+                    StringComparer.Ordinal
+                );
         }
         finally
         {
@@ -100,63 +118,11 @@ internal static class Compare
         return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
 
-    // rate=62123 p50=14.9 p99=19.7, or MB/s=2708.4
-    private static Figures Parse(string line)
+    private sealed record Row(string Name, string[] Load, long Count)
     {
-        var figures = new Dictionary<string, double>();
-        foreach (var part in line.Split(' '))
-        {
-            var (name, value) = (
-                part[..part.IndexOf('=', StringComparison.Ordinal)],
-                part[(part.IndexOf('=', StringComparison.Ordinal) + 1)..]
-            );
-            figures[name] = double.Parse(value, CultureInfo.InvariantCulture);
-        }
+        public bool IsUnix { get; init; }
 
-        return new Figures(figures);
+        /// <summary>The prefix of the address.</summary>
+        public string Options { get; init; } = "";
     }
-
-    private static string Cell(Row row, List<Figures> rounds)
-    {
-        if (rounds.Count == 0)
-        {
-            return "-";
-        }
-
-        var culture = CultureInfo.InvariantCulture;
-        return row.Figure switch
-        {
-            "MB/s" => string.Format(culture, "{0:N0} MB/s", Median(rounds, "MB/s")),
-            "p50" => string.Format(culture, "p50 {0:F1} us", Median(rounds, "p50")),
-            _ when rounds[0].ByName.ContainsKey("p50") => string.Format(
-                culture,
-                "{0:F1}k/s, p50 {1:F1} us",
-                Median(rounds, "rate") / 1000,
-                Median(rounds, "p50")
-            ),
-            _ => string.Format(culture, "{0:F1}k/s", Median(rounds, "rate") / 1000),
-        };
-    }
-
-    private static string Ratio(Row row, List<Figures> theirs, List<Figures> ours)
-    {
-        if (theirs.Count == 0)
-        {
-            return "-";
-        }
-
-        var ratio = Median(ours, row.Figure) / Median(theirs, row.Figure);
-        return string.Format(CultureInfo.InvariantCulture, row.Figure == "p50" ? "{0:F2} (time)" : "{0:F2}", ratio);
-    }
-
-    private static double Median(List<Figures> rounds, string name)
-    {
-        var sorted = rounds.ConvertAll(round => round.ByName[name]);
-        sorted.Sort();
-        return sorted[sorted.Count / 2];
-    }
-
-    private sealed record Figures(Dictionary<string, double> ByName);
-
-    private sealed record Row(string Name, string Transport, string[] Load, string[] RivalLoad, string Figure);
 }

@@ -2,8 +2,10 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Wetware.Bench.Measurements;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
+using Wetware.Tooling;
 
 namespace Wetware.Bench.Rpc;
 
@@ -13,6 +15,8 @@ namespace Wetware.Bench.Rpc;
 /// </summary>
 internal static class Driver
 {
+    public const string DefaultPrefix = "default:";
+
     private const string PipePrefix = "pipe:";
     private const int RoundsDefault = 3;
 
@@ -20,10 +24,13 @@ internal static class Driver
     {
         var address = new Argument<string>("address")
         {
-            Description = "HOST:PORT or unix:PATH; with pipe: before it, frames go through System.IO.Pipelines over asynchronous sockets.",
+            Description =
+                "HOST:PORT or unix:PATH; with pipe: before it, frames go through System.IO.Pipelines over asynchronous sockets. "
+                + "With default: before all, it has the default options instead of RpcOptions.Inline.",
         };
         var load = new Argument<string[]>("load") { Description = Loads.Usage, Arity = ArgumentArity.OneOrMore };
         var rounds = new Argument<int>("rounds") { Description = "How often each load is run.", DefaultValueFactory = _ => RoundsDefault };
+        var seconds = new CountOption("--seconds", (int)Schedule.Default.Time.TotalSeconds, "The length of a round.", min: 1);
         var command = new Command(
             "rpc",
             "Cap'n Proto RPC: a server and a client for comparisons with other implementations, and the cost of TLS."
@@ -37,12 +44,14 @@ internal static class Driver
             load
         );
         Add(
-            "compare",
-            "Runs every load in turns with the C++ implementation, each process pinned to core 0.",
-            parsed => Compare.WithCppAsync(parsed.GetValue(rounds)),
-            rounds
-        );
-        Add("orleans", "Runs pings in turns with Microsoft Orleans.", parsed => Compare.WithOrleansAsync(parsed.GetValue(rounds)), rounds);
+                "compare",
+                "Runs every load in turns with the C++ implementation, each process pinned to core 0.",
+                parsed => Compare.WithCppAsync(ScheduleOf(parsed)),
+                rounds
+            )
+            .Add(seconds);
+        Add("orleans", "Runs pings in turns with Microsoft Orleans.", parsed => Compare.WithOrleansAsync(ScheduleOf(parsed)), rounds)
+            .Add(seconds);
         Add("smoke", "Every load once, small, within this process; then alloc and tls.", _ => SmokeAsync());
         Add("alloc", "Bytes that a call and a piece of a stream allocate on either end.", _ => Allocations.RunAsync());
         Add(
@@ -55,12 +64,16 @@ internal static class Driver
         Add("tls", "Compares TLS with plain text.", _ => TlsBench.RunAsync(isSmoke: false));
         return command;
 
-        void Add(string name, string description, Func<ParseResult, Task<int>> run, params Argument[] arguments)
+        Schedule ScheduleOf(ParseResult parsed) =>
+            new(Loads.WarmUpTime, parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
+
+        Command Add(string name, string description, Func<ParseResult, Task<int>> run, params Argument[] arguments)
         {
             var part = new Command(name, description);
             Array.ForEach(arguments, part.Add);
             part.SetAction(parsed => Run(() => run(parsed)));
             command.Add(part);
+            return part;
         }
     }
 
@@ -91,6 +104,11 @@ internal static class Driver
         return ToPipe(socket);
     }
 
+    private static (RpcOptions Options, string Address) SplitOptions(string address) =>
+        address.StartsWith(DefaultPrefix, StringComparison.Ordinal)
+            ? (RpcOptions.Default, address[DefaultPrefix.Length..])
+            : (RpcOptions.Inline, address);
+
     private static FrameTransport ToPipe(Socket socket)
     {
         if (socket.ProtocolType == ProtocolType.Tcp)
@@ -116,22 +134,24 @@ internal static class Driver
 
     private static async Task<int> ServeAsync(string address)
     {
+        (var options, address) = SplitOptions(address);
         var isPipe = address.StartsWith(PipePrefix, StringComparison.Ordinal);
         using var listener = RpcListener.Listen(Parse(isPipe ? address[PipePrefix.Length..] : address));
         using var bench = Capability.Serve(new BenchServer());
         Console.WriteLine("ready");
         while (isPipe)
         {
-            RpcConnection.Start(ToPipe(await listener.AcceptAsync()), RpcOptions.Inline with { Bootstrap = bench });
+            RpcConnection.Start(ToPipe(await listener.AcceptAsync()), options with { Bootstrap = bench });
         }
 
-        await listener.ServeAsync(RpcOptions.Inline with { Bootstrap = bench });
+        await listener.ServeAsync(options with { Bootstrap = bench });
         return 0;
     }
 
     private static async Task<int> ClientAsync(string address, string[] load, TimeSpan warmUp)
     {
-        await using var connection = RpcConnection.Start(await ConnectAsync(address), RpcOptions.Inline);
+        (var options, address) = SplitOptions(address);
+        await using var connection = RpcConnection.Start(await ConnectAsync(address), options);
         using var bench = connection.Bootstrap<Generated.Bench.Client>();
         var report = await Loads.RunAsync(bench, load, warmUp);
         Console.WriteLine(report.ToString(CultureInfo.InvariantCulture));

@@ -7,7 +7,7 @@ namespace Wetware.Bench.Rpc;
 internal static class Loads
 {
     public const string Usage =
-        "ping N | conc OUTSTANDING N | chain N | chainwait N | echo SIZE N | stream SIZE BYTES | put SIZE BYTES WINDOW";
+        "ping N | conc OUTSTANDING N | chain N | chainwait N | echo SIZE N | stream SIZE BYTES | put SIZE BYTES WINDOW | warm SECONDS LOAD";
 
     /// <summary>The warm-up time. Until then, the JIT recompiles hot methods on the same core.</summary>
     public static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
@@ -21,6 +21,8 @@ internal static class Loads
     {
         switch (load)
         {
+            case ["warm", var seconds, .. var rest]:
+                return await RunAsync(bench, rest, TimeSpan.FromSeconds(Number(seconds)));
             case ["ping", var n]:
                 await WarmUpAsync(warmUp, () => PingAsync(bench, 1000, null));
                 return await TimedAsync(Number(n), latencies => PingAsync(bench, Number(n), latencies));

@@ -6,12 +6,17 @@ namespace Wetware.Bench.Rpc;
 /// <param name="Command">The program and its first arguments.</param>
 internal sealed record Peer(string[] Command)
 {
+    /// <summary>The arguments that give its client the warm-up of the other side.</summary>
+    public string[] WarmUp { get; init; } = [];
+
     /// <summary>This program.</summary>
     public static Peer Ours => new([.. Child.Self, "rpc"]);
 
     /// <summary>The C++ implementation, compiled if necessary. Null, with a note, if that is not possible.</summary>
     public static Peer? BuildCpp() =>
-        Capnp.Rival.Build("bench/Rpc/Cpp/peer.c++", "bench.capnp", "rpc-test.capnp") is { } path ? new([path]) : null;
+        Capnp.Rival.Build("bench/Rpc/Cpp/peer.c++", "bench.capnp", "rpc-test.capnp") is { } path
+            ? new([path]) { WarmUp = ["warm", $"{Loads.WarmUpTime.TotalSeconds}"] }
+            : null;
 
     /// <summary>Builds the peer of Orleans in a folder. Null, with a note, if that is not possible.</summary>
     public static Peer? BuildOrleans(string folder)
@@ -32,7 +37,7 @@ internal sealed record Peer(string[] Command)
     }
 
     /// <summary>The same program on the first core only, where the system can do that.</summary>
-    public Peer Pinned() => File.Exists("/usr/bin/taskset") ? new(["taskset", "-c", "0", .. Command]) : this;
+    public Peer Pinned() => File.Exists("/usr/bin/taskset") ? this with { Command = ["taskset", "-c", "0", .. Command] } : this;
 
     /// <summary>Runs a load with a new client against a new server.</summary>
     /// <returns>The line that the client prints.</returns>
@@ -47,7 +52,7 @@ internal sealed record Peer(string[] Command)
                 throw new InvalidOperationException($"the server {string.Join(' ', Command)} does not start");
             }
 
-            using var client = Start(["client", address, .. load]);
+            using var client = Start(["client", address, .. WarmUp, .. load]);
             var line = await client.StandardOutput.ReadToEndAsync();
             await client.WaitForExitAsync();
             return client.ExitCode == 0

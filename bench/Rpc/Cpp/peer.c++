@@ -1,5 +1,5 @@
 // The other side of the comparison and of the interoperability tests: bench.capnp and rpc-test.capnp over the C++
-// implementation. usage: peer server ADDR [bench|worker] | peer client ADDR LOAD... | peer check ADDR
+// implementation. usage: peer server ADDR [bench|worker] | peer client ADDR [warm SECONDS] LOAD... | peer check ADDR
 #include "bench.capnp.h"
 #include "rpc-test.capnp.h"
 
@@ -200,11 +200,25 @@ kj::Promise<void> writer(Bench::Client bench, capnp::Data::Reader data, uint64_t
 }
 
 void load(Bench::Client bench, kj::WaitScope& waitScope, int argc, char** argv) {
+  double warmUp = 0;
+  if (argc > 2 && kj::StringPtr(argv[0]) == "warm") {
+    warmUp = kj::StringPtr(argv[1]).parseAs<double>();
+    argv += 2;
+  }
+  auto began = Clock::now();
+  // Runs a load with a small count for the time of the warm-up, and then returns the seconds of the full count.
+  auto measure = [&](uint64_t few, uint64_t n, auto&& run) {
+    do run(few);
+    while (since(began) < warmUp);
+    auto start = Clock::now();
+    run(n);
+    return since(start);
+  };
   std::string kind = argv[0];
   auto number = [&](int i) { return kj::StringPtr(argv[i]).parseAs<uint64_t>(); };
   std::vector<double> latencies;
   auto timed = [&](uint64_t n, auto&& operation) {
-    for (uint64_t i = 0; i < 2000; i++) operation(i);
+    for (uint64_t i = 0; i < 2000 || since(began) < warmUp; i++) operation(i);
     latencies.reserve(n);
     auto start = Clock::now();
     for (uint64_t i = 0; i < n; i++) {
@@ -222,14 +236,12 @@ void load(Bench::Client bench, kj::WaitScope& waitScope, int argc, char** argv) 
     });
   } else if (kind == "conc") {
     uint64_t n = number(2);
-    for (uint64_t count : {uint64_t(20000), n}) {
-      auto left = count;
-      auto start = Clock::now();
+    auto seconds = measure(20000, n, [&](uint64_t left) {
       kj::Vector<kj::Promise<void>> workers;
       for (uint64_t i = 0; i < number(1); i++) workers.add(worker(bench, left));
       kj::joinPromises(workers.releaseAsArray()).wait(waitScope);
-      if (count == n) report(n, since(start), latencies);
-    }
+    });
+    report(n, seconds, latencies);
   } else if (kind == "chain") {
     timed(number(1), [&](uint64_t i) {
       auto request = bench.nextRequest().send().getNode().nextRequest().send().getNode().pingRequest();
@@ -255,8 +267,7 @@ void load(Bench::Client bench, kj::WaitScope& waitScope, int argc, char** argv) 
     auto data = kj::heapArray<kj::byte>(number(1));
     memset(data.begin(), 1, data.size());
     uint64_t n = number(2) / number(1);
-    for (uint64_t count : {n / 10 + 1, n}) {
-      auto start = Clock::now();
+    auto seconds = measure(n / 100 + 1, n, [&](uint64_t count) {
       if (kind == "stream") {
         writer(bench, data, count).wait(waitScope);
       } else {
@@ -267,8 +278,8 @@ void load(Bench::Client bench, kj::WaitScope& waitScope, int argc, char** argv) 
       }
       auto done = bench.doneRequest().send().wait(waitScope);
       KJ_REQUIRE(done.getCalls() == count);
-      if (count == n) std::printf("MB/s=%.1f\n", double(n) * number(1) / since(start) / 1e6);
-    }
+    });
+    std::printf("MB/s=%.1f\n", double(n) * number(1) / seconds / 1e6);
   } else {
     KJ_FAIL_REQUIRE("unknown load", kind.c_str());
   }
@@ -376,7 +387,7 @@ void check(Worker::Client worker, kj::WaitScope& waitScope) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  KJ_REQUIRE(argc >= 3, "usage: peer server ADDR [bench|worker] | peer client ADDR LOAD... | peer check ADDR");
+  KJ_REQUIRE(argc >= 3, "usage: peer server ADDR [bench|worker] | peer client ADDR [warm SECONDS] LOAD... | peer check ADDR");
   std::string mode = argv[1];
   auto io = kj::setupAsyncIo();
   if (mode == "server") {
