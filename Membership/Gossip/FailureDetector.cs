@@ -58,6 +58,11 @@ internal sealed class FailureDetector
         _probes = probes;
     }
 
+    /// <summary>When the next probe is sent, or an open one times out.</summary>
+    internal ulong NextDue => _probes.NextDue(Scaled(_options.AckMs));
+
+    internal bool HasDoubts => _doubts.Count > 0;
+
     /// <summary>Whether a member is suspected.</summary>
     internal bool IsDoubted(ulong tail) => _doubts.ContainsKey(tail);
 

@@ -69,4 +69,8 @@ public sealed class Frame
 
     /// <summary>The estimated size in bytes, used to end a frame before it exceeds a datagram.</summary>
     internal int SizeEstimate { get; set; }
+
+    /// <summary>Whether it has more than the probes and samples that an idle cluster exchanges.</summary>
+    internal bool HasNews =>
+        Records.Count + Words.Count + Have.Count + Want.Count + Sync.Count + Messages.Count + MessagesHave.Count + MessagesWant.Count > 0;
 }

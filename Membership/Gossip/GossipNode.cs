@@ -14,11 +14,19 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 public sealed class GossipNode
 {
+    /// <summary>Milliseconds with only probes after which the node needs fewer ticks.</summary>
+    private const ulong IdleMs = 5_000;
+
     private readonly NodeState _state;
     private readonly OwnRecord _own;
     private readonly Burials _burials;
     private readonly MemberSampling _sampling;
     private readonly FrameHandler _frames;
+    private ulong _activeAt;
+    private int _idleSpan = 1;
+
+    /// <summary>The ticks that the caller was allowed to skip since the last one.</summary>
+    private int _skipped;
 
     /// <summary>Creates a node that knows only itself.</summary>
     /// <param name="options">The protocol's times and sizes.</param>
@@ -33,6 +41,7 @@ public sealed class GossipNode
         options.Validate();
         var first = self.Seal(firstSeq, leave: false);
         _state = new NodeState(options, first.Tail, seed, now);
+        _activeAt = now;
         _own = new OwnRecord(_state, self, first);
         _burials = new Burials(_state, _own);
         _sampling = new MemberSampling(_state, _own);
@@ -83,7 +92,22 @@ public sealed class GossipNode
     }
 
     /// <summary>Adds an address where another member may listen.</summary>
-    public void AddSeed(Multiaddr address) => _state.Joiner.Add(address);
+    public void AddSeed(Multiaddr address)
+    {
+        _activeAt = _state.Now;
+        _state.Joiner.Add(address);
+    }
+
+    /// <summary>
+    /// Returns the number of intervals from the last tick to the next one that is needed. An idle node needs fewer ticks. A caller that
+    /// skips some must ask again after each other call.
+    /// </summary>
+    public int PlanTickSpan()
+    {
+        var span = _state.Now - _activeAt < IdleMs ? 1 : _idleSpan;
+        _skipped = Math.Max(_skipped, span - 1);
+        return span;
+    }
 
     /// <summary>The scores of the peers.</summary>
     internal PeerScores PeerScores => _state.PeerScores;
@@ -116,6 +140,7 @@ public sealed class GossipNode
         Advance(now);
         if (!HasLeft)
         {
+            _activeAt = _state.Now;
             _own.Reseal(_own.Latest.Record.Seq + 1);
             _state.Outbox.CloseAll();
         }
@@ -157,6 +182,10 @@ public sealed class GossipNode
         _state.Tombstones.Expire(_state.Now);
         _burials.Seek();
         _sampling.Tick();
+        var pause = Math.Min((long)(_state.Detector.NextDue - _state.Now), _state.Options.PauseMs / 2);
+        _idleSpan = (int)Math.Max(1, (pause + _state.Options.TickMs - 1) / _state.Options.TickMs);
+        _skipped = 0;
+        _activeAt = _state.Detector.HasDoubts || _state.Changes.Count > 0 ? _state.Now : _activeAt;
         _state.Outbox.CloseAll();
     }
 
@@ -170,6 +199,7 @@ public sealed class GossipNode
         }
 
         Counters.FramesIn++;
+        _activeAt = frame.HasNews ? _state.Now : _activeAt;
         foreach (var record in frame.Records)
         {
             _frames.Learn(record, frame);
@@ -251,6 +281,7 @@ public sealed class GossipNode
         Invariant.Check(message.Id.Origin == _state.Tail);
         if (!HasLeft)
         {
+            _activeAt = _state.Now;
             _state.Topics.Receive(message, _state.Tail);
             _state.Outbox.CloseUrgent();
         }
@@ -279,7 +310,7 @@ public sealed class GossipNode
         }
 
         // On a healthy machine, ticks are late by less than a tick.
-        var punctual = 2 * (ulong)_state.Options.TickMs;
+        var punctual = (ulong)((2 + _skipped) * _state.Options.TickMs);
         if (passed > punctual)
         {
             Counters.LateMs += (long)(passed - punctual);

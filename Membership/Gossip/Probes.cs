@@ -89,6 +89,8 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
         return own;
     }
 
+    internal ulong NextDue(ulong ackMs) => _open is [var oldest, ..] ? Math.Min(_nextAt, oldest.SentAt + ackMs) : _nextAt;
+
     internal void Forget() => _open.Clear();
 
     /// <summary>Extends the timeouts because this node ran late. The answers may already have arrived.</summary>

@@ -248,6 +248,7 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
         )
         {
             Heap = _env.Heap,
+            IdleTickSpan = options.ElectionTicks >= 4 * options.HeartbeatTicks ? options.HeartbeatTicks : 1,
             TimeAtZero = Loop.TimeAtZero,
             Dates = options.KeepsDates ? new(() => Loop.SystemZero, () => Folder.Level, options.ClockGrace) : null,
             Members = new MemberPolicy(

@@ -14,6 +14,9 @@ internal sealed class SimNode(int number, GossipNode node, ulong tail)
 
     internal bool IsRunning { get; set; } = true;
 
+    /// <summary>The intervals since its last tick.</summary>
+    internal int Intervals { get; set; }
+
     /// <summary>The end of a pause of the process.</summary>
     internal ulong BlockedUntil { get; set; }
 

@@ -170,7 +170,12 @@ internal sealed class Simulation : IDisposable
             else if (node.IsUp(Now))
             {
                 Wake(node);
-                node.Node.Tick(Now);
+                if (++node.Intervals >= node.Node.PlanTickSpan())
+                {
+                    node.Intervals = 0;
+                    node.Node.Tick(Now);
+                }
+
                 Drain(node);
             }
         }

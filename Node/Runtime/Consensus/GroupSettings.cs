@@ -16,6 +16,9 @@ namespace Wetware.Host.Consensus;
 /// </param>
 internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMilliseconds, ulong ReadsFrom, int QuiesceTicks = 0)
 {
+    /// <summary>The ticks that an idle member can take at once, without delaying a heartbeat or hastening an election.</summary>
+    public int IdleTickSpan { get; init; } = 1;
+
     /// <summary>The size of the log in bytes from which on a snapshot is due, however small the state is.</summary>
     public long LogBytesBeforeSnapshot { get; init; } = Limits.LogBytesBeforeSnapshot;
 

@@ -157,8 +157,15 @@ internal sealed class RaftGroup
     /// <summary>Whether the loop must run again without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
+    /// <summary>Whether committed entries wait to be applied, and later ones to be committed.</summary>
+    public bool HasAppendAndApply =>
+        _node.HardState.Commit is var commit && commit > _applied && (!_arrived.IsEmpty || _node.LastIndex > commit);
+
     /// <summary>Whether nothing of the group is being written, read or compacted.</summary>
     public bool IsAtRest => _appendsInFlight == 0 && !_isInstalling && !_snapshots.IsBusy && !_node.HasReady;
+
+    /// <inheritdoc cref="GroupSettings.IdleTickSpan"/>
+    public int IdleTickSpan => _settings.IdleTickSpan;
 
     /// <summary>Whether the core sleeps. Other threads may read an old value.</summary>
     public bool IsAsleep => _node.IsQuiescent;
@@ -252,10 +259,11 @@ internal sealed class RaftGroup
     /// and messages are handled while a long log is replayed.
     /// </param>
     /// <param name="now">The time on the loop's clock.</param>
+    /// <param name="holdsApply">Whether committed entries wait for the next call.</param>
     /// <exception cref="LogDamagedException">The log cannot read a stored entry.</exception>
-    public void Pump(ref long effort, long now)
+    public void Pump(ref long effort, long now, bool holdsApply)
     {
-        _node.HoldsApply = _machine.IsBacklogged;
+        _node.HoldsApply = holdsApply || _machine.IsBacklogged;
         if (!_arrived.IsEmpty && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             KeepDate(now);
@@ -295,7 +303,7 @@ internal sealed class RaftGroup
         }
 
         // While a log is replayed, every state would be outdated before it is stored.
-        if (!_isInstalling && effort > 0)
+        if (!_isInstalling && !holdsApply && effort > 0)
         {
             _snapshots.MaybeStore(_applied, _appliedTerm);
         }
@@ -384,7 +392,11 @@ internal sealed class RaftGroup
         if (envelope.Message is not { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true } && Fork.Step(envelope.Message))
         {
             _heartbeats.Hear(envelope.Message, now);
-            if (IsAnswer(envelope.Message))
+            if (envelope.Message.Type == MessageType.MsgPreVote)
+            {
+                _election.Hear(envelope.Message);
+            }
+            else if (IsAnswer(envelope.Message))
             {
                 _notices.Hear(envelope.Message.From, (MemberHints)envelope.Message.Hints);
                 _members.HearStarved(envelope.Message.From, ((MemberHints)envelope.Message.Hints & MemberHints.Starved) != 0);

@@ -76,16 +76,17 @@ internal sealed class RaftGroups
         }
 
         var effort = Limits.TurnEffortBytes;
-        do
-        {
-            foreach (var slot in _pumped)
-            {
-                slot.Group.Pump(ref effort, now);
-            }
 
-            // Sent before the log is written, so that the peers and the disk work at the same time.
-            queues.Flush();
-        } while (log.Pump());
+        // New entries go to the peers and the disk first. Those work while earlier entries are applied.
+        if (_pumped.Exists(static slot => slot.Group.HasAppendAndApply))
+        {
+            _ = Pump(log, queues, ref effort, now, holdsApply: true);
+        }
+
+        for (var hasMore = true; hasMore; )
+        {
+            hasMore = Pump(log, queues, ref effort, now, holdsApply: false);
+        }
 
         _pumped.RemoveAll(static slot => !(slot.IsPumped = slot.Group is not { IsAsleep: true, IsAtRest: true }));
 
@@ -121,6 +122,18 @@ internal sealed class RaftGroups
     }
 
     private static string Absence(GroupId group) => $"this node has no replica of group {group}";
+
+    private bool Pump(ILogWriter log, PeerQueues queues, ref long effort, long now, bool holdsApply)
+    {
+        foreach (var slot in _pumped)
+        {
+            slot.Group.Pump(ref effort, now, holdsApply);
+        }
+
+        // Sent before the log is written, so that the peers and the disk work at the same time.
+        queues.Flush();
+        return log.Pump();
+    }
 
     private void HandleAll(ILogWriter log, PeerQueues queues, List<RaftEvent> arrived, long now)
     {

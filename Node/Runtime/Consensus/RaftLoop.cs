@@ -294,11 +294,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     void ILoopBody<RaftEvent>.Turn(List<RaftEvent> arrived, bool isTick)
     {
         long? started = Metrics.BusyTime.Enabled ? Stopwatch.GetTimestamp() : null;
-        if (arrived.Count > 0)
-        {
-            _pace.Hear(Now);
-        }
-
+        _pace.Hear(arrived, Now);
         if (isTick)
         {
             _clock.Look(Now);

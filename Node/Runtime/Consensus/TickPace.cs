@@ -1,13 +1,16 @@
+using Wetware.Host.Consensus.Transport;
+using Wetware.Raft;
+
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Lets an idle node that is the only member of its groups take several ticks at each wake-up. Nobody waits for its heartbeats, and a
-/// wake-up costs far more than a tick. Owned by the loop.
+/// Lets an idle node take several ticks at each wake-up, which costs far more than a tick. A node with peers still wakes up for each
+/// heartbeat. Owned by the loop.
 /// </summary>
 /// <param name="tick">The interval of ticks.</param>
 internal sealed class TickPace(TimeSpan tick)
 {
-    /// <summary>Milliseconds without an event after which the node is idle.</summary>
+    /// <summary>Milliseconds with only heartbeats after which the node is idle.</summary>
     private const long IdleMilliseconds = 5_000;
 
     /// <summary>The longest pause between wake-ups, and so the longest delay of the first tick after an event.</summary>
@@ -15,18 +18,32 @@ internal sealed class TickPace(TimeSpan tick)
 
     private long _idleFrom = IdleMilliseconds;
 
-    /// <summary>Called when an event has arrived.</summary>
-    public void Hear(long now) => _idleFrom = now + IdleMilliseconds;
+    /// <summary>Called with the events of each turn.</summary>
+    public void Hear(List<RaftEvent> arrived, long now)
+    {
+        if (!arrived.TrueForAll(static one => IsRoutine(one)))
+        {
+            _idleFrom = now + IdleMilliseconds;
+        }
+    }
 
     /// <summary>Returns the number of ticks for one wake-up.</summary>
     public int Span(long now, ReadOnlySpan<RaftGroup> groups)
     {
-        var isIdle = now >= _idleFrom;
-        for (var i = 0; isIdle && i < groups.Length; i++)
+        var span = now < _idleFrom ? 1 : Math.Max(1, (int)(PauseMillisecondsMax / tick.TotalMilliseconds));
+        for (var i = 0; span > 1 && i < groups.Length; i++)
         {
-            isIdle = groups[i].Status is { IsLeader: true, Voters.Length: 1, Learners.IsEmpty: true };
+            span = groups[i].Topology switch
+            {
+                { IsLeader: true, Voters.Length: 1, Learners.IsEmpty: true } => span,
+                { Leader.Value: > 0 } when groups[i].IdleTickSpan <= span => groups[i].IdleTickSpan,
+                _ => 1,
+            };
         }
 
-        return isIdle ? Math.Max(1, (int)(PauseMillisecondsMax / tick.TotalMilliseconds)) : 1;
+        return span;
     }
+
+    private static bool IsRoutine(in RaftEvent happened) =>
+        happened.Subject is Envelope { Message.Type: MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp };
 }

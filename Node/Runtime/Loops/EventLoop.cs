@@ -21,6 +21,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
 
     // A semaphore would spin before it sleeps, at every tick. That would be most of an idle node's cost.
     private readonly AutoResetEvent _leftTurns = new(false);
+    private long _lastTick;
     private long _nextTick;
     private volatile bool _isStopping;
 
@@ -77,7 +78,8 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     public void Start()
     {
         Invariant.Check(!IsStarted && !_isStopping);
-        _nextTick = Now + _tickMs;
+        _lastTick = Now;
+        _nextTick = _lastTick + _tickMs;
         _thread.Start();
     }
 
@@ -150,7 +152,18 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         _turnThread = Environment.CurrentManagedThreadId;
         try
         {
-            _body.Turn(arrived, IsTick());
+            // After a pause of the whole process, there is a single tick instead of one for each missed interval. Otherwise, a paused
+            // node would start an election as soon as it continues.
+            var isTick = Now >= _nextTick;
+            if (isTick)
+            {
+                _lastTick = Now;
+                Volatile.Write(ref _nextTick, Now + _tickMs);
+            }
+
+            _body.Turn(arrived, isTick);
+            var next = _lastTick + (_tickMs * _body.TickSpan);
+            Volatile.Write(ref _nextTick, isTick ? next : Math.Min(next, _nextTick));
         }
         finally
         {
@@ -168,21 +181,6 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         }
 
         return isTaken;
-    }
-
-    /// <summary>
-    /// After a pause of the whole process, there is a single tick instead of one for each missed interval. Otherwise, a paused node would
-    /// start an election as soon as it continues.
-    /// </summary>
-    private bool IsTick()
-    {
-        if (Now < _nextTick)
-        {
-            return false;
-        }
-
-        Volatile.Write(ref _nextTick, Now + (_tickMs * _body.TickSpan));
-        return true;
     }
 
     /// <summary>Runs once, because this thread keeps the loop for good. The body must end even if a turn fails during a stop.</summary>

@@ -58,7 +58,7 @@ internal sealed class Heap(bool isTrimmed)
         }
 
         var rule = new HeapRule();
-        using var timer = new PeriodicTimer(s_pause, time);
+        using var timer = Pulse.Every(s_pause, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))

@@ -26,13 +26,6 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     /// <summary>How old the list of remembered peers can be, in milliseconds.</summary>
     private const ulong RememberMs = 2_000;
 
-    /// <summary>
-    /// Milliseconds without an event after which a node without peers ticks less often, and by which factor. The endpoint takes ten missed
-    /// ticks for a pause of the process.
-    /// </summary>
-    private const ulong CalmMs = 5_000;
-    private const int CalmTickSpan = 5;
-
     private readonly GossipOptions _options;
     private readonly ulong _seed;
     private readonly TaskCompletionSource<Task> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,7 +35,6 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private readonly DatagramWatch _datagrams;
     private byte[] _remembered = [];
     private ulong _rememberAt;
-    private ulong _calmFrom = CalmMs;
     private readonly TaskCompletionSource _yielded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasTwin;
     private bool _knowsPeers;
@@ -77,7 +69,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     /// <summary>The routing table at the last tick. Safe for concurrent use.</summary>
     public TableView Table { get; }
 
-    int ILoopBody<GossipEvent>.TickSpan => Now >= _calmFrom && Table.IsAlone ? CalmTickSpan : 1;
+    int ILoopBody<GossipEvent>.TickSpan => Endpoint.Node.PlanTickSpan();
 
     private ulong Now => (ulong)(_loop?.Now ?? 0);
 
@@ -171,7 +163,6 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     {
         foreach (ref readonly var happened in CollectionsMarshal.AsSpan(arrived))
         {
-            _calmFrom = Now + CalmMs;
             Handle(happened);
             GiveOut();
         }

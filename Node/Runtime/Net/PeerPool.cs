@@ -239,7 +239,8 @@ internal sealed class PeerPool : IAsyncDisposable
             await DropAsync(old).ConfigureAwait(false);
             try
             {
-                var remote = await pool.DialAsync(peer, addresses.Where(IsDialled).Concat(pool.Relayed(peer))).ConfigureAwait(false);
+                var wasDirect = old is { IsCompletedSuccessfully: true } && !(await old.ConfigureAwait(false)).IsRelayed;
+                var remote = await ConnectAsync(peer, addresses.Where(IsDialled), wasDirect).ConfigureAwait(false);
                 _pause = s_pauseMin;
                 if (remote.IsRelayed && addresses.All(static address => !address.TrySplitCircuit(out _)))
                 {
@@ -254,6 +255,22 @@ internal sealed class PeerPool : IAsyncDisposable
                 _failedAt = pool.Time.GetTimestamp();
                 _pause = _pause * 2 < s_pauseMax ? _pause * 2 : s_pauseMax;
                 throw;
+            }
+        }
+
+        /// <summary>
+        /// A peer that refuses after its connection has closed has most likely ended. Relays then wait for the next attempt, because they
+        /// would keep the other nodes busy during their election.
+        /// </summary>
+        private async Task<RemoteNode> ConnectAsync(PeerId peer, IEnumerable<Multiaddr> addresses, bool wasDirect)
+        {
+            try
+            {
+                return await pool.DialAsync(peer, addresses).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when ((!wasDirect || failure is UnansweredException) && pool.Relayed(peer).Any())
+            {
+                return await pool.DialAsync(peer, pool.Relayed(peer)).ConfigureAwait(false);
             }
         }
 

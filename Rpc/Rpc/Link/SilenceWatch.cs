@@ -30,7 +30,11 @@ internal sealed class SilenceWatch : IDisposable
     {
         Invariant.Check(silence > TimeSpan.Zero);
         (_look, _ask, _lose) = (look, ask, lose);
-        _timer = new Timer(static watch => ((SilenceWatch)watch!).Look(), this, silence / LooksMax, silence / LooksMax);
+
+        // All connections check at the same moments, so that they share a wake-up.
+        var interval = silence / LooksMax;
+        var first = interval - TimeSpan.FromTicks(Stopwatch.GetElapsedTime(0).Ticks % Math.Max(1, interval.Ticks));
+        _timer = new Timer(static watch => ((SilenceWatch)watch!).Look(), this, first, interval);
     }
 
     public void Dispose() => _timer.Dispose();

@@ -137,7 +137,7 @@ internal sealed class LockstepCluster
                     new MemberDirectory(),
                     _queues,
                     _logs,
-                    new GroupSettings(1000, 1000, ReadsFrom: 0),
+                    new GroupSettings(1000, 1000, ReadsFrom: 0) { IdleTickSpan = heartbeatTicks },
                     NullLogger.Instance
                 );
                 member.Start(snapshot, new BytesInMemory(snapshot.Data));

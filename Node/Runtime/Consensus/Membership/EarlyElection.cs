@@ -15,6 +15,22 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
     private NodeId _leader;
     private Term _term;
     private int _ticksLeft;
+    private bool _isSecond;
+
+    /// <summary>A pre-vote of the last two ticks. It was ignored if this member had not noticed yet.</summary>
+    private (Message Request, int TicksLeft) _asked;
+
+    /// <summary>Called with each request for a pre-vote.</summary>
+    public void Hear(in Message request)
+    {
+        _asked = (request, TicksPerRank);
+        if (_ticksLeft > 0 && _isSecond && node.HardState.Term == _term && request.Index < node.LastIndex)
+        {
+            // The first candidate lacks entries of this member, which need not wait for it.
+            _ticksLeft = 0;
+            node.Campaign();
+        }
+    }
 
     public void ReportDown(NodeId member)
     {
@@ -27,6 +43,7 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
         var voters = node.ConfState.Voters.Remove(member).Sort();
         var rank = voters.IndexOf(node.Id) is >= 0 and var index ? (int)(((ulong)index + group.Value) % (ulong)voters.Length) : 0;
         _leader = member;
+        _isSecond = rank == 1;
         _term = node.HardState.Term;
         _ticksLeft = 1 + (rank * TicksPerRank);
         node.ForgetLeader();
@@ -35,10 +52,16 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
             // It tries again at the next tick, in case the others have not noticed yet.
             node.Campaign();
         }
+        else if (_asked.TicksLeft > 0)
+        {
+            _ = node.Step(_asked.Request);
+            Hear(_asked.Request);
+        }
     }
 
     public void Tick()
     {
+        _asked.TicksLeft = Math.Max(0, _asked.TicksLeft - 1);
         if (_ticksLeft == 0 || node.HardState.Term != _term)
         {
             _ticksLeft = 0;
