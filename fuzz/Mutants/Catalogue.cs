@@ -248,7 +248,7 @@ internal static class Catalogue
         new(
             "commit-index-before-entries",
             "Node/Runtime/Consensus/Storage/LogWriter.cs",
-            "Commit = state.Commit > group.StoredLast ? before.Commit : state.Commit,",
+            "Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,",
             "Commit = state.Commit,",
             World.Rot
         ),

@@ -51,6 +51,48 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
         }
     }
 
+    [Fact]
+    public void A_crash_between_two_segments_does_not_commit_replaced_entries()
+    {
+        const int Bytes = 600 << 10;
+        var stored = Append(group: 1, Bytes);
+        stored.SetHardState(new(new(1), NodeId.None, new(1)));
+        _log.Commit();
+        var node = new RawNode(
+            new RaftConfig
+            {
+                Id = new(1),
+                Storage = stored,
+                Seed = 1,
+                AsyncStorageWrites = true,
+            }
+        );
+        Entry[] entries = [new(new(2), new(2), EntryType.Normal, new byte[Bytes])];
+        _ = node.Step(
+            new Message
+            {
+                Type = MessageType.MsgApp,
+                From = new(2),
+                To = new(1),
+                Term = new(2),
+                Index = new(1),
+                LogTerm = new(1),
+                Entries = entries,
+                Commit = new(2),
+            }
+        );
+        var job = new AppendJob { Group = new LockstepCluster(1, groups: 1, heartbeatTicks: 1).GroupsOf(0)[0] };
+        node.Ready(job.Ready);
+        _writer.Append(job);
+        _log.Commit();
+        Assert.Equal((2, 2UL), (_log.SegmentCount, stored.HardState.Commit.Value));
+
+        _log.Dispose();
+        Directory.GetFiles(_folder, "*.log").Order(StringComparer.Ordinal).Skip(1).ToList().ForEach(File.Delete);
+        using var reopened = WriteAheadLog.Open(new DiskFileSystem(_folder), new LogOptions { Identity = _log.Identity });
+        Assert.Equal(new HardState(new(2), NodeId.None, new(1)), reopened.Group(new(1)).HardState);
+    }
+
     public void Dispose()
     {
         _log.Dispose();

@@ -96,10 +96,11 @@ internal sealed class LogWriter : ILogWriter
             // The entries may not fit in the same batch, and a crash may leave one batch without the next. So a new term must be written
             // before them, and their commit index and that they restore lost ones after them.
             var before = group.HardState;
+            var isReplacing = ready.Snapshot is not null || (ready.Entries.Span is [var first, ..] && first.Index <= state.Commit);
             group.SetHardState(
                 state with
                 {
-                    Commit = state.Commit > group.StoredLast ? before.Commit : state.Commit,
+                    Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,
                     LostUpTo = state.LostUpTo == LogIndex.Zero ? before.LostUpTo : state.LostUpTo,
                     LostIn = state.LostUpTo == LogIndex.Zero ? before.LostIn : state.LostIn,
                 }
