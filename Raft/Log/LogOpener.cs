@@ -20,6 +20,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
 
     // The content of the newest segment in the chain, read when it was found.
     private byte[] _newest = [];
+    private int _newestZeroBytes;
 
     // The chain, newest first: the segment, its end (zero: unknown), the number of the batch after its last, and its link record.
     private readonly List<Link> _chain = [];
@@ -417,14 +418,15 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             }
         }
 
-        var segment = _loader.Load(file, number, (int)file.Length);
+        var segment = _loader.Load(file, number, (int)file.Length, out var zeroBytes);
         SegmentHeader.Verify(segment, number, _options.Identity.Incarnation, name);
         var finder = new LinkFinder();
-        var result = new SegmentScanner(segment, number, salt, _options.SectorBytes, 0, isLast, finder).Run(0);
-        isUsed = !isLast || result.Batches > 0 || result.LostBatches > 0;
+        var scanner = new SegmentScanner(segment, number, salt, _options.SectorBytes, 0, isLast, finder) { ZeroBytes = zeroBytes };
+        isUsed = scanner.TryReadBatch() || scanner.Run(0) is { Batches: > 0 } or { LostBatches: > 0 } || !isLast;
         if (isLast && isUsed)
         {
             _newest = segment;
+            _newestZeroBytes = zeroBytes;
         }
 
         return finder.Link;
@@ -446,9 +448,10 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             StartLoading(i - 1);
             var segment = buffer.AsSpan(0, BytesOf(link));
             replay.Segment = link.Segment;
-            last = new SegmentScanner(segment, number, link.Segment.Salt, _options.SectorBytes, link.FirstSequence, isLast, replay).Run(
-                link.NextSequence
-            );
+            last = new SegmentScanner(segment, number, link.Segment.Salt, _options.SectorBytes, link.FirstSequence, isLast, replay)
+            {
+                ZeroBytes = isLast ? _newestZeroBytes : 0,
+            }.Run(link.NextSequence);
             report = report with
             {
                 Segments = report.Segments + 1,

@@ -25,8 +25,9 @@ internal sealed class SegmentLoader(IFileSystem files)
 
     /// <summary>Reads a segment that may be mostly unwritten. The memory for the unwritten rest is never touched.</summary>
     /// <exception cref="ShortReadException">The file was truncated.</exception>
-    public byte[] Load(IFile file, ulong number, int bytes)
+    public byte[] Load(IFile file, ulong number, int bytes, out int zeroBytes)
     {
+        zeroBytes = bytes;
         var segment = new byte[bytes];
         var piece = new byte[Math.Min(PieceBytes, bytes)];
         for (var at = 0; at < bytes; at += piece.Length)
@@ -36,6 +37,7 @@ internal sealed class SegmentLoader(IFileSystem files)
             if (part.ContainsAnyExcept((byte)0))
             {
                 part.CopyTo(segment.AsSpan(at));
+                zeroBytes = bytes - at - part.Length;
             }
         }
 

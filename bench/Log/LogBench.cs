@@ -41,10 +41,10 @@ internal static class LogBench
 
             foreach (var bytes in (int[])[16, 256, 4096])
             {
-                isRight &= Scan(Path.Combine(folder, "scan" + bytes), bytes, (isSmoke ? 4 << 20 : 256 << 20) / (bytes + 96));
+                isRight &= Scan(Path.Combine(folder, "scan" + bytes), bytes, (isSmoke ? 4 << 20 : 256 << 20) / (bytes + 96), isSmoke);
             }
 
-            isRight &= Scan(Path.Combine(folder, "million"), 16, isSmoke ? 10_000 : 1_000_000);
+            isRight &= Scan(Path.Combine(folder, "million"), 16, isSmoke ? 10_000 : 1_000_000, isSmoke);
 
             isRight &= SyncBench.Run(Path.Combine(folder, "sync"), Options, isSmoke);
         }
@@ -116,14 +116,16 @@ internal static class LogBench
     }
 
     /// <summary>Opens a folder whose files are in the kernel's cache, to measure the scan and not the disk.</summary>
-    private static bool Scan(string folder, int bytes, int count)
+    private static bool Scan(string folder, int bytes, int count, bool isSmoke)
     {
         var @fixed = OpenTime(folder + "-empty");
         Fill(folder, bytes, count);
         var best = double.MaxValue;
         var isRight = true;
         RecoveryReport report = new();
-        for (var run = 0; run < 4; run++)
+
+        // The first runs pay for the growth of the heap, which varies more than the scan takes.
+        for (var run = 0; run < (isSmoke ? 4 : Runs / 2); run++)
         {
             var start = Stopwatch.GetTimestamp();
             using var log = WriteAheadLog.Open(new UnsyncedFileSystem(folder), Options);

@@ -52,6 +52,8 @@ internal sealed class MemoryLog : ILogWriter
     // Without a size, no snapshot would ever be due, and the log would grow during the whole run.
     public long BytesOf(GroupId group) => EntryBytes * (long)(Storage.LastIndex - Storage.FirstIndex.Previous);
 
+    public LogIndex FirstCached(GroupId group) => Storage.FirstIndex;
+
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load) => load(new BytesInMemory(snapshot.Data));
 
     public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load) => load(new BytesInMemory(snapshot.Data))();

@@ -68,7 +68,12 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
 
         // Only the frame has the upper half of a number.
         first = _random.Chance(0.3) && (first <= uint.MaxValue || IsWhole(_batches[0].Frame)) ? 0 : first;
-        var found = Report(new SegmentScanner(_bytes, segment.Number, segment.Salt, Sector, first, isLast, this).Run(isLast ? 0 : next));
+        var zeros = _bytes.Length - _bytes.AsSpan().TrimEnd((byte)0).Length;
+        var found = Report(
+            new SegmentScanner(_bytes, segment.Number, segment.Salt, Sector, first, isLast, this) { ZeroBytes = zeros }.Run(
+                isLast ? 0 : next
+            )
+        );
         var expected = Report(Expect(first, isLast ? stray : next - 1, isLast));
         var isSame = found.Records.SequenceEqual(expected.Records) && Resumption(found.Result) == Resumption(expected.Result);
         Unless(isForged || (isSame && expected.Holes.All(hole => found.Holes.Any(other => other.Last >= hole.Last))));

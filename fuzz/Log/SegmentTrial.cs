@@ -35,7 +35,7 @@ internal sealed class SegmentTrial(ulong seed)
             var (number, steps, isForBulk, isReused) = ((ulong)i + 1, _disk.Steps, _random.Chance(0.5), i == 2);
             maker.Start(number, bytes, isForBulk);
             using var segment = maker.Take(number, bytes);
-            var content = loader.Load(segment.File, number, bytes);
+            var content = loader.Load(segment.File, number, bytes, out _);
             Unless(files.IsSynced(segment.Name) && segment.File.Length == bytes && SegmentHeader.ReadSize(content) == bytes % full);
             UnlessLive(!content.AsSpan(Sector).ContainsAnyExcept((byte)0) && files.IsLinked("spare", null) == (i < 2));
             UnlessLive(_disk.Steps - steps == (isReused ? 7 : 6) + (bytes > Piece && (isReused || !isForBulk) ? 1 : 0));
@@ -57,7 +57,8 @@ internal sealed class SegmentTrial(ulong seed)
     {
         content[^1] = 1;
         segment.File.WriteAt([1], content.Length - 1);
-        Unless(loader.Load(segment.File, segment.Number, content.Length).AsSpan().SequenceEqual(content));
+        Unless(loader.Load(segment.File, segment.Number, content.Length, out var zeros).AsSpan().SequenceEqual(content));
+        Unless(!content.AsSpan(content.Length - zeros).ContainsAnyExcept((byte)0));
         loader.Start(segment.File, segment.Number, content.Length, content.Length);
         var buffer = loader.Take();
         Unless(buffer.AsSpan().StartsWith(content));
@@ -65,7 +66,7 @@ internal sealed class SegmentTrial(ulong seed)
         loader.Start(segment.File, segment.Number, content.Length, content.Length);
         UnlessLive(loader.Take() == buffer);
         loader.Return(buffer);
-        Unless(Throws<ShortReadException>(() => loader.Load(segment.File, segment.Number, content.Length + 1)));
+        Unless(Throws<ShortReadException>(() => loader.Load(segment.File, segment.Number, content.Length + 1, out _)));
         Unless(Throws<ShortReadException>(() => loader.Peek(segment.File, segment.Number, content.Length + 1)));
     }
 }

@@ -54,6 +54,14 @@ internal ref struct SegmentScanner
         _at = sectorBytes;
     }
 
+    /// <summary>The number of bytes at the end that are known to be zeros. No search touches them.</summary>
+    public int ZeroBytes { get; init; }
+
+    private readonly int SearchEnd => _segment.Length - ZeroBytes;
+
+    /// <summary>Reads the next batch if it is undamaged. <see cref="Run"/> can continue from there.</summary>
+    public bool TryReadBatch() => Whole();
+
     /// <summary>Scans.</summary>
     /// <param name="nextSequence">
     /// The number of the next segment's first batch; zero if it is unknown or <c>isLast</c> is true. Missing batches before it are reported
@@ -212,7 +220,7 @@ internal ref struct SegmentScanner
     /// </summary>
     private readonly bool FindFrame(int from, out FrameHeader frame, out int at)
     {
-        for (at = from; at < _segment.Length; at += _sectorBytes)
+        for (at = from; at < SearchEnd; at += _sectorBytes)
         {
             if (
                 FrameHeader.TryRead(_segment[at..], _salt, out frame)
@@ -256,7 +264,7 @@ internal ref struct SegmentScanner
     private readonly bool Evidence(out ulong sequence)
     {
         sequence = 0;
-        for (var at = _sectorBytes; at < _segment.Length && _sequence > 0; at += _sectorBytes)
+        for (var at = _sectorBytes; at < SearchEnd && _sequence > 0; at += _sectorBytes)
         {
             if (
                 FrameHeader.TryRead(_segment[at..], _salt, out var frame)
@@ -273,7 +281,7 @@ internal ref struct SegmentScanner
     }
 
     /// <summary>The number of bytes from here to the last one that is not zero.</summary>
-    private readonly int Written() => _segment[_at..].LastIndexOfAnyExcept((byte)0) + 1;
+    private readonly int Written() => _segment[_at..Math.Max(_at, SearchEnd)].LastIndexOfAnyExcept((byte)0) + 1;
 
     private readonly bool IsTorn(in FrameHeader frame, ReadOnlySpan<byte> copies)
     {
