@@ -93,6 +93,15 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
         Assert.Equal(new HardState(new(2), NodeId.None, new(1)), reopened.Group(new(1)).HardState);
     }
 
+    [Fact]
+    public void A_last_entry_above_the_retention_does_not_keep_the_earlier_ones()
+    {
+        var group = Append(group: 1, bytes: 10_000);
+        using var snapshot = _log.Snapshots.Begin(group.Id, new(group.LastIndex, new(1), ConfState.Empty));
+        Assert.True(_writer.Offer(group.Id, snapshot.Complete(), new(Entries: 100, Bytes: 1_000)));
+        Assert.Equal(2UL, group.FirstIndex.Value);
+    }
+
     public void Dispose()
     {
         _log.Dispose();

@@ -21,7 +21,10 @@ internal readonly record struct LogRetention(ulong Entries, long Bytes, LogIndex
     public LogIndex From(LogIndex snapshot, GroupLog log)
     {
         var from = log.FirstWithin(From(snapshot), snapshot, Bytes);
-        return Needed == LogIndex.Zero || Needed >= from ? from : log.FirstWithin(Needed, snapshot, NeededBytes);
+        from = Needed == LogIndex.Zero || Needed >= from ? from : log.FirstWithin(Needed, snapshot, NeededBytes);
+
+        // The last entry stays, however large it is.
+        return from > log.LastIndex ? log.LastIndex : from;
     }
 
     /// <summary>The first entry that remains, considering only the number of entries.</summary>
