@@ -22,6 +22,7 @@ internal sealed class DamageWatch
             new DamageRepair(consensus, replication.Router, replication.Payloads, env.Logger)
             {
                 StaysSuspect = atStart.Condition is not null,
+                FollowsStateRepair = atStart.HasRun,
             }
         );
         consensus.Health.Add(() => [atStart.Condition is { } damage ? damage with { Replica = consensus.Self.Node } : _repair.Condition]);

@@ -146,6 +146,30 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         }
     }
 
+    /// <summary>The terms of all entries that are not lost, from <see cref="Offset"/> on.</summary>
+    public List<TermRange> TermRanges()
+    {
+        List<TermRange> ranges = [new(OffsetTerm, Offset, Offset)];
+        for (var index = Offset.Next; index <= StoredLast; index = index.Next)
+        {
+            if (this[index] is not { State: not EntryState.Lost, Term: var term })
+            {
+                continue;
+            }
+
+            if (ranges[^1].Term == term)
+            {
+                ranges[^1] = ranges[^1] with { Last = index };
+            }
+            else
+            {
+                ranges.Add(new(term, index, index));
+            }
+        }
+
+        return ranges;
+    }
+
     /// <inheritdoc cref="GroupLog.FirstWithin"/>
     public LogIndex FirstWithin(LogIndex from, LogIndex to, long bytesMax)
     {

@@ -17,6 +17,10 @@ public sealed class GroupLog : IRaftStorage
 
     // Whether entries replace lost ones, so that only leaders know which entries follow them.
     private bool _isRefilling;
+    private EntryRepair? _repair;
+
+    // During a replay, the commit index of the last record. That of the state file can be newer.
+    private LogIndex _replayedCommit;
 
     internal GroupLog(WriteAheadLog log, GroupId id, int cacheBytes)
     {
@@ -130,6 +134,14 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>The unreadable entries in order. They must be fetched from peers.</summary>
     public IEnumerable<UnknownEntry> Unknown() => _entries.Unknown();
 
+    /// <summary>Begins or continues the repair of the unreadable entries; null if there are none.</summary>
+    public EntryRepair? Repair() => HasUnknown ? _repair ??= new(_log, this) : null;
+
+    /// <summary>What is certain about the terms of the entries, for the repair of another member. Its time is linear in their number.</summary>
+    public LogTerms ReadTerms() =>
+        _repair?.Terms
+        ?? new(_entries.Offset, new(Math.Clamp(HardState.Commit.Value, _entries.Offset.Value, StoredLast.Value)), _entries.TermRanges());
+
     /// <summary>
     /// Appends entries to the open batch. They replace the group's entries from the first different term on. Entries that the group already
     /// has, including compacted ones, are skipped. Lost ones are restored. Payloads are kept by reference.
@@ -200,6 +212,8 @@ public sealed class GroupLog : IRaftStorage
         {
             if (entry.Term is null)
             {
+                // A repair restores the lost entry itself, which they do follow.
+                _ = Repair();
                 _isRefilling = true;
                 _entries.LoseAfter(entry.Index.Value);
                 return;
@@ -269,6 +283,7 @@ public sealed class GroupLog : IRaftStorage
         ArgumentNullException.ThrowIfNull(snapshot);
         var (index, term, _) = snapshot.Metadata;
         Invariant.Check(index > _entries.Offset && index <= StoredLast);
+        EndRepair();
         _log.Add(RecordType.Compact, default, default, this, term, index, 0, default, out _);
         _entries.DropThrough(index, term);
         if (LacksSnapshot)
@@ -288,6 +303,7 @@ public sealed class GroupLog : IRaftStorage
         ArgumentNullException.ThrowIfNull(snapshot);
         var (index, term, _) = snapshot.Metadata;
         Invariant.Check(index > _entries.Offset);
+        EndRepair();
         _log.Add(RecordType.Reset, default, default, this, term, index, 0, default, out _);
         _entries.Reset(index, term);
         LatestSnapshot = snapshot;
@@ -349,6 +365,9 @@ public sealed class GroupLog : IRaftStorage
                 HardStateRecord = (segment, offset, sequence);
                 IsHardStateUnknown = false;
                 break;
+            case RecordType.HardState:
+                _replayedCommit = header.Index;
+                break;
             case RecordType.Lost when sequence > SlotBatch:
                 HardState = HardState with { LostUpTo = header.Index, LostIn = header.Term };
                 break;
@@ -372,16 +391,25 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>Handles lost batches. They may have changed everything except committed entries.</summary>
-    internal void ReplayHole(ulong lastSequence)
+    internal void ReplayHole(ulong firstSequence, ulong lastSequence)
     {
         // The state file may be newer than the lost batches.
         IsHardStateUnknown |= lastSequence > SlotBatch;
         IsTailUncertain = true;
-        _entries.LoseAfter(Math.Max(_entries.Offset.Value, HardState.Commit.Value));
+
+        // A later commit index may be that of entries with which the lost batches have replaced these.
+        var commit = firstSequence > SlotBatch ? HardState.Commit : _replayedCommit;
+        _entries.LoseAfter(Math.Max(_entries.Offset.Value, commit.Value));
     }
 
     /// <inheritdoc cref="EntryMoves.OutOf"/>
     internal long MoveOutOf(Segment segment, long bytesMax) => _moves.OutOf(segment, bytesMax);
+
+    private void EndRepair()
+    {
+        _repair?.HasEnded = true;
+        _repair = null;
+    }
 
     private StateSlot Slot() =>
         new()
@@ -413,6 +441,7 @@ public sealed class GroupLog : IRaftStorage
 
     private void AppendWithin(in Entry entry)
     {
+        EndRepair();
         var position = _entries[entry.Index];
         if (position.State == EntryState.Lost || (position.State == EntryState.Damaged && position.Term == entry.Term))
         {

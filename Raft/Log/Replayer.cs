@@ -36,7 +36,7 @@ internal sealed class Replayer(WriteAheadLog log) : IRecordSink
         if (_lostUntil > 0 && log.Groups.Count > known)
         {
             // The group's first records were in the lost batches.
-            _group.ReplayHole(_lostUntil);
+            _group.ReplayHole(_lostUntil, _lostUntil);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class Replayer(WriteAheadLog log) : IRecordSink
         _lostUntil = lastSequence;
         foreach (var group in log.Groups)
         {
-            group.ReplayHole(lastSequence);
+            group.ReplayHole(firstSequence, lastSequence);
         }
     }
 }

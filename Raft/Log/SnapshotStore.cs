@@ -28,6 +28,21 @@ public sealed class SnapshotStore
         SnapshotWriter? Writer = null
     );
 
+    /// <summary>Sets <see cref="PartStore.IsSuspect"/> for the next start, so that it can fetch snapshots from other members.</summary>
+    /// <returns>False if the disk does not allow that.</returns>
+    public bool TryMarkSuspect()
+    {
+        try
+        {
+            _files.Create(FileNames.Suspect, 0).Dispose();
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>
     /// Starts to store a snapshot. If an incomplete one with the same group, index, term and configuration exists, it is continued from
     /// <see cref="SnapshotWriter.Bytes"/>.

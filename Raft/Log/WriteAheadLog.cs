@@ -89,6 +89,9 @@ public sealed class WriteAheadLog : IDisposable
     /// <summary>The number of the open batch, or of the next one.</summary>
     internal ulong OpenBatch => _tail.Sequence;
 
+    /// <summary>The number of the last batch on disk.</summary>
+    internal ulong DurableBatch => _tail.Durable;
+
     /// <summary>
     /// Opens or creates a data folder, and recovers its content. The last batch is written again to a new segment and synced before this
     /// method returns, because after a failed sync, a file may show bytes that are not on disk.

@@ -58,4 +58,7 @@ internal enum World
 
     /// <summary>Successive seeds go through all other kinds. Each also tries a log alone.</summary>
     Mix,
+
+    /// <summary>All logs lose sectors and whole batches at once, so that no member can lead before it has repaired its own.</summary>
+    Holes,
 }

@@ -56,6 +56,7 @@ internal static class Worlds
             World.Asleep => Asleep(drawn, ref random),
             World.Power => Power(drawn, ref random),
             World.Rot => Rot(drawn, ref random),
+            World.Holes => Holes(drawn, ref random),
             World.Operator => Operator(drawn, ref random),
             World.Leases => Leases(drawn, ref random),
             World.Reclaims => Reclaims(drawn, ref random),
@@ -263,6 +264,27 @@ internal static class Worlds
                 FaultKind.Crash,
                 FaultKind.CrashAll,
                 FaultKind.Stall,
+            ],
+        };
+
+    private static SimulationOptions Holes(SimulationOptions drawn, ref Prng random) =>
+        Safe(drawn) with
+        {
+            Loss = 0.05 * random.NextDouble(),
+            FaultMicrosMean = random.Between(500, 2_000) * 1000L,
+            RestartMicrosMax = 500_000,
+            ClientMicrosMean = random.Between(200, 1_000) * 1000L,
+            SnapshotEntries = 100_000,
+            MessageBytesMax = drawn.MessageBytesMax,
+            Faults =
+            [
+                FaultKind.DamageAll,
+                FaultKind.Crash,
+                FaultKind.Split,
+                FaultKind.Isolate,
+                FaultKind.Mend,
+                FaultKind.Mend,
+                FaultKind.Transfer,
             ],
         };
 

@@ -78,9 +78,20 @@ interface Consensus {
   # Returns a stored message, a block of a packed queue (negative `queue`) or the value of `key` (`queue` 0, with the revision as `offset`)
   # for a member whose own copy is damaged. Empty if the callee has no sound copy. It needs no leader: the caller knows the hash.
 
-  storedEntry @18 (group :UInt64, index :UInt64) -> (bytes :Data);
-  # Returns the payload of a log entry for a member whose own record is damaged. Empty if the callee has no sound record. It needs no
-  # leader: the caller knows the checksum.
+  storedEntry @18 (group :UInt64, index :UInt64) -> (bytes :Data, term :UInt64, kind :UInt8);
+  # Returns a log entry for a member whose own record is damaged. Empty if the callee has no sound record. It needs no leader: the caller
+  # knows the checksum or the term. Releases up to 0.5 return only the payload.
+
+  storedTerms @19 (group :UInt64) -> (compacted :UInt64, commit :UInt64, ranges :List(StoredTerm));
+  # What is certain about the terms of the callee's log, for a member that has lost some of its own. Empty if it has no replica.
+}
+
+struct StoredTerm {
+  # Consecutive log entries with one term.
+
+  term @0 :UInt64;
+  first @1 :UInt64;
+  last @2 :UInt64;
 }
 
 struct ReplicaDigest {

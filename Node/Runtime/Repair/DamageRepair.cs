@@ -36,6 +36,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly GroupRouter _router;
     private readonly ILogger _logger;
     private readonly PayloadFetcher _fetcher;
+    private readonly EntryFetcher _entries;
     private readonly BackgroundJob _job;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -53,6 +54,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         _router = router;
         _fetcher = fetcher;
         _logger = logger;
+        _entries = new(_loop, _log, router, logger);
         _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, _loop.Jobs);
         Parts.Damaged = _ => _job.Wake();
         consensus.States.Damaged += _job.Wake;
@@ -64,13 +66,16 @@ internal sealed class DamageRepair : IAsyncDisposable
     }
 
     /// <summary>Which damage is not repaired, and what to do; null if there is none.</summary>
-    public HealthCondition? Condition => _condition;
+    public HealthCondition? Condition => _entries.Condition ?? _condition;
 
     /// <summary>Fails with <see cref="RestartException"/> if a start can build the damaged data again.</summary>
     public Task Ended => _ended.Task;
 
     /// <summary>Whether the next start must verify the snapshots, whatever is repaired here.</summary>
     public bool StaysSuspect { get; init; }
+
+    /// <inheritdoc cref="StateRepair.HasRun"/>
+    public bool FollowsStateRepair { get; init; }
 
     private PartStore Parts => _log.Snapshots.Parts;
 
@@ -88,9 +93,9 @@ internal sealed class DamageRepair : IAsyncDisposable
     {
         try
         {
-            if (await new EntryFetcher(_loop, _log, _router, _logger).RunAsync(stop).ConfigureAwait(false))
+            if (await _entries.RunAsync(FollowsStateRepair, stop).ConfigureAwait(false))
             {
-                _ended.TrySetException(new RestartException("damaged entries of the log are repaired, and a start reads them", null));
+                _ended.TrySetException(new RestartException("a start completes the repair of damaged log entries", null));
             }
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)

@@ -3,26 +3,36 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Replication;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
+using Wetware.Raft;
 using Wetware.Raft.Log;
+using Peer = Wetware.Protocol.Wire.Consensus.Client;
 
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Repairs the entries that a start has found damaged, from any member. A leader would send them, but a member with such an entry does not
-/// campaign, so there may be none. The checksum of the stored record decides whether a copy is that entry.
+/// Feeds the <see cref="EntryRepair"/> of each group whose start has found damaged entries. A leader would send them, but a member with
+/// such an entry does not campaign, so there may be none.
 /// </summary>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {
-    /// <summary>Entries that are listed in one call on the loop.</summary>
-    private const int PageCount = 256;
-
     /// <summary>The pause before each round. It leaves the repair to a leader, which needs no restart.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a node serves its other groups between two starts that fetch a state.</summary>
+    private static readonly TimeSpan s_statePause = TimeSpan.FromMinutes(1);
+
+    private volatile HealthCondition? _condition;
+
+    /// <summary>Which entry no member has provided in the last round; null if there is none. Safe for concurrent use.</summary>
+    public HealthCondition? Condition => _condition;
+
     /// <summary>Runs until no entry is damaged.</summary>
-    /// <returns>Whether a group's entries were repaired on the disk, so that the log must be opened again.</returns>
-    public async Task<bool> RunAsync(CancellationToken stop)
+    /// <param name="followsStateRepair">Whether this start has already tried to fetch states.</param>
+    /// <param name="stop">Ends it.</param>
+    /// <returns>Whether a start must complete the repair: it reads the restored entries, or fetches a snapshot that replaces them.</returns>
+    public async Task<bool> RunAsync(bool followsStateRepair, CancellationToken stop)
     {
         var retry = new Retry(s_interval, loop.Time) { HasJitter = false };
         while (
@@ -30,62 +40,128 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
         )
         {
             await retry.DelayAsync(stop).ConfigureAwait(false);
-            var isRepaired = false;
+            var needsStart = false;
+            HealthCondition? condition = null;
             foreach (var group in groups)
             {
-                isRepaired |=
-                    router.FindLocal(group.Id)?.Group.Status is { } status
-                    && status.Leader == NodeId.None
-                    && await RepairAsync(group, [.. status.Voters.Concat(status.Learners).Except([status.Node])], stop)
-                        .ConfigureAwait(false);
-            }
-
-            if (isRepaired)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <returns>Whether there were damaged entries, and all are repaired.</returns>
-    private async Task<bool> RepairAsync(GroupLog group, NodeId[] members, CancellationToken stop)
-    {
-        var last = LogIndex.Zero;
-        while (await OnLoopAsync(() => ListAfter(group, last)).ConfigureAwait(false) is [_, ..] page)
-        {
-            foreach (var entry in page)
-            {
-                if (entry.Term is null || !await RepairAsync(group, entry.Index, members, stop).ConfigureAwait(false))
+                if (
+                    router.FindLocal(group.Id)?.Group.Status is not { } status
+                    || status.Leader != NodeId.None
+                    || await OnLoopAsync(group.Repair).ConfigureAwait(false) is not { } repair
+                )
                 {
-                    return false;
+                    continue;
                 }
 
-                last = entry.Index;
+                NodeId[] members = [.. status.Voters.Concat(status.Learners).Except([status.Node])];
+                var compacted = await LearnAsync(group.Id, repair, members, stop).ConfigureAwait(false);
+                var left = await RestoreAsync(group, repair, members, stop).ConfigureAwait(false);
+
+                // A part is worth a start too: its entries may name the members that have the rest.
+                needsStart |= await OnLoopAsync(() => repair.HasRestored).ConfigureAwait(false);
+                if (left is not { } missing)
+                {
+                    continue;
+                }
+
+                if (
+                    compacted.Exists(last => last >= missing && GroupEpoch.Of(last) == GroupEpoch.Of(missing))
+                    && (!followsStateRepair || retry.Elapsed > s_statePause)
+                    && await OnLoopAsync(log.Snapshots.TryMarkSuspect).ConfigureAwait(false)
+                )
+                {
+                    needsStart = true;
+                }
+                else if (members.Length > 0)
+                {
+                    condition ??= Unrepaired(group.Id, missing) with { Replica = status.Node };
+                }
+            }
+
+            _condition = condition;
+            if (needsStart)
+            {
+                return true;
             }
         }
 
-        return last != LogIndex.Zero;
+        _condition = null;
+        return false;
     }
 
-    private async Task<bool> RepairAsync(GroupLog group, LogIndex index, NodeId[] members, CancellationToken stop)
+    private static HealthCondition Unrepaired(GroupId group, LogIndex index) =>
+        new(
+            ConditionKind.StateDamaged,
+            new(group),
+            $"entry {index} in the log of group {group} is damaged, the group has no leader, and no member has provided a copy; "
+                + "start all members, with room on their disks. If that does not help, see 'ww recover'"
+        );
+
+    private static async Task<LogTerms?> ReadTermsAsync(Peer remote, GroupId group, CancellationToken limit)
     {
-        // An earlier round may have repaired it.
-        if (await OnLoopAsync(() => group.ReadStored(index) is not null).ConfigureAwait(false))
+        using var answer = remote.StoredTerms(group.Value, limit);
+        var results = await answer.ConfigureAwait(false);
+        var ranges = new List<TermRange>();
+        foreach (var range in results.Ranges)
         {
-            return true;
+            ranges.Add(new(new(range.Term), new(range.First), new(range.Last)));
         }
 
-        foreach (var member in members)
+        return new(new(results.Compacted), new(results.Commit), ranges);
+    }
+
+    private static async Task<Entry?> ReadEntryAsync(Peer remote, GroupId group, LogIndex index, CancellationToken limit)
+    {
+        using var answer = remote.StoredEntry(group.Value, index.Value, limit);
+        var results = await answer.ConfigureAwait(false);
+        return new(new(results.Term), index, (EntryType)results.Kind, results.Bytes.ToArray());
+    }
+
+    /// <returns>For each member that has answered, the last entry that it has only in a snapshot.</returns>
+    private async Task<List<LogIndex>> LearnAsync(GroupId group, EntryRepair repair, NodeId[] members, CancellationToken stop)
+    {
+        var asked = members.Select(member => AskAsync(member, (remote, limit) => ReadTermsAsync(remote, group, limit), stop));
+        var answers = (await Task.WhenAll(asked).ConfigureAwait(false)).OfType<LogTerms>().ToList();
+        return await OnLoopAsync(() =>
+            {
+                answers.ForEach(repair.Learn);
+                return answers.ConvertAll(static terms => terms.Compacted);
+            })
+            .ConfigureAwait(false);
+    }
+
+    /// <returns>The first entry that no member has provided; null if there is none.</returns>
+    private async Task<LogIndex?> RestoreAsync(GroupLog group, EntryRepair repair, NodeId[] members, CancellationToken stop)
+    {
+        while (await OnLoopAsync(() => repair.Next).ConfigureAwait(false) is { } index)
         {
+            // An intact entry counts as lost if a lost batch may have replaced it.
             if (
-                await AskAsync(member, group.Id, index, stop).ConfigureAwait(false) is [_, ..] copy
-                && await OnLoopAsync(() => group.TryRestore(index, copy)).ConfigureAwait(false)
+                !await OnLoopAsync(() => group.ReadStored(index) is { } own && repair.TryRestore(own)).ConfigureAwait(false)
+                && !await FetchAsync(group.Id, repair, index, members, stop).ConfigureAwait(false)
             )
             {
+                return await OnLoopAsync(() => repair.Next).ConfigureAwait(false);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Moves the member that has the entry to the front, so that a silent one does not delay each entry.</summary>
+    private async Task<bool> FetchAsync(GroupId group, EntryRepair repair, LogIndex index, NodeId[] members, CancellationToken stop)
+    {
+        foreach (var (i, member) in members.Index())
+        {
+            if (
+                await AskAsync(member, (remote, limit) => ReadEntryAsync(remote, group, index, limit), stop).ConfigureAwait(false)
+                    is { } copy
+                && await OnLoopAsync(() => repair.TryRestore(copy)).ConfigureAwait(false)
+            )
+            {
+                (members[0], members[i]) = (member, members[0]);
                 Metrics.Repaired.Add(1);
-                Log.EntryRepaired(logger, index.Value, group.Id.Value, member.ToString());
+                Log.EntryRepaired(logger, index.Value, group.Value, member.ToString());
                 return true;
             }
         }
@@ -93,30 +169,16 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
         return false;
     }
 
-    private static UnknownEntry[] ListAfter(GroupLog group, LogIndex last) =>
-        [.. group.Unknown().Where(entry => entry.Index > last).Take(PageCount)];
-
-    /// <returns>The member's copy; empty if it has none or does not answer.</returns>
-    private async Task<byte[]> AskAsync(NodeId member, GroupId group, LogIndex index, CancellationToken stop)
+    /// <returns>The answer; null if there is none.</returns>
+    private async Task<T?> AskAsync<T>(NodeId member, Func<Peer, CancellationToken, Task<T>> ask, CancellationToken stop)
     {
         try
         {
-            return await router
-                .Peers.CallAsync(
-                    member,
-                    GroupPeers.Patience,
-                    async (remote, limit) =>
-                    {
-                        using var answer = remote.StoredEntry(group.Value, index.Value, limit);
-                        return (await answer.ConfigureAwait(false)).Bytes.ToArray();
-                    },
-                    stop
-                )
-                .ConfigureAwait(false);
+            return await router.Peers.CallAsync(member, GroupPeers.Patience, ask, stop).ConfigureAwait(false);
         }
         catch (WetwareException)
         {
-            return [];
+            return default;
         }
     }
 

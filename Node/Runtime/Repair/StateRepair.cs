@@ -52,7 +52,6 @@ internal sealed class StateRepair(
 
     private readonly HashSet<GroupId> _unrepaired = [];
     private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool _isTried;
     private bool _wasServed;
     private volatile string _work = "";
     private volatile HealthCondition? _condition;
@@ -66,6 +65,9 @@ internal sealed class StateRepair(
     /// <summary>Which damage is not repaired, and what to do; null if there is none. Safe for concurrent use.</summary>
     public HealthCondition? Condition => _condition;
 
+    /// <summary>Whether this start has verified the states, and tried to fetch what they lack.</summary>
+    public bool HasRun { get; private set; }
+
     /// <summary>The groups whose repair has failed at this start.</summary>
     public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
 
@@ -76,7 +78,7 @@ internal sealed class StateRepair(
     {
         // An earlier call may have failed with a log that was replaced since.
         _unrepaired.Clear();
-        _isTried = false;
+        HasRun = false;
         _condition = null;
         _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
@@ -85,7 +87,7 @@ internal sealed class StateRepair(
         }
         catch (StorageException) when (_damage.Task.IsCompleted)
         {
-            _isTried = true;
+            HasRun = true;
             _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
@@ -115,9 +117,11 @@ internal sealed class StateRepair(
                     _unrepaired.Add(group.Id);
                     GiveUp($"group {group.Id}: {why}");
                 }
-                else if (HasDamagedEntry(group))
+                else if (!(HasDamagedEntry(group) && snapshot.TrySalvage()) && snapshot.PrecedesDamagedEntry)
                 {
-                    _ = snapshot.TrySalvage();
+                    // The others may have that entry only in their snapshots.
+                    snapshot.IndexMin = group.LastIndex.Next;
+                    _ = await ReplaceAsync(snapshot, s_placedPatience, cancellationToken).ConfigureAwait(false);
                 }
             }
 
@@ -136,7 +140,7 @@ internal sealed class StateRepair(
     public void Watch(WriteAheadLog log)
     {
         Invariant.Check(!_damage.Task.IsCompleted);
-        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !_isTried)
+        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !HasRun)
         {
             _damage.SetResult("");
             throw new StorageException($"log {folder}: the stored state must be verified");
@@ -234,7 +238,8 @@ internal sealed class StateRepair(
                 {
                     var (other, addresses) = find(member, directory) ?? throw new IOException("its address is unknown");
                     var remote = await pool.GetAsync(other, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-                    if (retry.Elapsed < s_ledFirst)
+                    // A leader would have sent a damaged entry.
+                    if (retry.Elapsed < s_ledFirst && snapshot.IndexMin == LogIndex.Zero)
                     {
                         await RequireLeaderAsync(remote, cancellationToken).ConfigureAwait(false);
                     }

@@ -42,6 +42,13 @@ internal sealed class SuspectSnapshot(
 
     private readonly Snapshot _own = group.LacksSnapshot ? Lost(group) : group.LatestSnapshot!;
     private long _told = time.GetTimestamp();
+    private bool _isReplaced;
+
+    /// <summary>Whether it is still in use, and an entry after it is damaged.</summary>
+    public bool PrecedesDamagedEntry => !_isReplaced && group.HasUnknown && _own.Metadata.Index <= group.LastIndex;
+
+    /// <summary>An entry after it that its replacement must contain.</summary>
+    public LogIndex IndexMin { get; set; }
 
     /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
     public bool IsUsable(CancellationToken cancellationToken)
@@ -161,12 +168,17 @@ internal sealed class SuspectSnapshot(
         var results = await answer.ConfigureAwait(false);
         var size = (long)results.Size;
         var data = results.Data;
-        if (MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata } || metadata.Index < _own.Metadata.Index)
+        if (
+            MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata }
+            || metadata.Index < _own.Metadata.Index
+            || metadata.Index < IndexMin
+        )
         {
             throw new InvalidDataException("its snapshot is too old");
         }
 
         RequireSameHistory(metadata.Index, new TermHistory([]).With(metadata.Index, metadata.Term));
+        Require(CanPlace(metadata.Index, metadata.Term) ? null : "its snapshot ends at an entry whose term this node has lost");
         using var intake = new SnapshotReceiver(log.Snapshots.Begin(group.Id, metadata), size);
         for (var at = intake.From; at < size; at += PieceBytes)
         {
@@ -179,6 +191,7 @@ internal sealed class SuspectSnapshot(
         Require(intake.End(results.Crc, out var fetched));
         Check(fetched!);
         Use(fetched!);
+        _isReplaced = true;
         return metadata.Index;
     }
 
@@ -251,6 +264,13 @@ internal sealed class SuspectSnapshot(
         Require(terms.Contradicts(index, term) ? $"it lacks entry {index}, which this node has committed" : null);
     }
 
+    /// <summary>Whether it is certain that the entries after a snapshot follow it, or that they do not.</summary>
+    private bool CanPlace(LogIndex index, Term term)
+    {
+        var own = group.ReadTerms();
+        return index >= group.StoredLast || index <= own.Commit || own.Includes(index, term) || own.Contradicts(index, term);
+    }
+
     /// <summary>Does what a follower does with a leader's snapshot (section 7 of the Raft paper): entries that follow it stay.</summary>
     private void Use(Snapshot fetched)
     {
@@ -262,7 +282,7 @@ internal sealed class SuspectSnapshot(
             log.Commit();
         }
 
-        if (index > group.StoredLast || (group.Term(index, out var own) == LogRead.Ok && own != term))
+        if (index > group.StoredLast || group.ReadTerms().Contradicts(index, term))
         {
             group.Install(fetched);
             group.SetHardState(group.HardState with { Commit = index });

@@ -68,4 +68,7 @@ internal enum FaultKind
 
     /// <summary>A node is cut off from all others.</summary>
     Isolate,
+
+    /// <summary>The power fails, and all nodes lose sectors of their logs. Each entry survives on some node.</summary>
+    DamageAll,
 }

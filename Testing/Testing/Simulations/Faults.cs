@@ -32,6 +32,8 @@ internal sealed class Faults(Simulation world)
     /// <summary>The operator who manages the members.</summary>
     public SimOperator Operator { get; } = new(world);
 
+    public SimRepair Repair { get; } = new(world);
+
     public void Begin()
     {
         world.Agenda.After(world.Options.FaultMicrosMean, Strike);
@@ -158,6 +160,9 @@ internal sealed class Faults(Simulation world)
                 break;
             case FaultKind.Misdirect when world.Options.HasDamage:
                 Misdirect(node);
+                break;
+            case FaultKind.DamageAll:
+                Repair.DamageAll();
                 break;
             case FaultKind.Order:
                 Operator.Order();

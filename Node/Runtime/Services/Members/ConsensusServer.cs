@@ -195,6 +195,10 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ConsensusLayer 
         CallContext<Wire.Consensus.StoredEntryParams.Reader, Wire.Consensus.StoredEntryResults.Builder> call
     ) => handlers.Groups.StoredEntryAsync(peer, call);
 
+    public ValueTask StoredTermsAsync(
+        CallContext<Wire.Consensus.StoredTermsParams.Reader, Wire.Consensus.StoredTermsResults.Builder> call
+    ) => handlers.Groups.StoredTermsAsync(peer, call);
+
     public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call) =>
         handlers.Admission.AnswerAsync(call);
 

@@ -82,6 +82,36 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         var entry = await loop.CallAsync(GroupInfo.First, () => log.Groups.FirstOrDefault(group => group.Id == id)?.ReadStored(index))
             .ConfigureAwait(false);
         call.Results.SetBytes(entry.GetValueOrDefault().Data.Span);
+        call.Results.Term = entry.GetValueOrDefault().Term.Value;
+        call.Results.Kind = (byte)entry.GetValueOrDefault().Type;
+    }
+
+    /// <summary>Also for the first group.</summary>
+    public async ValueTask StoredTermsAsync(
+        PeerId peer,
+        CallContext<Wire.Consensus.StoredTermsParams.Reader, Wire.Consensus.StoredTermsResults.Builder> call
+    )
+    {
+        RequireMember(peer);
+        var id = new GroupId(call.Params.Group);
+        if (await loop.CallAsync(GroupInfo.First, ReadTerms).ConfigureAwait(false) is not { } terms)
+        {
+            return;
+        }
+
+        call.Results.Compacted = terms.Compacted.Value;
+        call.Results.Commit = terms.Commit.Value;
+        var ranges = call.Results.InitRanges(terms.Ranges.Count);
+        foreach (var (i, range) in terms.Ranges.Index())
+        {
+            var wire = ranges[i];
+            wire.Term = range.Term.Value;
+            wire.First = range.First.Value;
+            wire.Last = range.Last.Value;
+        }
+
+        // A replica that has left keeps an empty snapshot, which stands for no entry.
+        LogTerms? ReadTerms() => log.Groups.FirstOrDefault(group => group.Id == id && !group.ConfState.Voters.IsEmpty)?.ReadTerms();
     }
 
     /// <summary>After a recovery, the history is another one, and the replicas of former members may be all that is left.</summary>

@@ -1,0 +1,9 @@
+using Wetware.Core;
+
+namespace Wetware.Raft.Log;
+
+/// <summary>Consecutive entries that are known to have one term.</summary>
+/// <param name="Term">Their term.</param>
+/// <param name="First">The first index.</param>
+/// <param name="Last">The last index.</param>
+public readonly record struct TermRange(Term Term, LogIndex First, LogIndex Last);
