@@ -24,9 +24,12 @@ public static class ClusterLevel
     /// <summary>The commands that manage queues take idempotency keys, and the data folder has format 8.</summary>
     internal const int Sixth = 6;
 
+    /// <summary>Every group records the requests that manage its queues, and the data folder has format 9.</summary>
+    internal const int Seventh = 7;
+
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Sixth;
+    public static int Max => Seventh;
 }

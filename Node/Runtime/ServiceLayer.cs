@@ -229,7 +229,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             ),
             new QueuesService(Router, groups.Homes, groups.ListAsync, groups.Admission, env.Logger)
             {
-                SharesIdempotencyKeys = account => IsOpen || account == access.Peer,
+                SharesIdempotencyKeys = SharesIdempotencyKeys,
             },
             LazyService.Of(
                 ServiceNames.MemberAdmin,
@@ -242,11 +242,16 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                 groups.Machines.Admin,
                 groups.Admission,
                 session.Rights
-            )),
+            )
+            {
+                SharesIdempotencyKeys = SharesIdempotencyKeys,
+            }),
             Blobs,
             new ApplicationService(
                 new RelayService(membership.AddressesOf, env.Options.DialTimeout, access.Pool.Reservations, env.Network, env.Time)
             ),
         ];
+
+        bool SharesIdempotencyKeys(PeerId account) => IsOpen || account == access.Peer;
     }
 }

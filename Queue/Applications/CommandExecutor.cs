@@ -16,7 +16,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
             effects.Commands++;
             MachineRequest.WriteItem(reply, command, MachineStatus.Rejected);
         }
-        else if (tag.Key != UInt128.Zero && keys.Find(tag.Key) is { } first)
+        else if (tag.Key != UInt128.Zero && keys.Find(tag) is { } first)
         {
             var isRepeat = first.Command == StateHash.Of(command);
             var status = first.Status + (tag.MarksReplay ? CommandTag.ReplayMark : 0);
@@ -73,7 +73,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         MachineRequest.WriteItem(reply, result, status);
         if (tag.Key != UInt128.Zero)
         {
-            keys.Add(new(tag.Key, StateHash.Of(command), effects.Clock + (1_000UL * tag.KeySeconds), status, result.ToArray()));
+            keys.Add(new(tag.Key, tag.Alias, StateHash.Of(command), effects.Clock + (1_000UL * tag.KeySeconds), status, result.ToArray()));
         }
     }
 

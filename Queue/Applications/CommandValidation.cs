@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Queue.Applications;
@@ -18,12 +19,14 @@ internal static class CommandValidation
     /// <param name="request">The request of the client.</param>
     /// <param name="entry">Receives the entry.</param>
     /// <param name="older">What the oldest build among the replicas has found; null if none is older than this one.</param>
+    /// <param name="level">A level that the cluster has reached.</param>
     public static void Admit(
         ICommandValidator? validator,
         MachineRegistration build,
         ReadOnlySpan<byte> request,
         IBufferWriter<byte> entry,
-        Verdicts? older = null
+        Verdicts? older = null,
+        int level = ClusterLevel.Fourth
     )
     {
         var header = MachineRequest.Read(request);
@@ -49,6 +52,7 @@ internal static class CommandValidation
                 needed = Math.Max(needed, older.Version + 1);
             }
 
+            tag = level >= ClusterLevel.Seventh ? tag : tag with { Alias = UInt128.Zero };
             (tag with { Needed = needed, KeySeconds = keySeconds, IsValidated = validator is not null }).Write(entry, command);
         }
     }

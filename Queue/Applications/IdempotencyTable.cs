@@ -8,7 +8,10 @@ internal sealed class IdempotencyTable
     /// <summary>Bytes that a key costs besides its reply.</summary>
     private const int KeyBytes = 160;
 
-    // Invariant: both have the same results.
+    /// <summary>Added to a stored status if an alias follows it.</summary>
+    private const int AliasMark = 0x80;
+
+    // Invariant: both have the same results. The first also has each under its alias.
     private readonly Dictionary<UInt128, Result> _byKey = [];
     private readonly PriorityQueue<Result, ulong> _byExpiry = new();
 
@@ -16,11 +19,16 @@ internal sealed class IdempotencyTable
 
     public bool IsFull => Bytes >= MachineLimits.IdempotencyBytesMax;
 
-    public Result? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
+    public Result? Find(in CommandTag tag) => _byKey.GetValueOrDefault(tag.Key) ?? _byKey.GetValueOrDefault(tag.Alias);
 
     public void Add(Result result)
     {
         _byKey.Add(result.Key, result);
+        if (result.HasAlias)
+        {
+            _byKey[result.Alias] = result;
+        }
+
         _byExpiry.Enqueue(result, result.Expiry);
         Bytes += Cost(result);
     }
@@ -30,6 +38,7 @@ internal sealed class IdempotencyTable
         while (_byExpiry.TryPeek(out var first, out var expiry) && expiry <= clock)
         {
             _byKey.Remove(_byExpiry.Dequeue().Key);
+            _byKey.Remove(first.Alias);
             Bytes -= Cost(first);
         }
     }
@@ -37,17 +46,21 @@ internal sealed class IdempotencyTable
     /// <summary>Returns what writes the current content, on any thread.</summary>
     public Action<BinaryWriter> Capture()
     {
-        Result[] results = [.. _byKey.Values];
+        Result[] results = [.. _byExpiry.UnorderedItems.Select(static one => one.Element)];
         return output =>
         {
             output.Write(results.Length);
             foreach (var result in results.OrderBy(static one => one.Key))
             {
-                output.Write((ulong)(result.Key >> 64));
-                output.Write((ulong)result.Key);
+                Write(output, result.Key);
                 output.Write(result.Command);
                 output.Write(result.Expiry);
-                output.Write((byte)result.Status);
+                output.Write((byte)(result.Status + (byte)(result.HasAlias ? AliasMark : 0)));
+                if (result.HasAlias)
+                {
+                    Write(output, result.Alias);
+                }
+
                 output.Write(result.Reply.Length);
                 output.Write(result.Reply);
             }
@@ -58,24 +71,34 @@ internal sealed class IdempotencyTable
     {
         for (var left = input.ReadInt32(); left > 0; left--)
         {
-            Add(
-                new(
-                    Key: new(input.ReadUInt64(), input.ReadUInt64()),
-                    Command: input.ReadUInt64(),
-                    Expiry: input.ReadUInt64(),
-                    Status: (MachineStatus)input.ReadByte(),
-                    Reply: input.ReadBytes(Math.Min(input.ReadInt32(), MachineLimits.ReplyBytesMax))
-                )
-            );
+            var key = ReadHash(input);
+            var command = input.ReadUInt64();
+            var expiry = input.ReadUInt64();
+            var status = input.ReadByte();
+            var alias = status >= AliasMark ? ReadHash(input) : UInt128.Zero;
+            var reply = input.ReadBytes(Math.Min(input.ReadInt32(), MachineLimits.ReplyBytesMax));
+            Add(new(key, alias, command, expiry, (MachineStatus)(status & ~AliasMark), reply));
         }
     }
+
+    private static void Write(BinaryWriter output, UInt128 hash)
+    {
+        output.Write((ulong)(hash >> 64));
+        output.Write((ulong)hash);
+    }
+
+    private static UInt128 ReadHash(BinaryReader input) => new(input.ReadUInt64(), input.ReadUInt64());
 
     private static long Cost(Result result) => KeyBytes + result.Reply.Length;
 
     /// <param name="Key">The hash of the key.</param>
+    /// <param name="Alias">Its <see cref="CommandTag.Alias"/>.</param>
     /// <param name="Command">The hash of its command.</param>
     /// <param name="Expiry">When it is forgotten, in Unix milliseconds.</param>
     /// <param name="Status">The status of the command.</param>
     /// <param name="Reply">Its reply, or the reason of its rejection.</param>
-    internal sealed record Result(UInt128 Key, ulong Command, ulong Expiry, MachineStatus Status, byte[] Reply);
+    internal sealed record Result(UInt128 Key, UInt128 Alias, ulong Command, ulong Expiry, MachineStatus Status, byte[] Reply)
+    {
+        public bool HasAlias => Alias != UInt128.Zero;
+    }
 }

@@ -139,11 +139,18 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         return operation.Kind switch
         {
             _ when operation.Queue != QueueId.None && state.Queues.Find(operation.Queue) is null => state.Queues.WhyAbsent(operation.Queue),
+            OperationKind.Expect when operation.Revision == 0 && IsNameTaken(key) => QueueStatus.KeyChanged,
             OperationKind.Expect => _keys.CheckExpect(key, operation.Revision),
             OperationKind.Put => _keys.CheckPut(key, operation.Value.Length, operation.TimeToLive),
             _ => _keys.CheckDelete(key),
         };
     }
+
+    /// <summary>A queue of another group cannot claim the name of one here. So the claim decides its creation, and can record that.</summary>
+    private bool IsNameTaken(ReadOnlySpan<byte> key) =>
+        state.Level >= ClusterLevel.Seventh
+        && key.StartsWith(QueueLimits.HomeKeys)
+        && state.Queues.Find(key[QueueLimits.HomeKeys.Length..]) is not null;
 
     private QueueStatus CheckOffset(in OperationReader operation) =>
         state.Queues.Find(operation.Queue) is not { } queue ? state.Queues.WhyAbsent(operation.Queue)

@@ -58,6 +58,16 @@ public sealed class IdempotencyTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(ClusterLevel.Sixth, QueueStatus.Ok)]
+    [InlineData(ClusterLevel.Seventh, QueueStatus.KeyChanged)]
+    public void A_queue_of_another_group_cannot_claim_a_name_of_this_one(int level, QueueStatus status)
+    {
+        Apply(QueueCommand.RaiseLevel(level));
+        Apply(QueueCommand.CreateQueue("q", default));
+        Assert.Equal(status, Apply(QueueCommand.Transact(QueueOperation.Expect("ww/groups/queues/q"u8.ToArray(), 0))));
+    }
+
     private QueueStatus Apply(QueueCommand command, ulong time = 1)
     {
         var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

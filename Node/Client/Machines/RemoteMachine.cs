@@ -117,7 +117,7 @@ public sealed class RemoteMachine : IRemoteMachine
     internal static CommandTag TagOf(int version, string? idempotencyKey)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
-        return new(version, Needed: version, idempotencyKey is null ? UInt128.Zero : Protocol.Queues.Idempotency.HashOf(idempotencyKey));
+        return new(version, Needed: version, idempotencyKey is null ? UInt128.Zero : IdempotencyRules.HashOf(idempotencyKey));
     }
 
     /// <summary>Sends a command or a query. <see cref="ReplyOf"/> reads the result.</summary>

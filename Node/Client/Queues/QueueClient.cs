@@ -122,19 +122,8 @@ public sealed class QueueClient : IQueueClient
             return whole;
         }
 
-        var queues = new List<MessageQueue>();
-        foreach (var partition in names)
-        {
-            // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
-            var count = queues.Count < 2 ? await CountPartitionsAsync(name, cancellationToken).ConfigureAwait(false) : 0;
-            if (count > 0 && count != partitions)
-            {
-                throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
-            }
-
-            queues.Add(await FindOrCreateAsync(partition, options, known: null, cancellationToken).ConfigureAwait(false));
-        }
-
+        var queues = await OpenAllButLastAsync(name, names, options, cancellationToken).ConfigureAwait(false);
+        queues.Add(await FindOrCreateAsync(names[^1], options, known: null, cancellationToken).ConfigureAwait(false));
         return new PartitionedQueue(new KeyClient(Commands), name, queues);
     }
 
@@ -304,6 +293,33 @@ public sealed class QueueClient : IQueueClient
         await FindPartitionedAsync(name, cancellationToken).ConfigureAwait(false);
 
     IQueueTransaction IQueueClient.Transaction() => Transaction();
+
+    /// <summary>Opens the partitions of a queue up to the one that completes it.</summary>
+    internal async Task<List<MessageQueue>> OpenAllButLastAsync(
+        string name,
+        string[] partitions,
+        QueueOptions options,
+        CancellationToken stop
+    )
+    {
+        var queues = new List<MessageQueue>();
+        while (true)
+        {
+            // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
+            var count = queues.Count < 2 ? await CountPartitionsAsync(name, stop).ConfigureAwait(false) : 0;
+            if (count > 0 && count != partitions.Length)
+            {
+                throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
+            }
+
+            if (queues.Count == partitions.Length - 1)
+            {
+                return queues;
+            }
+
+            queues.Add(await FindOrCreateAsync(partitions[queues.Count], options, known: null, stop).ConfigureAwait(false));
+        }
+    }
 
     /// <summary>Asks the cluster for the queue of a handle from the cache. As for any handle, its options may have changed since.</summary>
     internal Task<MessageQueue> ReopenAsync(MessageQueue cached, CancellationToken cancellationToken) =>

@@ -43,7 +43,7 @@ internal static class QueueUpdate
     }
 
     /// <summary>Changes the options of one partition. If another client changes them meanwhile, it starts again.</summary>
-    private static async Task<QueueOptions> RunAsync(
+    public static async Task<QueueOptions> RunAsync(
         PinnedCommands commands,
         string name,
         Func<QueueOptions, QueueOptions> change,

@@ -5,8 +5,8 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>
 /// What travels with a command in <see cref="MachineRequestKind.ExecuteTagged"/> and <see cref="MachineRequestKind.Admitted"/>. The status
-/// byte of its item has flags: whether the fields precede the command, in little-endian order, <see cref="IsValidated"/>
-/// and <see cref="MarksReplay"/>.
+/// byte of its item has flags: whether the fields precede the command, in little-endian order, <see cref="IsValidated"/>,
+/// <see cref="MarksReplay"/>, and whether the fields end with an <see cref="Alias"/>.
 /// </summary>
 /// <param name="Version">The version in which the client has written the command.</param>
 /// <param name="Needed">The version that the group must have; <see cref="Unreadable"/> if the reason takes the place of the command.</param>
@@ -23,6 +23,8 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     private const int HasFieldsFlag = 1;
     private const int ValidatedFlag = 2;
     private const int MarksReplayFlag = 4;
+    private const int AliasFlag = 8;
+    private const int AliasBytes = 16;
 
     /// <summary>The tag of a command that has none.</summary>
     public static CommandTag Plain => new(Version: 1, Needed: 1);
@@ -32,6 +34,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
 
     /// <summary>Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5 on.</summary>
     public bool MarksReplay { get; init; }
+
+    /// <summary>The hash that the key has when its account sends it over HTTP; 0 for none. Needs cluster level 7.</summary>
+    public UInt128 Alias { get; init; }
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
@@ -52,7 +57,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         var flags = kind == MachineRequestKind.Execute ? 0 : (int)status;
         if ((flags & HasFieldsFlag) != 0)
         {
-            if (command.Length < FieldBytes)
+            var hasAlias = (flags & AliasFlag) != 0;
+            var fieldBytes = FieldBytes + (hasAlias ? AliasBytes : 0);
+            if (command.Length < fieldBytes)
             {
                 return false;
             }
@@ -65,8 +72,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
             )
             {
                 MarksReplay = (flags & MarksReplayFlag) != 0,
+                Alias = hasAlias ? BinaryPrimitives.ReadUInt128LittleEndian(command[FieldBytes..]) : UInt128.Zero,
             };
-            command = command[FieldBytes..];
+            command = command[fieldBytes..];
         }
 
         if ((flags & ValidatedFlag) != 0)
@@ -94,7 +102,8 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// <summary>Adds a command with this tag to the body of a request.</summary>
     public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> command)
     {
-        var fieldBytes = HasFields ? FieldBytes : 0;
+        var hasAlias = Key != UInt128.Zero && Alias != UInt128.Zero;
+        var fieldBytes = (HasFields ? FieldBytes : 0) + (hasAlias ? AliasBytes : 0);
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
         item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
@@ -105,6 +114,12 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
             BinaryPrimitives.WriteInt32LittleEndian(body[4..], Needed);
             BinaryPrimitives.WriteUInt128LittleEndian(body[8..], Key);
             BinaryPrimitives.WriteUInt32LittleEndian(body[24..], KeySeconds);
+        }
+
+        if (hasAlias)
+        {
+            item[0] |= AliasFlag;
+            BinaryPrimitives.WriteUInt128LittleEndian(body[FieldBytes..], Alias);
         }
 
         command.CopyTo(body[fieldBytes..]);

@@ -21,7 +21,7 @@ public static class MachineLimits
     public const long UnpublishedBytesMax = 64L << 20;
 
     /// <summary>Characters of an idempotency key.</summary>
-    public const int IdempotencyKeyCharsMax = 255;
+    public const int IdempotencyKeyCharsMax = IdempotencyRules.KeyCharsMax;
 
     /// <summary>Bytes of idempotency keys with their replies. From there on, commands with a new key are refused until some expire.</summary>
     public const long IdempotencyBytesMax = 256L << 20;

@@ -23,7 +23,7 @@ public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> C
     public bool HoldUpgrade { get; init; }
 
     /// <summary>How long the machine remembers an idempotency key: from a second to a year.</summary>
-    public TimeSpan IdempotencyKeyLifetime { get; init; } = TimeSpan.FromHours(1);
+    public TimeSpan IdempotencyKeyLifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     /// <summary>
     /// The size up to which each snapshot is loaded into a second instance before it replaces the log. A larger one is stored unverified,

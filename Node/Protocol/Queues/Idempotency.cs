@@ -1,9 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
-using Wetware.Core;
-using Wetware.Protocol.Machines;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The idempotency key of a command. See <c>Idempotent</c> in <c>queue.capnp</c> for the fields.</summary>
@@ -11,17 +5,12 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 {
     public const int HashBytes = 16;
 
-    public const int KeyCharsMax = MachineLimits.IdempotencyKeyCharsMax;
-
-    /// <summary>How long a key is remembered. After it, the same request takes effect again.</summary>
-    public static TimeSpan DefaultLifetime => TimeSpan.FromHours(1);
-
     /// <summary>As long as the longest lease. A command with a longer one is malformed.</summary>
     public static TimeSpan LifetimeMax => TimeSpan.FromDays(1);
 
     public ReadOnlyMemory<byte> Note { get; init; }
 
-    public TimeSpan Lifetime { get; init; } = DefaultLifetime;
+    public TimeSpan Lifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     public ulong Replaces { get; init; }
 
@@ -45,21 +34,6 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
             or CommandKind.Redrive => level >= ClusterLevel.Sixth,
             _ => false,
         };
-
-    /// <summary>What the cluster stores of a caller's key, for queues and state machines alike.</summary>
-    /// <exception cref="WetwareException">The key is empty or too long.</exception>
-    public static UInt128 HashOf(string key)
-    {
-        if (key.Length is 0 or > KeyCharsMax)
-        {
-            throw new WetwareException(FailureReason.Invalid, $"an idempotency key has 1 to {KeyCharsMax} characters");
-        }
-
-        Span<byte> text = stackalloc byte[3 * KeyCharsMax];
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(text[..Encoding.UTF8.GetBytes(key, text)], hash);
-        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
-    }
 
     /// <summary>Whether a reply becomes the record. Otherwise a repeat is executed, as after a full queue or an empty lease.</summary>
     public bool IsFinal(CommandKind kind, QueueReply reply, int level) =>

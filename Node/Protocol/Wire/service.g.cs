@@ -98,13 +98,15 @@ public static class QueueService
 
         /// <summary>
         /// Carries out a command without a session that creates a queue. A new queue goes to the given group, or with `spreads` to one that the
-        /// cluster chooses. An existing queue stays where it is.
+        /// cluster chooses. An existing queue stays where it is. From cluster level 7 on, a command for a given group other than the first can be
+        /// idempotent. Its record is in the first group, and the status is `repeated` unless this call has written that.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.QueueService.CreateParams.Builder, global::Wetware.Protocol.Wire.QueueService.CreateResults.Reader, global::Wetware.Rpc.NoPipeline> CreateRequest() => new(Capability.NewRequest(TypeId, 5));
 
         /// <summary>
         /// Carries out a command without a session that creates a queue. A new queue goes to the given group, or with `spreads` to one that the
-        /// cluster chooses. An existing queue stays where it is.
+        /// cluster chooses. An existing queue stays where it is. From cluster level 7 on, a command for a given group other than the first can be
+        /// idempotent. Its record is in the first group, and the status is `repeated` unless this call has written that.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.QueueService.CreateResults.Reader, global::Wetware.Rpc.NoPipeline> Create(global::System.ReadOnlySpan<byte> command, ulong group, bool spreads, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -168,7 +170,8 @@ public static class QueueService
 
         /// <summary>
         /// Carries out a command without a session that creates a queue. A new queue goes to the given group, or with `spreads` to one that the
-        /// cluster chooses. An existing queue stays where it is.
+        /// cluster chooses. An existing queue stays where it is. From cluster level 7 on, a command for a given group other than the first can be
+        /// idempotent. Its record is in the first group, and the status is `repeated` unless this call has written that.
         /// </summary>
         global::System.Threading.Tasks.ValueTask CreateAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.QueueService.CreateParams.Reader, global::Wetware.Protocol.Wire.QueueService.CreateResults.Builder> call) => call.UnimplementedAsync();
 

@@ -23,7 +23,8 @@ interface QueueService {
 
   create @5 (command :Data, group :UInt64, spreads :Bool) -> (group :UInt64, reply :Data);
   # Carries out a command without a session that creates a queue. A new queue goes to the given group, or with `spreads` to one that the
-  # cluster chooses. An existing queue stays where it is.
+  # cluster chooses. An existing queue stays where it is. From cluster level 7 on, a command for a given group other than the first can be
+  # idempotent. Its record is in the first group, and the status is `repeated` unless this call has written that.
 
   locate @6 (prefix :Text) -> (homes :List(Home));
   # The queues outside the first group whose names start with the prefix, the oldest first.

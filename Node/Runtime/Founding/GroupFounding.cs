@@ -18,7 +18,15 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine mach
 {
     /// <summary>The digest of <see cref="QueueStateMachine.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
     public static ReadOnlySpan<ulong> BlankDigests =>
-        [0xc5daf82c7dfe672a, 0x794d449b3cceed5a, 0xbf06738eff5f4c49, 0x52b63c7dbeaff1f9, 0x986deb6f613850e8, 0x0b93b7de2008c618];
+        [
+            0xc5daf82c7dfe672a,
+            0x794d449b3cceed5a,
+            0xbf06738eff5f4c49,
+            0x52b63c7dbeaff1f9,
+            0x986deb6f613850e8,
+            0x0b93b7de2008c618,
+            0x881127c5f192c070,
+        ];
 
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
     public static bool IsBlank(ulong digest) => BlankDigests.Contains(digest);

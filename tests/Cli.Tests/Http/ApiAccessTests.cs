@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.AspNetCore;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Client;
+using Wetware.Client.Identity;
 using Wetware.Core.Identity;
 using Wetware.Host;
 using Wetware.Host.Hosting;
@@ -159,6 +161,41 @@ public sealed class ApiAccessTests
         var receipt = (await web.ExpectAsync(200, "POST /queues/q/receive", login, "Idempotency-Key: 2"))["messages"][0]!["receipt"];
         await web.ExpectAsync(204, $"POST /receipts/{receipt}/extend", login, "Idempotency-Key: 3");
         await web.ExpectAsync(204, $"POST /receipts/{receipt}/ack", login, "Idempotency-Key: 4");
+    }
+
+    [Fact]
+    public async Task An_account_repeats_the_command_of_a_machine_through_the_other_entry()
+    {
+        using var folder = new Folder();
+        using var own = IdentityFile.LoadOrCreate(folder.File("own.pem"), KeyKind.Ecdsa);
+        using var other = PeerKey.Create();
+        await File.WriteAllTextAsync(
+            folder.File("policy.toml"),
+            $"[peer.{own.Peer}]\nmachines = true\n[peer.{other.Peer}]\nmachines = true"
+        );
+        var options = Options(folder) with
+        {
+            Allow = [$"{own.Peer}", $"{other.Peer}"],
+            PolicyFile = folder.File("policy.toml"),
+            Machines = [ApiCluster.Machine],
+        };
+        await using var web = await ApiApp.StartAsync(services => services.AddWetware(_ => options), static app => app.MapWetware());
+        var node = web.Host.Services.GetRequiredService<WetwareNode>();
+        await node.WhenReadyAsync();
+        await node.Session.Machines.Get("length").ExecuteAsync("x"u8);
+        await using var client = await WetwareClient.ConnectAsync(
+            [$"{node.Addresses[0]}"],
+            new() { IdentityFile = folder.File("own.pem") }
+        );
+        var machine = client.Session.Machines.Get("length");
+        Assert.Equal("2"u8.ToArray(), await machine.ExecuteAsync("x"u8, "a"));
+        Assert.Equal(("2", "3", "4"), (await PostAsync(own, "a"), await PostAsync(own, "b"), await PostAsync(other, "a")));
+        Assert.Equal("3"u8.ToArray(), await machine.ExecuteAsync("x"u8, "b"));
+        Assert.Equal("2"u8.ToArray(), await node.Session.Machines.Get("length").ExecuteAsync("x"u8, "a"));
+        await web.ExpectAsync(422, "POST /machines/length/commands y", Login(own), "Idempotency-Key: a");
+
+        async Task<string> PostAsync(PeerKey account, string key) =>
+            (await web.ExpectAsync(200, "POST /machines/length/commands x", Login(account), $"Idempotency-Key: {key}")).Text;
     }
 
     private static WetwareOptions Options(Folder folder) =>

@@ -73,6 +73,7 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [InlineData(6)]
     public async Task A_repeat_after_the_upgrade_gets_the_response_from_before(int level)
     {
         using var folder = new Folder();

@@ -24,6 +24,14 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
         await queue.FollowAsync(cancellationToken: limit).FirstAsync(limit);
     }
 
+    /// <summary>Executes a command as another account than the node's, so that its idempotency key has an alias.</summary>
+    public static async Task WriteAsClientAsync(Host.WetwareNode node, string identityFile, string prefix, CancellationToken limit)
+    {
+        await node.Session.Members.SetPolicyAsync("[anyone]\nmachines = true\n", limit);
+        await using var client = await WetwareClient.ConnectAsync([$"{node.Addresses[0]}"], new() { IdentityFile = identityFile }, limit);
+        await client.Session.Machines.Get(Name).ExecuteAsync([], idempotencyKey: $"{prefix}/client", limit);
+    }
+
     /// <summary>Renames the machine, and makes its next backup save the state instead of carrying the entries over.</summary>
     public static async Task PrepareSnapshotAsync(WetwareSession session, CancellationToken limit)
     {

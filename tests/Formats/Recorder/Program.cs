@@ -1,3 +1,5 @@
+using Wetware.Client.Identity;
+using Wetware.Core.Identity;
 using Wetware.Formats;
 using Wetware.Host;
 using Wetware.Host.Backup;
@@ -15,11 +17,15 @@ using (new FixtureSite())
 {
     var clock = new FixtureClock();
     var options = clock.Use(ServedItems.Options(data));
+    var clientFile = Path.Combine(scratch, "client.pem");
+    using var client = IdentityFile.LoadOrCreate(clientFile, KeyKind.Ecdsa);
+    options = options with { Listen = ["/ip4/127.0.0.1/tcp/0"], Allow = [.. options.Allow, $"{client.Peer}"] };
     await RestoreQueueAsync(options);
     var node = await WetwareNode.StartAsync(options, cancellationToken: limit);
     await node.WhenReadyAsync(limit);
     // The machine founds the second group, which the queues then share.
     await MachineItems.WriteAsync(node.Session, "snapshot", limit);
+    await MachineItems.WriteAsClientAsync(node, clientFile, "snapshot", limit);
     await MachineItems.PrepareSnapshotAsync(node.Session, limit);
     var first = new Workload(node.Session, data, "snapshot", limit);
     await first.WriteLargeAsync();
@@ -37,6 +43,7 @@ using (new FixtureSite())
 
     await clock.SetAsync(0, node, [ConditionKind.ClockAhead], limit);
     await MachineItems.WriteAsync(node.Session, "log", limit);
+    await MachineItems.WriteAsClientAsync(node, clientFile, "log", limit);
     await HttpWorkload.WriteAsync(node, options, "log", limit);
     await new Workload(node.Session, data, "log", limit).WriteAsync();
     groups = node.Groups;

@@ -8,52 +8,69 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The idempotency key of a request that manages a queue. Its record is in the first group, with the names, because it must outlive the
-/// queue. Needs cluster level 6. Each method throws <see cref="KeyReusedException"/> if the key belongs to another request.
+/// The idempotency key of a request that manages a queue. One command of the request writes the record, in its own placement group. Each
+/// method throws <see cref="KeyReusedException"/> if the key belongs to another request.
 /// </summary>
-internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key)
+/// <param name="commands">Sends the commands.</param>
+/// <param name="key">The key.</param>
+/// <param name="findGroups">Returns the groups in which an earlier attempt can have written the record; null for only the first.</param>
+internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key, Func<Task<IEnumerable<GroupId>>>? findGroups)
 {
     /// <summary>The recorded reply with its note; null if there is none.</summary>
-    public Task<QueueReply?> RecallAsync(CancellationToken stop) => RecallAsync(commands, key, default, stop);
-
-    /// <summary>Executes a command that writes the record, and returns that. An earlier attempt may have written it.</summary>
-    /// <returns>Null if the command is for another group, has failed, or has no room for its record.</returns>
-    public async Task<QueueReply?> TryExecuteAsync(QueueCommand command, byte[] note, CancellationToken stop)
+    public async Task<QueueReply?> RecallAsync(CancellationToken stop)
     {
-        if (command.Group != GroupInfo.First)
+        foreach (var group in findGroups is null ? [GroupInfo.First] : await findGroups().ConfigureAwait(false))
         {
-            return null;
+            if (await RecallAsync(commands, key, new() { Group = group }, stop).ConfigureAwait(false) is { } record)
+            {
+                return record;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Executes a command that writes the record, unless another attempt has written it. Needs cluster level 7.</summary>
+    /// <returns>The record; or a reply without a note, if the command has failed or has no room for it.</returns>
+    public async Task<QueueReply> ExecuteAsync(QueueCommand command, byte[] note, CancellationToken stop)
+    {
+        // If this attempt has seen the effect of a simultaneous one, it may have chosen a command in another group.
+        if (await RecallAsync(stop).ConfigureAwait(false) is { } earlier)
+        {
+            return earlier;
         }
 
         try
         {
-            // It does not follow a queue that has moved, because the record would go with it.
             var keyed = command with { Idempotency = key with { Note = note } };
-            var reply = await commands.SenderOf(command.Group).ExecuteAsync(keyed, stop).ConfigureAwait(false);
+            var reply =
+                command.Kind == CommandKind.CreateQueue && command.Group != GroupInfo.First
+                    ? await commands.CreateAsync(keyed, QueuePlacement.In(command.Group), stop).ConfigureAwait(false)
+                    : await commands.SenderOf(command.Group).ExecuteAsync(keyed, stop).ConfigureAwait(false);
             if (reply.Status == QueueStatus.Repeated)
             {
-                return await RecallAsync(stop).ConfigureAwait(false);
+                return await RecallAsync(stop).ConfigureAwait(false) ?? reply;
             }
 
-            return key.IsFinal(command.Kind, reply, ClusterLevel.Sixth) ? reply with { Note = note } : null;
+            return key.IsFinal(command.Kind, reply, ClusterLevel.Seventh) ? reply with { Note = note } : reply;
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
         {
-            return null;
+            return new() { Status = QueueStatus.Full };
         }
     }
 
-    /// <summary>Writes the record with a commit of its own, unless it exists, and returns it.</summary>
+    /// <summary>Writes the record in the first group with a commit of its own, unless it exists, and returns it. Needs level 6.</summary>
     public async Task<QueueReply> RecordAsync(byte[] note, CancellationToken stop)
     {
         var empty = QueueCommand.Transact() with { Idempotency = key with { Note = note } };
-        var reply = await commands.ExecuteAsync(empty, stop).ConfigureAwait(false);
+        var reply = await RecallAsync(stop).ConfigureAwait(false) ?? await commands.ExecuteAsync(empty, stop).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(reply.Status, "Idempotency-Key");
         return reply.IsReplayed ? reply : reply with { Note = note };
     }
 
-    /// <summary>Another record of this request.</summary>
-    public IdempotentRequest Part(string name) => new(commands, Derive(key, name));
+    /// <summary>Another record of this request, in the first group.</summary>
+    public IdempotentRequest Part(string name) => new(commands, Derive(key, name), findGroups: null);
 
     /// <summary>Gives each of a series of commands a key, so that every attempt gets the same replies. A repeat must be harmless.</summary>
     public IQueueCommands Steps(string name) => new KeyedSteps(commands, Derive(key, name));

@@ -28,7 +28,9 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 
     public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
-        var pending = PooledCommand.Of(command);
+        // This only reads a record, so it needs no command session, which would cost a commit.
+        var isRecall = command is { Kind: CommandKind.Tick, Idempotency: not null };
+        var pending = isRecall ? PooledCommand.At(command, default) : PooledCommand.Of(command);
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
         var reply = pending.CopyReply();
         pending.Return();

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -23,11 +24,11 @@ internal sealed class RequestHash : IDisposable
         return new(OfKey(key), hash.Finish());
     }
 
-    /// <inheritdoc cref="Idempotency.HashOf"/>
+    /// <inheritdoc cref="IdempotencyRules.HashOf"/>
     public static ReadOnlyMemory<byte> OfKey(string key)
     {
         var hash = new byte[Idempotency.HashBytes];
-        BinaryPrimitives.WriteUInt128LittleEndian(hash, Idempotency.HashOf(key));
+        BinaryPrimitives.WriteUInt128LittleEndian(hash, IdempotencyRules.HashOf(key));
         return hash;
     }
 

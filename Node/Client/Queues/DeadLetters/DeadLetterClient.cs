@@ -104,32 +104,6 @@ public sealed class DeadLetterClient
     internal async Task<QueueCommand> PlanDropAsync(ulong offset, CancellationToken stop) =>
         (await FindAsync([offset], stop).ConfigureAwait(false)).Pages.SelectMany(DropsOf).Single();
 
-    /// <summary>The one command that retries a dead letter or all; null if that takes another number, or meets a lease.</summary>
-    internal async Task<(QueueCommand Command, long WithoutSource)?> PlanRetryAsync(ulong? offset, CancellationToken stop)
-    {
-        var search = await DeadLetterSearch.BeginAsync(_queue, stop).ConfigureAwait(false);
-        var pages = await search
-            .PagesAsync(stop)
-            .Select(page => page.FindAll(letter => offset is null || letter.Message.Offset == offset))
-            .Where(static page => page.Count > 0)
-            .Take(offset is null ? 2 : 1)
-            .ToListAsync(stop)
-            .ConfigureAwait(false);
-        if (
-            pages is not [[var first, ..] letters]
-            || (first.Source ?? _queue.Name) != _queue.Name
-            || letters.Exists(letter => letter.Source != first.Source || letter.Message.State == MessageState.Leased)
-        )
-        {
-            return null;
-        }
-
-        var command = first.Source is null
-            ? QueueCommand.Transact(letters.ConvertAll(static letter => QueueOperation.Revive(letter.Queue.Id, letter.Offset)))
-            : QueueCommand.Redrive(first.Queue.Id, search.Binding.Id, [.. letters.Select(static letter => letter.Offset)]);
-        return (command, search.Unrecorded);
-    }
-
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
     {
         var dead = page.Where(static letter => letter.Source is null)

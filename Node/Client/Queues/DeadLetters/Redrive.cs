@@ -21,12 +21,35 @@ internal sealed class Redrive(QueueBinding binding)
         }
     }
 
+    /// <summary>The command that retries letters from one source. If that queue is gone, it counts them and returns null.</summary>
+    public async Task<QueueCommand?> PlanAsync(FoundLetter[] letters, CancellationToken stop)
+    {
+        var offsets = Array.ConvertAll(letters, static letter => letter.Offset);
+        if (letters[0] is not { Source: { } name, Queue: var queue })
+        {
+            return Revival(offsets);
+        }
+
+        var commands = binding.Commands;
+        var found = await commands.QueryAsync(QueueQuery.Find(name).In(commands.Moves.Follow(queue.Id).Group), stop).ConfigureAwait(false);
+        if (found.Status == QueueStatus.QueueUnknown)
+        {
+            Result = Result with { WithoutSource = Result.WithoutSource + letters.Length };
+            return null;
+        }
+
+        QueueFailures.ThrowUnlessOk(found.Status, name);
+        return QueueCommand.Redrive(queue.Id, found.Queue!.Id, offsets);
+    }
+
+    private QueueCommand Revival(IEnumerable<ulong> offsets) =>
+        QueueCommand.Transact([.. offsets.Select(offset => QueueOperation.Revive(binding.Id, offset))]);
+
     private async Task ReviveAsync(List<ulong> offsets, CancellationToken stop)
     {
         while (offsets.Count > 0)
         {
-            var revive = QueueCommand.Transact(offsets.ConvertAll(offset => QueueOperation.Revive(binding.Id, offset)));
-            var reply = await binding.Commands.ExecuteAsync(revive, stop).ConfigureAwait(false);
+            var reply = await binding.Commands.ExecuteAsync(Revival(offsets), stop).ConfigureAwait(false);
             if (reply.Status != QueueStatus.NotDead)
             {
                 QueueFailures.ThrowUnlessOk(reply.Status, binding.Queue.Name);
@@ -45,17 +68,13 @@ internal sealed class Redrive(QueueBinding binding)
 
     private async Task MoveAsync(FoundLetter[] letters, string name, CancellationToken stop)
     {
-        var (queue, commands) = (letters[0].Queue, binding.Commands);
-        var found = await commands.QueryAsync(QueueQuery.Find(name).In(commands.Moves.Follow(queue.Id).Group), stop).ConfigureAwait(false);
-        if (found.Status == QueueStatus.QueueUnknown)
+        if (await PlanAsync(letters, stop).ConfigureAwait(false) is not { } move)
         {
-            Result = Result with { WithoutSource = Result.WithoutSource + letters.Length };
             return;
         }
 
-        QueueFailures.ThrowUnlessOk(found.Status, name);
-        var move = QueueCommand.Redrive(queue.Id, found.Queue!.Id, Array.ConvertAll(letters, static letter => letter.Offset));
-        var reply = await commands.ExecuteAsync(move, stop).ConfigureAwait(false);
+        var queue = letters[0].Queue;
+        var reply = await binding.Commands.ExecuteAsync(move, stop).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(reply.Status, queue.Name);
         var outcomes = reply.Outcomes.Select(static result => result.Outcome).ToArray();
         var leased = letters.Where((letter, i) => outcomes[i] == OperationOutcome.Absent && letter.Message.State == MessageState.Leased);

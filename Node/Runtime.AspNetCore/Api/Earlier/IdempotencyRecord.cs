@@ -4,6 +4,7 @@ using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Earlier;
@@ -33,7 +34,7 @@ internal sealed class IdempotencyRecord
     }
 
     /// <summary>How long a record without a response lasts.</summary>
-    public TimeSpan IntentLifetime { get; set; } = Idempotency.DefaultLifetime;
+    public TimeSpan IntentLifetime { get; set; } = IdempotencyRules.DefaultLifetime;
 
     /// <summary>Returns null if the request has no idempotency key.</summary>
     public static IdempotencyRecord? Of(ApiCall call) => call.IdempotencyKey is { } key ? new(call, key) : null;

@@ -53,6 +53,9 @@ internal sealed class ApiAccount
 
     public FormerGroups FormerGroups { get; }
 
+    /// <summary>The directory of all queues. It checks no rights.</summary>
+    public QueueDirectory Homes => _run.Layers.Groups.Homes;
+
     public CancellationToken Ended { get; }
 
     /// <summary>Identifies the cluster since its last restore. Offsets and revisions are valid only with it.</summary>
@@ -88,6 +91,17 @@ internal sealed class ApiAccount
         }
 
         return queue;
+    }
+
+    /// <summary>The <see cref="RecentGroups"/> of a queue, or of one of its partitions.</summary>
+    public Task<IEnumerable<GroupId>> RecentGroupsAsync(string queue, int? partition, CancellationToken stop)
+    {
+        QueueFailures.RequireName(queue);
+        var start = partition is null ? queue : $"{queue}#{partition}of";
+        return RecentGroups.OfAsync(_run.Services.Router, queue, IsMeant, stop);
+
+        bool IsMeant(string name) =>
+            name == queue || (PartitionNames.QueueOf(name) == queue && name.StartsWith(start, StringComparison.Ordinal));
     }
 
     /// <summary>Whether this node has applied a cluster level.</summary>

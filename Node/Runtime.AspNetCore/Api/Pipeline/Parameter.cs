@@ -3,6 +3,7 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Core;
 using Wetware.Core.Text;
+using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
@@ -25,9 +26,9 @@ internal record Parameter(string Name, string Help, Type Type)
             "Idempotency-Key",
             "A unique text. Repeats of the request with it, at any node within an hour, take effect once.",
             static text =>
-                text.Trim('"') is { Length: > 0 and <= Idempotency.KeyCharsMax } key
+                text.Trim('"') is { Length: > 0 and <= IdempotencyRules.KeyCharsMax } key
                     ? key
-                    : throw new ValueException($"1 to {Idempotency.KeyCharsMax} characters", text)
+                    : throw new ValueException($"1 to {IdempotencyRules.KeyCharsMax} characters", text)
         )
         {
             IsHeader = true,

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.Protocol.Queues;
+using Wetware.Protocol;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
@@ -22,7 +22,7 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
     public bool IsReplayed { get; init; }
 
     /// <summary>How long it can answer a repeated request. One with a lease ends with that.</summary>
-    public TimeSpan Lifetime { get; init; } = Idempotency.DefaultLifetime;
+    public TimeSpan Lifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     /// <summary>Gives back the leases in it, if the client will not get them.</summary>
     public Func<Task>? Undo { get; init; }

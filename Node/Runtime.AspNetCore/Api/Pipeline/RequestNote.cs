@@ -1,16 +1,25 @@
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>What an attempt of a request stores for later ones: a status with the response, or status 0 with the intent.</summary>
+/// <summary>What an attempt of a request stores for later ones: a status with the response, or status 0 or 1 with the intent.</summary>
 /// <param name="Reply">The response; null if there is none yet.</param>
 /// <param name="Intent">What the first attempt has chosen, and all attempts must use: a place, a ticket, queues.</param>
 internal sealed record RequestNote(Reply? Reply, params ulong[] Intent)
 {
+    private const int BegunStatus = 1;
+
+    /// <summary>Whether the command that has stored the intent was its first step. Needs cluster level 7.</summary>
+    public bool IsBegun { get; init; }
+
     public static RequestNote Decode(ReadOnlySpan<byte> bytes)
     {
         using var input = new BinaryReader(new MemoryStream(bytes.ToArray()));
-        if (input.ReadUInt16() is not (> 0 and var status))
+        var status = input.ReadUInt16();
+        if (status <= BegunStatus)
         {
-            return new(null, [.. Enumerable.Range(0, bytes.Length / sizeof(ulong)).Select(_ => input.ReadUInt64())]);
+            return new(null, [.. Enumerable.Range(0, bytes.Length / sizeof(ulong)).Select(_ => input.ReadUInt64())])
+            {
+                IsBegun = status == BegunStatus,
+            };
         }
 
         var revision = input.ReadUInt64();
@@ -21,7 +30,7 @@ internal sealed record RequestNote(Reply? Reply, params ulong[] Intent)
     {
         using var value = new MemoryStream();
         using var output = new BinaryWriter(value);
-        output.Write((ushort)(Reply?.Status ?? 0));
+        output.Write((ushort)(Reply?.Status ?? (IsBegun ? BegunStatus : 0)));
         if (Reply is null)
         {
             Array.ForEach(Intent, output.Write);

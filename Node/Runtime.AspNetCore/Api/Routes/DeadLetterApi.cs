@@ -17,7 +17,6 @@ internal static class DeadLetterApi
         0,
         int.MaxValue - QueueLimits.ScanCountMax
     );
-    private static readonly Parameter<ulong?> s_offset = Parameter.Offset("offset", "One dead letter. The default is all.");
 
     public static Operation[] Operations =>
         [
@@ -30,7 +29,7 @@ internal static class DeadLetterApi
                 new RetryRequest(call).RunAsync()
             )
             {
-                Parameters = [s_offset, PartitionChoice.Parameter],
+                Parameters = [RetryRequest.Offset, PartitionChoice.Parameter],
                 Returns = typeof(RetrySummary),
             },
             new("dropDeadLetter", HttpMethods.Delete, "/v1/queues/{name}/dead/{offset}", "Remove a dead letter.", static call =>
@@ -52,45 +51,20 @@ internal static class DeadLetterApi
         return Reply.Json(new DeadLetterPage(page) { Next = isFull ? skip + page.Count : null });
     }
 
-    private sealed class RetryRequest(ApiCall call) : AdminRequest(call)
-    {
-        private ulong? Offset => Call.Get(s_offset);
-
-        protected override async Task<SoleCommand?> PlanAsync() =>
-            await PartitionChoice.AllAsync(Call) is [var only]
-            && await Call.Session.Queues.DeadLettersOf(only).PlanRetryAsync(Offset, Call.Stop) is { } plan
-                ? new(plan.Command, Reply.Json(new RetrySummary(0, 0, plan.WithoutSource)))
-                : null;
-
-        protected override Reply Complete(Reply planned, QueueReply done) =>
-            done.Outcomes.Count(static one => one.Outcome == OperationOutcome.Done) is > 0 and var count
-                ? Reply.Json(ApiJson.Read<RetrySummary>(planned.Body.Span) with { Retried = count })
-                : planned;
-
-        protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
-        {
-            var sum = new RetrySummary(0, 0, 0);
-            foreach (var part in Offset is null ? await PartitionChoice.AllAsync(Call) : [await PartitionChoice.OneAsync(Call)])
-            {
-                var letters = Call.Session.Queues.DeadLettersOf(part);
-                var done = await (Offset is { } one ? letters.RetryAsync([one], Call.Stop) : letters.RetryAllAsync(Call.Stop));
-
-                // Partitions share their dead-letter queue, so each counts the same messages without a source.
-                sum = new(sum.Retried + done.Retried, sum.Leased + done.Leased, Math.Max(sum.WithoutSource, done.WithoutSource));
-            }
-
-            return Reply.Json(sum);
-        }
-    }
-
     private sealed class DropRequest(ApiCall call) : AdminRequest(call)
     {
         private readonly ulong _offset = ulong.TryParse(call.Name("offset"), CultureInfo.InvariantCulture, out var number)
             ? number
             : throw Values.Invalid("the offset must be a whole number");
 
-        protected override async Task<SoleCommand?> PlanAsync() =>
-            new(await (await FindAsync()).PlanDropAsync(_offset, Call.Stop), Reply.None);
+        protected override int? Partition => Call.Get(PartitionChoice.Parameter);
+
+        protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once) =>
+            await once.ExecuteAsync(
+                await (await FindAsync()).PlanDropAsync(_offset, Call.Stop),
+                new RequestNote(Reply.None).Encode(),
+                Call.Stop
+            );
 
         protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
         {

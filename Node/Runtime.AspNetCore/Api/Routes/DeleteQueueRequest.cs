@@ -9,24 +9,43 @@ namespace Wetware.AspNetCore.Api.Routes;
 /// <summary>Deletes the queue that has a name at the first attempt.</summary>
 internal sealed class DeleteQueueRequest(ApiCall call) : AdminRequest(call)
 {
-    protected override Func<Task<ulong[]>> Resolve =>
-        async () => [.. (await FindAsync()).Select(static part => Pack(part.Id.Group, part.Id))];
+    /// <summary>The partitions that this attempt has found and not deleted; null if it has not begun the deletion.</summary>
+    private IEnumerable<MessageQueue>? _left;
 
-    protected override async Task<SoleCommand?> PlanAsync() =>
-        await FindAsync() is [{ Id: var id, Name: var name }]
-            ? new(QueueCommand.DeleteQueue(id), Reply.None)
-            {
-                Then = () => Call.Session.Queues.ForgetAsync(Call.Commands, id, name, Call.Stop),
-            }
-            : null;
+    protected override Func<Task<ulong[]>> Resolve => async () => IntentOf(await FindAsync());
+
+    protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)
+    {
+        var parts = await FindAsync();
+        var first = parts[0];
+        var intent = new RequestNote(null, IntentOf(parts)) { IsBegun = true }.Encode();
+        var note = parts.Count == 1 ? new RequestNote(Reply.None).Encode() : intent;
+        var done = await once.ExecuteAsync(QueueCommand.DeleteQueue(first.Id), note, Call.Stop);
+        if (done is { Status: QueueStatus.Ok, IsReplayed: false })
+        {
+            _left = parts.Skip(1);
+            await Call.Session.Queues.ForgetAsync(Call.Commands, first.Id, first.Name, Call.Stop);
+        }
+
+        return done.Status == QueueStatus.QueueNotEmpty
+            ? await once.ExecuteAsync(QueueCommand.Purge(first.Id, ulong.MaxValue), intent, Call.Stop)
+            : done;
+    }
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
     {
+        if (Begun is { Purged: QueueLimits.PurgeCountMax, IsReplayed: false })
+        {
+            await UnlessGoneAsync(() => Call.Commands.PurgeAsync(Unpack(intent[0]), ulong.MaxValue, Call.Stop));
+        }
+
         await UnlessGoneAsync(async () =>
-            await Task.WhenAll((await FindAsync()).Select(part => UnlessGoneAsync(() => DeleteIfMeantAsync(part, intent))))
+            await Task.WhenAll((_left ?? await FindAsync()).Select(part => UnlessGoneAsync(() => DeleteIfMeantAsync(part, intent))))
         );
         return Reply.None;
     }
+
+    private static ulong[] IntentOf(IEnumerable<MessageQueue> parts) => [.. parts.Select(static part => Pack(part.Id.Group, part.Id))];
 
     private static async Task UnlessGoneAsync(Func<Task> delete)
     {

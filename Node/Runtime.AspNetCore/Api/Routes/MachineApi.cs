@@ -5,8 +5,8 @@ using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
@@ -56,8 +56,8 @@ internal static class MachineApi
 
         // All callers of a machine share its keys, but each token has its own.
         var account = call.Account.Rights.Account;
-        var hash = Idempotency.HashOf(key);
-        hash = account == IdempotencyKeys.Anonymous ? hash : Idempotency.HashOf($"{account} {hash}");
+        var hash = IdempotencyRules.HashOf(key);
+        hash = account == IdempotencyKeys.Anonymous ? hash : IdempotencyRules.OfAccount(account, hash);
         var (status, bytes, isReplayed) = await handle.Machine.ExecuteOnceAsync(call.Body, hash, version, call.Stop);
         var reply = status switch
         {

@@ -13,26 +13,22 @@ internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
 
     protected override Func<Task<ulong[]>> Resolve => FindEndsAsync;
 
-    protected override async Task<SoleCommand?> PlanAsync()
-    {
-        if (await FindEndsAsync() is not [var queue, var end])
-        {
-            return null;
-        }
+    protected override int? Partition => Call.Get(PartitionChoice.Parameter);
 
-        // No message below that end can be added.
-        var stats = (await Call.Commands.QueryAsync(QueueQuery.Stats(Unpack(queue)), Call.Stop)).Stats;
-        return stats.Open + stats.Dead <= QueueLimits.PurgeCountMax
-            ? new(QueueCommand.Purge(Unpack(queue), end), Reply.Json(new Removal(0)))
-            : null;
+    protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)
+    {
+        var ends = await FindEndsAsync();
+        var note = new RequestNote(null, ends) { IsBegun = true };
+        return await once.ExecuteAsync(QueueCommand.Purge(Unpack(ends[0]), ends[1]), note.Encode(), Call.Stop);
     }
 
+    /// <summary>Release 0.5 records a response in place of the intent, if one command is enough.</summary>
     protected override Reply Complete(Reply planned, QueueReply done) => done.Purged > 0 ? Reply.Json(new Removal(done.Purged)) : planned;
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
     {
-        var removed = 0L;
-        foreach (var end in intent.Chunk(2))
+        long removed = Begun?.Purged ?? 0;
+        foreach (var end in intent.Chunk(2).Skip(Begun is { Purged: < QueueLimits.PurgeCountMax } ? 1 : 0))
         {
             var commands = once?.Steps($"{end[0]} {end[1]}") ?? Call.Commands;
             var (status, purged) = await commands.PurgeAsync(Unpack(end[0]), end[1], Call.Stop);

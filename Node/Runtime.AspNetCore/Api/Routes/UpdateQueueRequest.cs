@@ -9,16 +9,21 @@ namespace Wetware.AspNetCore.Api.Routes;
 /// <summary>Changes the settings that its body names.</summary>
 internal sealed class UpdateQueueRequest(ApiCall call) : AdminRequest(call)
 {
-    protected override async Task<SoleCommand?> PlanAsync()
+    protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)
     {
-        if (await ReadAsync() is not (1, var change))
+        var (parts, change) = await ReadAsync();
+        var plans = await Task.WhenAll(parts.Select(part => QueueUpdate.PlanAsync(Call.Commands, part.Name, change, Call.Stop)));
+        foreach (var part in parts.SkipLast(1))
         {
-            return null;
+            await QueueUpdate.RunAsync(Call.Commands, part.Name, change, Call.Stop);
         }
 
-        var (queue, options) = await QueueUpdate.PlanAsync(Call.Commands, Call.Name(), change, Call.Stop);
-        var changed = QueueSummary.Of(queue.Name, [queue with { Options = options }]);
-        return new(QueueCommand.UpdateQueue(queue.Id, queue.Options, options), Reply.Json(changed)) { Then = RefreshAsync };
+        var (last, options) = plans[^1];
+        var changed = QueueSummary.Of(Call.Name(), [.. plans.Select(static plan => plan.Queue with { Options = plan.Options })]);
+        var note = new RequestNote(Reply.Json(changed));
+        var done = await once.ExecuteAsync(QueueCommand.UpdateQueue(last.Id, last.Options, options), note.Encode(), Call.Stop);
+        await RefreshAsync();
+        return done;
     }
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
@@ -29,16 +34,16 @@ internal sealed class UpdateQueueRequest(ApiCall call) : AdminRequest(call)
 
     private Task<PartitionedQueue> RefreshAsync() => Call.Account.FindQueueAsync(Call.Name(), Call.Stop);
 
-    private async Task<(int Partitions, Func<QueueOptions, QueueOptions> Change)> ReadAsync()
+    private async Task<(IReadOnlyList<MessageQueue> Parts, Func<QueueOptions, QueueOptions> Change)> ReadAsync()
     {
         var patch = Call.Json<QueueSettings>();
         var named = Call.Json<Dictionary<string, object?>>().Keys.ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var partitions = (await RefreshAsync()).Partitions.Count;
-        if (named.Contains(nameof(patch.Partitions)) && (patch.Partitions ?? 1) != partitions)
+        var parts = (await RefreshAsync()).Partitions;
+        if (named.Contains(nameof(patch.Partitions)) && (patch.Partitions ?? 1) != parts.Count)
         {
             throw Values.Invalid("the number of partitions cannot change");
         }
 
-        return (partitions, options => QueueSettings.Of(options, partitions).Merge(patch, named).ToOptions());
+        return (parts, options => QueueSettings.Of(options, parts.Count).Merge(patch, named).ToOptions());
     }
 }

@@ -8,16 +8,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Writes;
 
-/// <summary>A command that is all of a request, with the response to its success.</summary>
-internal sealed record SoleCommand(QueueCommand Command, Reply Response)
-{
-    /// <summary>Tidies up after it.</summary>
-    public Func<Task>? Then { get; init; }
-}
-
 /// <summary>
-/// A request that manages a queue. If it is one command, that takes its idempotency key. Otherwise an empty transaction does: before the
-/// commands if a repeat could destroy later data, or else after them.
+/// A request that manages a queue. One of its commands takes the idempotency key: the first if a repeat could destroy later data, or else
+/// the last. An empty transaction takes it only if no command can, as for a request that changes nothing.
 /// </summary>
 internal abstract class AdminRequest(ApiCall call)
 {
@@ -25,6 +18,12 @@ internal abstract class AdminRequest(ApiCall call)
 
     /// <summary>Finds the objects that it removes, so that a repeat spares later ones with their name. Null if it only sets a state.</summary>
     protected virtual Func<Task<ulong[]>>? Resolve => null;
+
+    /// <summary>The partition to which it is limited; null for all.</summary>
+    protected virtual int? Partition => null;
+
+    /// <summary>The reply to the command with which some attempt has begun the intent; null if none has.</summary>
+    protected QueueReply? Begun { get; private set; }
 
     public async Task<Reply> RunAsync()
     {
@@ -52,10 +51,11 @@ internal abstract class AdminRequest(ApiCall call)
         }
     }
 
-    /// <summary>Returns null unless one command is likely to do it.</summary>
-    protected abstract Task<SoleCommand?> PlanAsync();
+    /// <summary>Carries it out up to the command that takes the key. Without a record from that, <see cref="ApplyAsync"/> does the rest.</summary>
+    /// <returns>The result of <see cref="IdempotentRequest.ExecuteAsync"/>; null if there is no such command.</returns>
+    protected abstract Task<QueueReply?> DecideAsync(IdempotentRequest once);
 
-    /// <summary>Completes the response of a <see cref="SoleCommand"/> with its reply.</summary>
+    /// <summary>Completes a recorded response with the reply to its command.</summary>
     protected virtual Reply Complete(Reply planned, QueueReply done) => planned;
 
     /// <summary>Carries it out with any number of commands. It can run more than once.</summary>
@@ -72,10 +72,12 @@ internal abstract class AdminRequest(ApiCall call)
 
     private async Task<Reply> RunOnceAsync(string key)
     {
-        var once = new IdempotentRequest(call.Commands, RequestHash.Of(key, "manage", Convert.ToHexString(call.Hash())));
+        var hashed = RequestHash.Of(key, "manage", Convert.ToHexString(call.Hash()));
+        var once = new IdempotentRequest(call.Commands, hashed, () => call.Account.RecentGroupsAsync(call.Name(), Partition, call.Stop));
         var record = await once.RecallAsync(call.Stop) ?? await BeginAsync(once);
-        var (reply, intent) = RequestNote.Decode(record.Note.Span);
-        reply = reply is null ? await ContinueAsync(once, intent) : Complete(reply, record);
+        var note = RequestNote.Decode(record.Note.Span);
+        Begun = note.IsBegun ? record : null;
+        var reply = note.Reply is null ? await ContinueAsync(once, note.Intent) : Complete(note.Reply, record);
         return reply with { IsReplayed = record.IsReplayed };
     }
 
@@ -84,16 +86,9 @@ internal abstract class AdminRequest(ApiCall call)
     {
         try
         {
-            if (
-                await PlanAsync() is { } sole
-                && await once.TryExecuteAsync(sole.Command, new RequestNote(sole.Response).Encode(), call.Stop) is { } done
-            )
+            // Below that level, a repeat can reach a node that looks only in the first group.
+            if (await call.Account.HasLevelAsync(ClusterLevel.Seventh) && await DecideAsync(once) is { Note.IsEmpty: false } done)
             {
-                if (!done.IsReplayed && sole.Then is { } tidy)
-                {
-                    await tidy();
-                }
-
                 return done;
             }
 

@@ -32,10 +32,13 @@ internal sealed class MachineLocator(
     /// <summary>Called when the directory has changed, because a name may have been removed.</summary>
     public void Forget() => _known = new(StringComparer.Ordinal);
 
+    /// <summary>Whether this node has applied a cluster level.</summary>
+    public bool HasLevel(int level) => _level >= level || (_level = router.First.Group.Status.Level) >= level;
+
     /// <exception cref="WetwareException">The cluster is below a level, or the first group has no quorum.</exception>
     public async ValueTask RequireLevelAsync(int level, string what)
     {
-        if (_level >= level || (_level = router.First.Group.Status.Level) >= level)
+        if (HasLevel(level))
         {
             return;
         }

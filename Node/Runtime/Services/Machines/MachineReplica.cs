@@ -115,7 +115,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         }
 
         var entry = PooledBuffer.Rent();
-        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older);
+        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, replica.Group.Status.Level);
         var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
         entry.Return();
         return outcome;

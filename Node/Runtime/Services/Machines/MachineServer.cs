@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Wetware.Client;
@@ -28,6 +29,9 @@ internal sealed class MachineServer(
 
     // The name in the last call, so that the next one needs no string of its own.
     private string _lastName = "";
+
+    /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
+    public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask CallAsync(CallContext<MachineService.CallParams.Reader, MachineService.CallResults.Builder> call)
@@ -77,6 +81,35 @@ internal sealed class MachineServer(
         await admin.ChangeAsync(change, name, newName, call.Cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Lets the account repeat its commands over HTTP, and the reverse. Those from HTTP have the key of the account already.</summary>
+    private ReadOnlyMemory<byte> AddAliases(ReadOnlyMemory<byte> request)
+    {
+        const MachineRequestKind Kind = MachineRequestKind.ExecuteTagged;
+        var items = request.Span[MachineRequest.Bytes..];
+        if (!CommandTag.IsWellFormed(Kind, items))
+        {
+            return request;
+        }
+
+        ArrayBufferWriter<byte>? output = null;
+        for (var rest = items.Length; CommandTag.TryRead(Kind, ref items, out var tag, out var command); rest = items.Length)
+        {
+            var needsAlias = tag.Key != UInt128.Zero && !tag.MarksReplay;
+            if (needsAlias && output is null)
+            {
+                output = new();
+                output.Write(request.Span[..^rest]);
+            }
+
+            if (output is not null)
+            {
+                (needsAlias ? tag with { Alias = IdempotencyRules.OfAccount(rights.Account, tag.Key) } : tag).Write(output, command);
+            }
+        }
+
+        return output?.WrittenMemory ?? request;
+    }
+
     private bool IsKnown(string name) =>
         rights.Allows(ServiceNames.Machines, GrantText.Read, name) || rights.Allows(ServiceNames.Machines, GrantText.Write, name);
 
@@ -117,6 +150,10 @@ internal sealed class MachineServer(
                 await locator
                     .RequireLevelAsync(ClusterLevel.Fourth, "a command with a version or an idempotency key")
                     .ConfigureAwait(false);
+                if (!SharesIdempotencyKeys(rights.Account) && locator.HasLevel(ClusterLevel.Seventh))
+                {
+                    request = request with { Bytes = AddAliases(bytes) };
+                }
             }
 
             if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)

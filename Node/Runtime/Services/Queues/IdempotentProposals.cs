@@ -16,6 +16,14 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
 {
     private readonly FormerGroups _former = new(queues);
 
+    /// <summary>Separates a command from its key, which gets the name of its record.</summary>
+    public (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> sent)
+    {
+        var (key, command) = IdempotencyCodec.Unwrap(sent);
+        key = key with { Key = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(owner) + Base64Url.EncodeToString(key.Key.Span)) };
+        return (key, command);
+    }
+
     /// <param name="group">The group of the command.</param>
     /// <param name="sent">The command with its key.</param>
     /// <param name="propose">Checks the inner command, and proposes it with the name of its record.</param>
@@ -27,8 +35,7 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
         CancellationToken stop
     )
     {
-        var (key, command) = IdempotencyCodec.Unwrap(sent);
-        key = key with { Key = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(owner) + Base64Url.EncodeToString(key.Key.Span)) };
+        var (key, command) = Unwrap(sent);
         if (await FindBeforeSplitsAsync(group, key, stop).ConfigureAwait(false) is { } earlier)
         {
             return earlier;

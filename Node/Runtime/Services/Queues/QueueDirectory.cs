@@ -49,12 +49,17 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         ];
     }
 
-    /// <summary>Creates a queue in the wanted group, or in any with null, unless it exists somewhere.</summary>
+    /// <summary>Creates a queue, unless it exists somewhere.</summary>
+    /// <param name="create">The command.</param>
+    /// <param name="wanted">Its group; null for any.</param>
+    /// <param name="tryClaim">Commits the transaction that claims the name for the wanted group. With null or false, the directory does.</param>
+    /// <param name="stop">Stops waiting.</param>
     /// <returns>Its group, and the reply of that group.</returns>
     /// <exception cref="WetwareException">The group does not exist, does not suit, or has not answered for long.</exception>
     public async Task<(GroupId Group, ReadOnlyMemory<byte> Reply)> CreateAsync(
         CheckedCommand create,
         GroupId? wanted,
+        Func<QueueCommand, Task<bool>>? tryClaim,
         CancellationToken stop
     )
     {
@@ -76,10 +81,11 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
                     await queues.SendAsync(new(group, RequestKind.Command, create.Bytes), CancellationToken.None).ConfigureAwait(false)
                 );
                 var status = QueueCodec.DecodeReply(reply).Status;
+                var claim = group == wanted && status == QueueStatus.Ok ? tryClaim : null;
                 var needsKey = group != GroupInfo.First && status is QueueStatus.Ok or QueueStatus.QueueDiffers;
                 if (
                     needsKey
-                        ? await EnterAsync(create.Opened, group, CancellationToken.None).ConfigureAwait(false)
+                        ? await EnterAsync(create.Opened, group, claim, CancellationToken.None).ConfigureAwait(false)
                         : status is not (QueueStatus.QueueElsewhere or QueueStatus.QueueMoving)
                 )
                 {
@@ -99,6 +105,10 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         );
     }
 
+    /// <summary>The group that the cluster would choose for a new queue.</summary>
+    public Task<GroupId> ChooseAsync(string name, string deadLetters, CancellationToken stop) =>
+        ChooseAsync(new(default) { Opened = name, DeadLetters = deadLetters }, wanted: null, [], stop);
+
     /// <summary>The group of a queue; null if there is no such queue. Removes the key of a deleted one.</summary>
     public async Task<GroupId?> FindAsync(string name, CancellationToken stop)
     {
@@ -114,10 +124,13 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
                 return id.Group;
             }
 
-            if (
-                !await keys.CommitAsync([QueueOperation.Expect(key, entry.Revision), QueueOperation.Delete(key)], stop)
-                    .ConfigureAwait(false)
-            )
+            QueueOperation[] removal =
+            [
+                QueueOperation.Expect(key, entry.Revision),
+                QueueOperation.Delete(key),
+                RecentGroups.Tombstone(name, id),
+            ];
+            if (!await keys.CommitAsync(removal, stop).ConfigureAwait(false))
             {
                 throw new WetwareException(FailureReason.Unavailable, $"queue '{name}' has just changed its group");
             }
@@ -274,7 +287,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     }
 
     /// <summary>Gives a queue its key. If another group got the name first, deletes the queue, which no client could use.</summary>
-    private async Task<bool> EnterAsync(string name, GroupId group, CancellationToken stop)
+    private async Task<bool> EnterAsync(string name, GroupId group, Func<QueueCommand, Task<bool>>? tryClaim, CancellationToken stop)
     {
         if ((await queues.AskAsync(QueueQuery.Find(name).In(group), stop).ConfigureAwait(false)).Queue is not { Id: var id })
         {
@@ -284,13 +297,13 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         var key = keys.Key(Prefix + name);
         var value = QueueIdCodec.Encode(id with { Group = group });
         Invariant.Check(key.AsSpan().StartsWith(QueueLimits.HomeKeys));
-        if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is null)
+        QueueOperation[] claim = [QueueOperation.Expect(Outbox.Hold, 0), QueueOperation.Expect(key, 0), QueueOperation.Put(key, value)];
+        if (
+            await keys.GetAsync(Prefix + name).ConfigureAwait(false) is null
+            && (tryClaim is null || !await tryClaim(QueueCommand.Transact(claim)).ConfigureAwait(false))
+        )
         {
-            await keys.CommitAsync(
-                    [QueueOperation.Expect(Outbox.Hold, 0), QueueOperation.Expect(key, 0), QueueOperation.Put(key, value)],
-                    stop
-                )
-                .ConfigureAwait(false);
+            await keys.CommitAsync(claim, stop).ConfigureAwait(false);
         }
 
         var home = await FindAsync(name, stop).ConfigureAwait(false);

@@ -81,16 +81,22 @@ internal sealed class QueueServer(
     {
         var spreads = call.Params.Spreads;
         var asked = call.Params.Group;
-        var command = await gate.CheckAsync(GroupInfo.First, Copy(call.Params.Command.Span)).ConfigureAwait(false);
+        var sent = Copy(call.Params.Command.Span);
+        var (key, inner) = IdempotencyCodec.IsIn(sent) ? idempotent.Unwrap(sent) : default;
+        var isRecorded = false;
+        Func<QueueCommand, Task<bool>>? tryClaim = key is null
+            ? null
+            : async claim => isRecorded = await TryClaimAsync(claim, key).ConfigureAwait(false);
+        var command = await gate.CheckAsync(GroupInfo.First, inner ?? sent).ConfigureAwait(false);
         var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
         QueueFailures.RequireName(name);
         GroupId? wanted = spreads || (asked == 0 && command.DeadLetters.Length > 0) ? null : GroupOf(asked);
         using var permit = await CreationPermitAsync(name, wanted, call.Cancellation).ConfigureAwait(false);
-        var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
+        var (group, reply) = await homes.CreateAsync(command, wanted, tryClaim, call.Cancellation).ConfigureAwait(false);
         if (QueueCodec.DecodeReply(reply).Status is QueueStatus.QueuesFull or QueueStatus.AccountFull)
         {
             await outboxes.SweepAsync(group, call.Cancellation).ConfigureAwait(false);
-            (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
+            (group, reply) = await homes.CreateAsync(command, wanted, tryClaim, call.Cancellation).ConfigureAwait(false);
         }
 
         gate.Learn(name, group, reply);
@@ -100,7 +106,7 @@ internal sealed class QueueServer(
         }
 
         call.Results.Group = group.Value;
-        call.Results.SetReply(reply.Span);
+        call.Results.SetReply(key is null || isRecorded ? reply.Span : IdempotencyCodec.EncodeRepeat([]));
     }
 
     public async ValueTask LocateAsync(CallContext<QueueService.LocateParams.Reader, QueueService.LocateResults.Builder> call)
@@ -221,6 +227,28 @@ internal sealed class QueueServer(
             (command, key) => ProposeAsync(group, command, key, recipient with { Resumption = Resumption.Alone }, stop),
             stop
         );
+
+    /// <summary>Claims the name of a new queue, and records its idempotency key. Returns false if it has done neither.</summary>
+    private async Task<bool> TryClaimAsync(QueueCommand claim, Idempotency key)
+    {
+        var keyed = IdempotencyCodec.Wrap(
+            key with
+            {
+                Provisional = [.. Enumerable.Range(0, claim.Operations.Count)],
+            },
+            GroupCalls.Encode(claim),
+            rights.Number
+        );
+        try
+        {
+            return (await queues.ExecuteAsync(GroupInfo.First, keyed, CancellationToken.None).ConfigureAwait(false)).Status
+                == QueueStatus.Ok;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
+        {
+            return false;
+        }
+    }
 
     private GroupRequest RequestOf(GroupId group, in CheckedCommand command) =>
         new(
@@ -378,6 +406,10 @@ internal sealed class QueueServer(
         if (outcome.Kind == OutcomeKind.Committed && command.Opened is not null)
         {
             gate.Learn(command.Opened, group, outcome.Reply);
+            if (command.DeadLetters.Length > 0 && QueueCodec.DecodeReply(outcome.Reply).Status == QueueStatus.Ok)
+            {
+                await warnings.CheckAsync(command.Opened, group, stop).ConfigureAwait(false);
+            }
         }
         else if (outcome.Kind == OutcomeKind.Committed && deleted is not null)
         {

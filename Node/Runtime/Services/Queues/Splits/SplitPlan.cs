@@ -108,7 +108,8 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     {
         var moves = moving.ConvertAll(queue => new QueueMove(Before(queue.Id.Value), After(queue.Id.Value), queue.Name));
         var homes = moves.Select(static move => QueueOperation.Put(QueueDirectory.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
-        return [.. homes, .. moves.Select(static move => move.Put())];
+        var tombstones = moves.Select(static move => RecentGroups.Tombstone(move.Name, move.From));
+        return [.. homes, .. tombstones, .. moves.Select(static move => move.Put())];
     }
 
     /// <summary>The operations that start it, unless another one is in progress.</summary>

@@ -1,0 +1,36 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+
+namespace Wetware.Protocol;
+
+/// <summary>
+/// What an idempotency key is, through every entry and for every service. The command that carries a key stores its own result, in the
+/// state that it changes.
+/// </summary>
+internal static class IdempotencyRules
+{
+    public const int KeyCharsMax = 255;
+
+    /// <summary>How long a key is remembered. After it, the same request takes effect again.</summary>
+    public static TimeSpan DefaultLifetime => TimeSpan.FromHours(1);
+
+    /// <summary>What the cluster stores of a caller's key.</summary>
+    /// <exception cref="WetwareException">The key is empty or too long.</exception>
+    public static UInt128 HashOf(string key)
+    {
+        if (key.Length is 0 or > KeyCharsMax)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"an idempotency key has 1 to {KeyCharsMax} characters");
+        }
+
+        Span<byte> text = stackalloc byte[3 * KeyCharsMax];
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(text[..Encoding.UTF8.GetBytes(key, text)], hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
+    }
+
+    /// <summary>The hash of a key that only one account uses, in a table that all accounts share.</summary>
+    public static UInt128 OfAccount(PeerId account, UInt128 hash) => HashOf($"{account} {hash}");
+}

@@ -1,0 +1,49 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Host.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>
+/// The placement groups in which the queues with some name are, or were a short time ago. The records of idempotency keys stay in a group
+/// when their queue leaves it, so the command that changes the directory leaves a tombstone there.
+/// </summary>
+internal static class RecentGroups
+{
+    /// <summary>The name of the queue, a slash and the group follow.</summary>
+    private static ReadOnlySpan<byte> Tombstones => "ww/groups/left/"u8;
+
+    /// <summary>It outlives the records, although each group has its own clock.</summary>
+    public static QueueOperation Tombstone(string name, QueueId former) =>
+        QueueOperation.Put(
+            KeyOf($"{name}/{former.Group}"),
+            QueueIdCodec.Encode(former),
+            (ulong)(2 * IdempotencyRules.DefaultLifetime).TotalMilliseconds
+        );
+
+    /// <summary>Returns the first group, and those of the queues whose names have a prefix and pass a filter.</summary>
+    public static async Task<IEnumerable<GroupId>> OfAsync(
+        IGroupRouter queues,
+        string prefix,
+        Func<string, bool> isMeant,
+        CancellationToken stop
+    )
+    {
+        // In this order, a queue that leaves its group meanwhile is not missed.
+        var homes = await queues.ListAsync(GroupInfo.First, QueueDirectory.KeyOf(prefix), stop).ConfigureAwait(false);
+        var left = await queues.ListAsync(GroupInfo.First, KeyOf(prefix), stop).ConfigureAwait(false);
+        return homes
+            .Where(home => isMeant(Encoding.UTF8.GetString(home.Key.Span[QueueLimits.HomeKeys.Length..])))
+            .Concat(left.Where(tombstone => isMeant(NameIn(tombstone.Key.Span))))
+            .Select(static key => QueueIdCodec.Decode(key.Value.Span).Group)
+            .Prepend(GroupInfo.First)
+            .Distinct();
+    }
+
+    private static byte[] KeyOf(string rest) => [.. Tombstones, .. Encoding.UTF8.GetBytes(rest)];
+
+    private static string NameIn(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key[Tombstones.Length..key.LastIndexOf((byte)'/')]);
+}
