@@ -1,4 +1,3 @@
-using Wetware.Client.Identity;
 using Wetware.Core.Identity;
 using Wetware.Formats;
 using Wetware.Host;
@@ -18,7 +17,13 @@ using (new FixtureSite())
     var clock = new FixtureClock();
     var options = clock.Use(ServedItems.Options(data));
     var clientFile = Path.Combine(scratch, "client.pem");
-    using var client = IdentityFile.LoadOrCreate(clientFile, KeyKind.Ecdsa);
+    using var client = PeerKey.Create();
+    await File.WriteAllTextAsync(clientFile, client.ToPem(), limit);
+    if (!OperatingSystem.IsWindows())
+    {
+        File.SetUnixFileMode(clientFile, UnixFileMode.UserRead);
+    }
+
     options = options with { Listen = ["/ip4/127.0.0.1/tcp/0"], Allow = [.. options.Allow, $"{client.Peer}"] };
     await RestoreQueueAsync(options);
     var node = await WetwareNode.StartAsync(options, cancellationToken: limit);

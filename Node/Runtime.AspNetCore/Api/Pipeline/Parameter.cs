@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
