@@ -295,7 +295,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             }
 
             // A busy machine may answer late, so each round has a longer timeout.
-            patience *= 2;
+            patience = timeout * 2;
             await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
         }
     }
