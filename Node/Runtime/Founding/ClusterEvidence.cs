@@ -66,7 +66,7 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition
             .Where(voter => Array.Exists(empty, other => other.Peer == voter.Peer || IsAt(voter, other)))
             .ToArray();
         Invariant.Check(lost.Length < status.Voters.Length);
-        return 2 * (status.Voters.Length - lost.Length) > status.Voters.Length || lost.Length == 0
+        return 2 * (status.Voters.Length - lost.Length) > status.Voters.Length
             ? null
             : new(
                 ConditionKind.MajorityLost,

@@ -44,7 +44,6 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
             writer.Write(address.Bytes);
         }
 
-        writer.Flush();
         return stream.ToArray();
     }
 

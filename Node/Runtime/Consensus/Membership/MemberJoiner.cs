@@ -171,7 +171,7 @@ internal sealed class MemberJoiner(
             unled = round.IsUnled ? unled + 1 : 0;
             var reason =
                 isExplained() ? null
-                : !IsMember && round.IsUnled && unled >= UnledRoundsMax ? Unfounded
+                : !IsMember && unled >= UnledRoundsMax ? Unfounded
                 : round.IsRefused || !IsMember ? round.Why
                 : group.Status.Leader == NodeId.None ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
                 : null;

@@ -15,6 +15,7 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
     private readonly HashSet<NodeId> _repairing = [];
     private readonly Dictionary<NodeId, int> _silent = [];
     private readonly Dictionary<NodeId, Departure> _departures = [];
+    private ConfState? _config;
     private volatile Departure _own;
 
     /// <summary>Whether this node is stopping. Safe for concurrent use.</summary>
@@ -63,20 +64,20 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
         LeadingTicks++;
 
         var config = node.ConfState;
-        Count(config.Voters);
-        Count(config.VotersOutgoing);
-        Count(config.Learners);
-        if (_silent.Count > config.Voters.Length + config.VotersOutgoing.Length + config.Learners.Length)
+        Count(config.Voters, counted: []);
+        Count(config.VotersOutgoing, counted: config.Voters);
+        Count(config.Learners, counted: []);
+        if (!ReferenceEquals(config, _config))
         {
-            Forget(config);
+            Forget(_config = config);
         }
     }
 
-    private void Count(ImmutableArray<NodeId> members)
+    private void Count(ImmutableArray<NodeId> members, ImmutableArray<NodeId> counted)
     {
         foreach (var member in members)
         {
-            if (member == node.Id || !node.TryProgress(member, out var progress))
+            if (member == node.Id || counted.Contains(member) || !node.TryProgress(member, out var progress))
             {
                 continue;
             }
@@ -96,13 +97,11 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
 
     private void Forget(ConfState config)
     {
-        foreach (var member in _silent.Keys)
+        foreach (var member in _silent.Keys.Union(_departures.Keys).Union(_repairing).Where(member => !config.Contains(member)).ToArray())
         {
-            if (!config.Contains(member))
-            {
-                _silent.Remove(member);
-                _departures.Remove(member);
-            }
+            _silent.Remove(member);
+            _departures.Remove(member);
+            _repairing.Remove(member);
         }
     }
 }
