@@ -56,7 +56,7 @@ internal enum World
     /// <summary>Everything is drawn, but only a random subset of the faults happens, and often (swarm testing, Groce et al. 2012).</summary>
     Swarm,
 
-    /// <summary>Successive seeds go through all other kinds. Each also tries a log alone.</summary>
+    /// <summary>Successive seeds go through all other kinds. Each also tries a log alone, and some have early elections.</summary>
     Mix,
 
     /// <summary>All logs lose sectors and whole batches at once, so that no member can lead before it has repaired its own.</summary>

@@ -36,7 +36,10 @@ internal static class Worlds
 
         var agenda = new Agenda(seed);
         var drawn = Draw(kind == World.Mix ? s_mix[seed % (ulong)s_mix.Length] : kind, ref agenda.Random);
-        return new(agenda, options ?? drawn with { ChecksRules = true }, () => workload ?? DrawWorkload(ref agenda.Random));
+        var detectsCrashes = kind == World.Mix && drawn is { ReadMode: ReadMode.Safe, PreVote: true } && new Prng(~seed).Chance(0.5);
+        return new(agenda, options ?? drawn with { ChecksRules = true, DetectsCrashes = detectsCrashes }, () =>
+            workload ?? DrawWorkload(ref agenda.Random)
+        );
     }
 
     private static IWorkload DrawWorkload(ref Prng random) =>

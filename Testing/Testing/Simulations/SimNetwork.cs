@@ -58,6 +58,10 @@ internal sealed class SimNetwork(Simulation world)
                 for (var group = 1; group <= world.Options.Groups && life == other.Life && other.IsUp; group++)
                 {
                     other.Turn(new RaftEvent(RaftEventKind.Unreachable, new((ulong)group)) { Node = dead.Id });
+                    if (world.Options.DetectsCrashes && other.IsUp)
+                    {
+                        other.Turn(new RaftEvent(RaftEventKind.Down, new((ulong)group)) { Node = dead.Id });
+                    }
                 }
             });
         }

@@ -109,6 +109,9 @@ internal sealed record SimulationOptions
     /// <summary>The chance that a fault hits a node right after a step of an election or of a change of members.</summary>
     public double TargetChance { get; init; }
 
+    /// <summary>Whether the end of a leader's process starts an early election. Leases rule that out.</summary>
+    public bool DetectsCrashes { get; init; }
+
     /// <summary>The cluster level at the start, which also sets the format of the logs.</summary>
     public int Level { get; init; } = ClusterLevel.Max;
 
