@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing;
 using Wetware.Testing.Deterministic.Runs;
 using Wetware.Tooling;
@@ -31,6 +32,13 @@ internal static class ClusterFuzz
             AllowMultipleArgumentsPerToken = true,
         };
         drills.AcceptOnlyFromAmong(DefaultMix.DrillNames);
+        var trials = new Option<string[]>("--trials")
+        {
+            Description = "Only these trials, or without names all, in turn.",
+            Arity = ArgumentArity.ZeroOrMore,
+            AllowMultipleArgumentsPerToken = true,
+        };
+        trials.AcceptOnlyFromAmong(TrialList.Names);
         var replay = new Option<string>("--replay") { Description = "Repeats the run of a report." };
         var level = new Option<LogLevel>("--log")
         {
@@ -50,12 +58,15 @@ internal static class ClusterFuzz
         if (scenario == DefaultMix.RunAsync)
         {
             command.Add(drills);
+            command.Add(trials);
             command.Add(coverage);
         }
 
         command.SetAction(
             (parsed, stop) =>
             {
+                var named = parsed.GetResult(trials) is { Tokens.Count: 0 } ? TrialList.Names : parsed.GetValue(trials);
+                string[] chosen = [.. parsed.GetValue(drills) ?? [], .. named ?? []];
                 var options = ClusterScenario.Options with
                 {
                     Seed = seed.Of(parsed),
@@ -63,9 +74,7 @@ internal static class ClusterFuzz
                     ShrinksMax = parsed.GetValue(shrinks),
                     Replay = parsed.GetValue(replay),
                     LogLevel = parsed.GetValue(level),
-                    Argument = parsed.GetValue(drills) is [_, ..] chosen
-                        ? string.Join(',', chosen)
-                        : string.Join(',', parsed.GetValue(faults) ?? []),
+                    Argument = chosen.Length > 0 ? string.Join(',', chosen) : string.Join(',', parsed.GetValue(faults) ?? []),
                     OnRun = Print,
                 };
                 Console.WriteLine($"fuzz {name} --seed {options.Seed} --runs {options.Runs}");

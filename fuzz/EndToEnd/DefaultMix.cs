@@ -1,9 +1,10 @@
 using Wetware.Fuzz.EndToEnd.Drills;
+using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>Every third seed runs web hosts under generated faults. The others take turns at the drills.</summary>
+/// <summary>Every third seed runs web hosts under generated faults. The others take turns at the trials and the drills, one of each.</summary>
 internal static class DefaultMix
 {
     private static readonly Func<Drill, Task>[] s_drills =
@@ -102,13 +103,23 @@ internal static class DefaultMix
     public static Task RunAsync(SimulatedCluster cluster) => RunOnlyAsync(cluster, cluster.Argument);
 
     /// <param name="cluster">The run.</param>
-    /// <param name="only">The names of some drills or of some faults, with commas; empty for all.</param>
+    /// <param name="only">The names of some trials, drills or faults, with commas; empty for all.</param>
     public static async Task RunOnlyAsync(SimulatedCluster cluster, string only)
     {
-        var name =
-            only.Length > 0 ? InTurn(only.Split(','), cluster.Seed)
-            : IsDrill(cluster.Seed) ? InTurn(DrillNames, cluster.Seed - (cluster.Seed / 3))
-            : "";
+        var name = InTurn(only.Split(','), cluster.Seed);
+        if (TrialList.Names.Contains(name))
+        {
+            await TrialList.RunAsync(cluster, name);
+            return;
+        }
+
+        if (only.Length == 0 && IsDrill(cluster.Seed))
+        {
+            var turn = cluster.Seed - (cluster.Seed / 3);
+            await TrialList.RunAsync(cluster, InTurn(TrialList.Names, turn));
+            name = InTurn(DrillNames, turn);
+        }
+
         var index = Array.IndexOf(DrillNames, name);
         if (index < 0)
         {

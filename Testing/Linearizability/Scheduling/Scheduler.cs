@@ -59,6 +59,9 @@ internal sealed class Scheduler : IDisposable
         Running = _clock = new(this, -1, "clock", static () => { });
     }
 
+    /// <summary>Whether the time waits for all threads that can run.</summary>
+    public bool HasExactTimers { get; set; }
+
     public VirtualHost Host { get; private set; } = new(default, 0);
 
     /// <summary>The threads that have not ended or still hold a lock. The one that ran last is last.</summary>
@@ -407,7 +410,7 @@ internal sealed class Scheduler : IDisposable
         }
 
         var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || Stall > DistantTimerSteps;
-        if (!IsFinished && Timers.Count > 0 && (isIdle || Timers[0].Due - Host.Elapsed <= _slack))
+        if (!IsFinished && Timers.Count > 0 && (isIdle || Timers[0].Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)))
         {
             _candidates.Add(_clock);
         }
@@ -482,9 +485,13 @@ internal sealed class Scheduler : IDisposable
 
     private Halt AwaitHalt()
     {
-        for (var seen = Steps; !_caller.Park(_watchdog); seen = Steps)
+        // A suspension of the whole process, however long, uses up only one part of the timeout.
+        const int Parts = 4;
+        var idleParts = 0;
+        for (var seen = Steps; !_caller.Park(_watchdog / Parts); seen = Steps)
         {
-            if (seen == Steps && !System.Diagnostics.Debugger.IsAttached)
+            idleParts = seen == Steps ? idleParts + 1 : 0;
+            if (idleParts >= Parts && !System.Diagnostics.Debugger.IsAttached)
             {
                 IsAborting = true;
                 return _halt = Halt.Stuck;

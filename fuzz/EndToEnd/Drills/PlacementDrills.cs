@@ -42,7 +42,9 @@ internal static class PlacementDrills
         var ids = drill.Nodes.ConvertAll(static node => node.Id);
         var down = drill.PickFollower();
         down.Host.Kill();
-        Expect.That((await drill.Session.Members.CanStopAsync(drill.PickVoter().Id)).CanStop);
+
+        // No stop is safe while a group that it led elects another leader.
+        await Expect.UntilAsync(Drill.Planned, async () => (await drill.Session.Members.CanStopAsync(drill.PickVoter().Id)).CanStop);
         await drill.ServeAsync(Drill.Failover, () =>
             drill.Session.Groups.MoveAsync(new(2), [.. ids.Except([down.Id]).Shuffle().Take(3)], Drill.Timeout)
         );

@@ -1,3 +1,4 @@
+using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing.Deterministic.Runs;
 
 namespace Wetware.Fuzz.Mutants.Generated;
@@ -13,24 +14,76 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
 
     public HashSet<int> Killed { get; } = [];
 
-    public async Task TryAsync(ulong seed)
+    /// <summary>The runs that have failed without a mutant.</summary>
+    public int Faults { get; private set; }
+
+    public Func<Mutation, bool> Includes { get; init; } = static _ => true;
+
+    public int[] Alive() => [.. Enumerable.Range(0, mutants.Count).Except(Killed).Where(number => Includes(mutants[number]))];
+
+    /// <summary>Runs each mutant alone against the trials that reach it, first those that reach most of its file.</summary>
+    public async Task TryTrialsAsync(int seeds, int runsMax)
     {
-        if (await RunAsync(seed, Alive()) is not { } failure)
+        var runs = new List<(string Trial, ulong Seed, ILookup<string, int> Reached)>();
+        foreach (
+            var (seed, trial) in Enumerable
+                .InfiniteSequence(1UL, 1UL)
+                .Take(seeds)
+                .SelectMany(static _ => TrialList.Names, ValueTuple.Create)
+        )
         {
-            return;
+            if (await FindReachedAsync(seed, trial) is { } reached)
+            {
+                runs.Add((trial, seed, reached.ToLookup(number => mutants[number].File)));
+            }
         }
 
-        var baseline = await campaign.RunAsync(new(seed), "");
-        if (baseline.Problem is not null)
+        foreach (var number in Alive())
         {
-            Console.WriteLine($"FAILED: seed {seed}, without a mutant: {baseline.Text}");
-            return;
+            var file = mutants[number].File;
+            var reaching = runs.Where(run => run.Reached[file].Contains(number)).OrderByDescending(run => run.Reached[file].Count());
+            var inTurns = reaching
+                .GroupBy(static run => run.Trial)
+                .SelectMany(static same => same.Index())
+                .OrderBy(static run => run.Index);
+            foreach (var (_, (trial, seed, _)) in inTurns.Take(runsMax))
+            {
+                if (await RunAsync(seed, [number], trial) is { } failure)
+                {
+                    Kill(number, $"trial {trial}, seed {seed}: {failure}");
+                    break;
+                }
+            }
         }
-
-        await SearchAsync(seed, [.. Alive().Where(number => baseline.Output[number] == '1')], failure);
     }
 
-    private int[] Alive() => [.. Enumerable.Range(0, mutants.Count).Except(Killed)];
+    public async Task TryAsync(ulong seed)
+    {
+        if (await RunAsync(seed, Alive()) is { } failure && await FindReachedAsync(seed, trial: "") is { } reached)
+        {
+            await SearchAsync(seed, [.. Alive().Intersect(reached)], failure);
+        }
+    }
+
+    /// <summary>Runs no mutant. Returns null if that fails.</summary>
+    private async Task<int[]?> FindReachedAsync(ulong seed, string trial)
+    {
+        var baseline = await campaign.RunAsync(new(seed), $"{trial}:");
+        if (baseline.Problem is null)
+        {
+            return [.. Enumerable.Range(0, mutants.Count).Where(number => baseline.Output[number] == '1')];
+        }
+
+        Faults++;
+        Console.WriteLine($"FAILED: seed {seed}, without a mutant: {baseline.Text}");
+        return null;
+    }
+
+    private void Kill(int number, string how)
+    {
+        Killed.Add(number);
+        Console.WriteLine($"killed      {mutants[number]}\n    {how}");
+    }
 
     /// <summary>Returns whether the set fails. A set that is known to fail need not run.</summary>
     private async Task<bool> SearchAsync(ulong seed, int[] suspects, string? failure = null)
@@ -42,8 +95,7 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
 
         if (suspects is [var killed])
         {
-            Killed.Add(killed);
-            Console.WriteLine($"killed      {mutants[killed]}\n    seed {seed}: {failure}");
+            Kill(killed, $"seed {seed}: {failure}");
             return true;
         }
 
@@ -55,9 +107,9 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
     }
 
     /// <summary>Returns the first line of the failure; null if the run has passed.</summary>
-    private async Task<string?> RunAsync(ulong seed, int[] active)
+    private async Task<string?> RunAsync(ulong seed, int[] active, string trial = "")
     {
-        var result = await campaign.RunAsync(new(seed), string.Join(' ', active));
+        var result = await campaign.RunAsync(new(seed), $"{trial}:{string.Join(' ', active)}");
         if (result.Problem is not null)
         {
             return result.Text.Split('\n')[0];

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Reflection;
 using Wetware.Fuzz.EndToEnd;
+using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing;
 using Wetware.Testing.Deterministic.Runs;
 using Wetware.Tooling;
@@ -11,6 +12,15 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// <summary>Measures <c>fuzz cluster</c> on generated mutants of the control plane and the client's retries.</summary>
 internal static class ControlMutants
 {
+    private const double ScoreMin = 0.8;
+
+    /// <summary>The seeds of each trial for a sample.</summary>
+    private const int TrialSeeds = 8;
+
+    /// <summary>The same for the whole population, and the runs after which one of its mutants counts as a gap.</summary>
+    private const int GapSeeds = 3;
+    private const int GapRunsMax = 4;
+
     private static readonly (MutationScope Scope, double Share)[] s_scopes =
     [
         (MutationScope.ControlPlane, 0.8),
@@ -24,33 +34,64 @@ internal static class ControlMutants
         var drills = new CountOption("--drills", 200, "The seeds with drills that a mutant must pass to survive.");
         var web = new CountOption("--web", 100, "The same for seeds with web hosts, which take longer.");
         web.Aliases.Add("--seeds");
+        var gaps = new Option<string[]>("--gaps")
+        {
+            Description = "Runs only the trials, against all mutants, or those whose file or id contains one of these texts.",
+            Arity = ArgumentArity.ZeroOrMore,
+            AllowMultipleArgumentsPerToken = true,
+        };
         var command = new Command("control", "Generated mutants of the control plane and of retries, against 'fuzz cluster'.")
         {
             seed,
             count,
             drills,
             web,
+            gaps,
             new Option<int>("--tries") { Description = "Deprecated: each mutant runs all seeds.", Hidden = true },
         };
         command.SetAction(
-            (parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(count), parsed.GetValue(drills), parsed.GetValue(web), stop)
+            (parsed, stop) =>
+                parsed.GetResult(gaps) is not null
+                    ? FindGapsAsync(parsed.GetValue(gaps) ?? [], stop)
+                    : RunAsync(seed.Of(parsed), parsed.GetValue(count), parsed.GetValue(drills), parsed.GetValue(web), stop)
         );
         return command;
     }
 
-    private static async Task RunAsync(ulong sample, int count, int drills, int web, CancellationToken stop)
+    /// <summary>Compiles a sample, or without a count the population.</summary>
+    private static (List<Mutation> Mutants, string[] Images) Build(ulong sample, int? count)
     {
-        Console.WriteLine($"fuzz mutants control --seed {sample} --count {count} --drills {drills} --web {web}");
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", "control")).FullName;
         var mutants = new List<Mutation>();
         var images = Array.ConvertAll(s_scopes, part =>
         {
-            var schemata = Schemata.Build(part.Scope, sample, (int)Math.Round(count * part.Share), folder);
+            var schemata = Schemata.Build(part.Scope, sample, count is { } all ? (int)Math.Round(all * part.Share) : null, folder);
             mutants.AddRange(schemata.Mutants);
             return new FileInfo(schemata.Image).CopyTo(Path.Combine(folder, $"{part.Scope.Assembly}.dll"), overwrite: true).FullName;
         });
+        return (mutants, images);
+    }
+
+    private static async Task<int> FindGapsAsync(string[] texts, CancellationToken stop)
+    {
+        var (mutants, images) = Build(sample: 0, count: null);
+        using var campaign = new ClusterCampaign(RunMutatedAsync, TrialList.Options, images, stop);
+        var hunt = new ControlHunt(campaign, mutants)
+        {
+            Includes = one => texts.Length == 0 || texts.Any(text => $"{one.Id} {one.File}".Contains(text, StringComparison.Ordinal)),
+        };
+        await hunt.TryTrialsAsync(GapSeeds, GapRunsMax);
+        Report(mutants, hunt);
+        return hunt.Faults > 0 ? 1 : 0;
+    }
+
+    private static async Task<int> RunAsync(ulong sample, int count, int drills, int web, CancellationToken stop)
+    {
+        Console.WriteLine($"fuzz mutants control --seed {sample} --count {count} --drills {drills} --web {web}");
+        var (mutants, images) = Build(sample, count);
         using var campaign = new ClusterCampaign(RunMutatedAsync, ClusterScenario.Options, images, stop);
         var hunt = new ControlHunt(campaign, mutants);
+        await hunt.TryTrialsAsync(TrialSeeds, runsMax: 3 * TrialSeeds);
         var seeds = Enumerable.InfiniteSequence(1UL, 1UL);
         foreach (
             var seed in seeds.Where(DefaultMix.IsDrill).Take(drills).Concat(seeds.Where(static one => !DefaultMix.IsDrill(one)).Take(web))
@@ -60,27 +101,39 @@ internal static class ControlMutants
             await hunt.TryAsync(seed);
         }
 
-        Report(mutants, hunt);
+        return Report(mutants, hunt) < ScoreMin || hunt.Faults > 0 ? 1 : 0;
     }
 
-    private static void Report(List<Mutation> mutants, ControlHunt hunt)
+    /// <summary>Lists the survivors, and returns the score.</summary>
+    private static double Report(List<Mutation> mutants, ControlHunt hunt)
     {
         var labels = Label.ReadAll();
         var equivalent = 0;
-        foreach (var (number, mutant) in mutants.Index().Where(one => !hunt.Killed.Contains(one.Index)))
+        foreach (
+            var number in hunt.Alive()
+                .OrderBy(number => mutants[number].File, StringComparer.Ordinal)
+                .ThenBy(number => mutants[number].Node.SpanStart)
+        )
         {
+            var mutant = mutants[number];
             var label = labels.GetValueOrDefault(mutant.Id);
             equivalent += label is { IsEquivalent: true } ? 1 : 0;
             Console.WriteLine($"{label?.Kind ?? (hunt.Reached.Contains(number) ? "survived" : "not reached"), -11} {mutant}");
         }
 
-        Console.WriteLine($"killed {hunt.Killed.Count} of {mutants.Count - equivalent}; {equivalent} more are labelled as equivalent");
+        var changing = mutants.Count(hunt.Includes) - equivalent;
+        Console.WriteLine($"killed {hunt.Killed.Count} of {changing}; {equivalent} more are labelled as equivalent");
+        return (double)hunt.Killed.Count / changing;
     }
 
-    /// <summary>In the worker. The argument has the numbers of the active mutants, and the output a digit for each that says if it was reached.</summary>
+    /// <summary>
+    /// In the worker. The argument has a trial or nothing, a colon, and the numbers of the active mutants. The output has a digit for each
+    /// mutant that says if it was reached.
+    /// </summary>
     private static async Task RunMutatedAsync(SimulatedCluster cluster)
     {
-        var numbers = Array.ConvertAll(cluster.Argument.Split(' ', StringSplitOptions.RemoveEmptyEntries), static text =>
+        var parts = cluster.Argument.Split(':');
+        var numbers = Array.ConvertAll(parts[1].Split(' ', StringSplitOptions.RemoveEmptyEntries), static text =>
             int.Parse(text, CultureInfo.InvariantCulture)
         );
         var reached = new List<byte[]>();
@@ -90,7 +143,7 @@ internal static class ControlMutants
             numbers = Array.ConvertAll(numbers, number => number - reached[^1].Length);
         }
 
-        await DefaultMix.RunOnlyAsync(cluster, only: "");
+        await DefaultMix.RunOnlyAsync(cluster, only: parts[0]);
         cluster.Output = string.Concat(reached.SelectMany(static flags => flags));
     }
 }

@@ -26,7 +26,8 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     {
         var library = MutantCompiler.Load(scope.Project);
         var all = Mutations.Shuffled(library, scope, seed);
-        library = library.AddSyntaxTrees(MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length, scope.UsesMax)));
+        var switches = MutantCompiler.Parse("MutantSwitch.cs", Switch(count ?? all.Length, scope.UsesMax));
+        library = library.AddSyntaxTrees(switches);
         var inputs = string.Concat(library.SyntaxTrees) + string.Concat(all.Select(static one => one.Id + one.Switched(0, one.Node, "")));
         var image = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(inputs)), 0, 8) + ".dll");
         var list = Path.ChangeExtension(image, "txt");
@@ -43,6 +44,7 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
             library = library.ReplaceSyntaxTree(file.Key, Rewrite(file.Key, file));
         }
 
+        library = library.ReplaceSyntaxTree(switches, MutantCompiler.Parse(switches.FilePath, Switch(sample.Length, scope.UsesMax)));
         File.WriteAllBytes(image, MutantCompiler.Emit(library, "the sample"));
         File.WriteAllLines(list, sample.Select(static one => one.Id));
         return new(sample, all.Length, image);

@@ -77,6 +77,13 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     /// <summary>A hash of the thread and the time of each step.</summary>
     public ulong Schedule { get; private set; }
 
+    /// <inheritdoc cref="Scheduler.HasExactTimers"/>
+    public bool HasExactTimers
+    {
+        get => Scheduler.HasExactTimers;
+        set => Scheduler.HasExactTimers = value;
+    }
+
     public required long StepsMax { get; init; }
 
     public long Steps { get; private set; }
@@ -162,7 +169,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public TimeSpan ReadClock()
     {
-        if (++_readings == _stallReading)
+        if (++_readings == _stallReading && !HasExactTimers)
         {
             Stall();
         }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
 
-namespace Wetware.Fuzz.EndToEnd.Drills;
+namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>Expectations in virtual time, where a bound on a duration is exact.</summary>
 internal static class Expect
@@ -11,15 +11,62 @@ internal static class Expect
     public static void That([DoesNotReturnIf(false)] bool holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         Violation.Unless(holds, $"expected {what}");
 
-    public static void Equal<T>(T expected, T actual, [CallerArgumentExpression(nameof(actual))] string what = "") =>
-        Violation.Unless(EqualityComparer<T>.Default.Equals(expected, actual), $"{what} is {actual}, not {expected}");
+    public static void Equal<T>(T expected, T actual, [CallerArgumentExpression(nameof(actual))] string what = "")
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, actual))
+        {
+            throw new Violation($"{what} is {actual}, not {expected}");
+        }
+    }
+
+    public static void Between(double least, double most, double actual, [CallerArgumentExpression(nameof(actual))] string what = "") =>
+        Violation.Unless(actual >= least && actual <= most, $"{what} is {actual:0.###}, not from {least:0.###} to {most:0.###}");
+
+    /// <summary>A text contains a part, or both are null.</summary>
+    public static void Says(string? part, string? text, [CallerArgumentExpression(nameof(text))] string what = "") =>
+        Violation.Unless(
+            part is null ? text is null : text?.Contains(part, StringComparison.Ordinal) == true,
+            $"{what} is '{text}', and must say '{part}'"
+        );
+
+    /// <summary>An action is one that the first applicable rule allows, or empty if no rule applies.</summary>
+    public static void FirstOf(IEnumerable<IEnumerable<string>> rules, string action)
+    {
+        var allowed = rules.Select(Enumerable.ToList).FirstOrDefault(static actions => actions.Count > 0, [""]);
+        Violation.Unless(allowed.Contains(action), $"the action is '{action}', not '{string.Join("' or '", allowed)}'");
+    }
+
+    public static void InOrder<T>(
+        IEnumerable<T> expected,
+        IEnumerable<T> actual,
+        [CallerArgumentExpression(nameof(actual))] string what = ""
+    ) => Equal($"[{string.Join(' ', expected)}]", $"[{string.Join(' ', actual)}]", what);
 
     /// <summary>The same items, in any order.</summary>
     public static void Same<T>(
         IEnumerable<T> expected,
         IEnumerable<T> actual,
         [CallerArgumentExpression(nameof(actual))] string what = ""
-    ) => Equal($"[{string.Join(' ', expected.Order())}]", $"[{string.Join(' ', actual.Order())}]", what);
+    ) => InOrder(expected.Order(), actual.Order(), what);
+
+    public static T Throws<T>(Action call, [CallerArgumentExpression(nameof(call))] string what = "")
+        where T : Exception
+    {
+        try
+        {
+            call();
+        }
+        catch (T failure)
+        {
+            return failure;
+        }
+
+        throw new Violation($"{what} must throw {typeof(T).Name}");
+    }
+
+    public static async Task<T> ThrowsAsync<T>(Task call, [CallerArgumentExpression(nameof(call))] string what = "")
+        where T : Exception =>
+        await FailureOfAsync(call) as T ?? throw new Violation($"{what} must throw {typeof(T).Name}: {call.Exception?.InnerException}");
 
     public static async Task FailsAsync(FailureReason reason, Task call, [CallerArgumentExpression(nameof(call))] string what = "")
     {

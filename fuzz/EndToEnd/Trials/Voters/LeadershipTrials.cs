@@ -1,0 +1,87 @@
+using Wetware.Core;
+using Wetware.Fuzz.EndToEnd.Trials.Stubs;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Raft;
+using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
+
+namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
+
+/// <summary>How the leadership leaves a node that is impaired or has ended.</summary>
+internal static class LeadershipTrials
+{
+    private const int BackoffTicks = 100;
+
+    public static void Transfers(Trial trial)
+    {
+        var leader = new DrawnLeader(trial).Lead();
+        var own = leader.All[0];
+        var transfer = new LeadershipTransfer(leader.Node, new StubOutputs { Trouble = own.Fault }, leader.Members);
+        var best = leader.SuccessorAmong(static one => one.IsActive);
+        var hasReason = !own.Stays || (own.Fault == DiskFault.Full && leader.Voters.Most(static one => one.Health > VoterHealth.Unfit));
+        var next = own.Fault == DiskFault.Stalled || (hasReason && best?.Health >= VoterHealth.Starved) ? best : null;
+        if (next is null)
+        {
+            Tick(null);
+            var needed = trial.Pick(Enum.GetValues<VoterHealth>());
+            leader.Node.Core.Transferee = Id(2);
+            Expect.That(!transfer.TryLeave(needed));
+            leader.Node.Core.Transferee = NodeId.None;
+            Expect.Equal(best?.Health >= needed, transfer.TryLeave(needed));
+            return;
+        }
+
+        // Each transfer fails. The pause after it ends with the term.
+        for (var tick = 0; tick < BackoffTicks + 3; tick++)
+        {
+            Tick(tick % BackoffTicks == 0 ? next : null);
+        }
+
+        leader.Node.Depose();
+        leader.Members.Tick();
+        leader.Lead();
+        Tick(next);
+
+        void Tick(KnownMember? expected)
+        {
+            transfer.Tick();
+            Expect.Equal(expected?.Id ?? NodeId.None, leader.Node.Transferee);
+            leader.Node.Core.Transferee = NodeId.None;
+        }
+    }
+
+    /// <summary>The followers campaign two ticks apart, and each group begins with another one.</summary>
+    public static void EarlyElections(Trial trial)
+    {
+        var followers = Enumerable.Range(2, trial.Between(2, 4)).ToArray();
+        var turns = ((string[])["0 1", "3", "5", "7"])[..followers.Length];
+        var group = trial.Between(1, 100);
+        Expect.Same(turns, followers.Select(self => Campaigns(self, group, down: 1)));
+        Expect.Same(turns, followers.Select(offset => Campaigns(2, group + offset, down: 1)));
+        Expect.Equal("", Campaigns(2, group, down: 3));
+        Expect.That(Campaigns(2, group, down: 1, static node => node.Depose(leader: 3)) is "" or "0");
+
+        string Campaigns(int self, int id, int down, Action<RawNode>? meanwhile = null)
+        {
+            var node = Cores.Create(new() { Voters = UpTo(followers.Length + 1) }, self: self);
+            var election = new EarlyElection(new((ulong)id), node);
+            var ticks = new List<int>();
+            node.Depose(leader: 1);
+            election.ReportDown(Id(down));
+            var unled = 0;
+            for (var tick = 0; tick < 10; tick++)
+            {
+                ticks.AddRange(node.SoftState.Role == Role.Follower ? [] : [tick]);
+                unled += node.SoftState.Leader == NodeId.None ? 1 : 0;
+
+                // A late message of the leader counts only after the turn of this member.
+                node.Core.BecomeFollower(node.HardState.Term, Id(1));
+                meanwhile?.Invoke(node);
+                election.Tick();
+            }
+
+            Expect.Equal(meanwhile is null ? ticks.LastOrDefault(-1) + 1 : 1, unled);
+            return string.Join(' ', ticks);
+        }
+    }
+}
