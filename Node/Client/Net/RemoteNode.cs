@@ -243,6 +243,11 @@ internal sealed class RemoteNode : IAsyncDisposable
             connection = null;
             return remote;
         }
+        catch (RpcException failure) when (connection?.CloseReason is { Kind: CloseKind.Silent })
+        {
+            // A frozen node has refused nothing, and may answer later.
+            throw new UnansweredException($"{address} did not answer within {s_silenceMax.TotalSeconds:0.#} s", failure);
+        }
         catch (RpcException failure) when (dialer.Security is PlainSecurity && !signer.Other.IsNone)
         {
             throw new OtherPeerException(

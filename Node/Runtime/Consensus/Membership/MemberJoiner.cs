@@ -93,7 +93,8 @@ internal sealed class MemberJoiner(
         {
             var left = timeout - retry.Elapsed;
             left = left > s_patienceMin ? left : s_patienceMin;
-            var round = await AskAsync(addresses, find, patience < left ? patience : left, cancellationToken).ConfigureAwait(false);
+            patience = patience < left ? patience : left;
+            var round = await AskAsync(addresses, find, patience, cancellationToken).ConfigureAwait(false);
             if (round.IsHeard)
             {
                 return;

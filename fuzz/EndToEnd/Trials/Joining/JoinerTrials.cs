@@ -35,7 +35,8 @@ internal static class JoinerTrials
         }
 
         // Without a hope of an answer, it waits once to be found, but never by a node that is not the named one.
-        node.Net[4].IsDown = node.Net[5].IsFrozen = true;
+        node.Net[4].IsDown = node.Net[6].IsFrozen = true;
+        node.Net[5].Delays[StubCall.Login] = 99;
         await GivesUpAsync(0, dials: 2, [true], AddressOf(4));
         await GivesUpAsync(0, dials: 2, [true], AddressOf(1));
         await GivesUpAsync(0, dials: 2, [], PinnedAddressOf(2), AddressOf(4));
@@ -49,6 +50,10 @@ internal static class JoinerTrials
         await CancelsAsync(stop =>
             node.Joiner.MeetAsync([AddressOf(4)], static _ => [], static _ => Task.FromResult(true), Seconds(9), stop)
         );
+
+        // The end of a silent connection is no refusal.
+        var frozen = node.Joiner.MeetAsync([AddressOf(6)], static _ => [], static _ => Task.FromResult(false), Seconds(60), default);
+        await TakesAsync(55, Expect.ThrowsAsync<WetwareException>(frozen), slack: 5.1);
 
         // A late pause leaves no time for the last attempt.
         node.IsExpected = static () => PassAsync(20).ContinueWith(static _ => false, TaskScheduler.Default);
