@@ -359,7 +359,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
 
         // A log that is short gets no entries, so it would never pass its beginning.
-        if ((IsPastBeginning || IsScarce || Space != LogSpace.Enough) && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
+        // A discarded segment is replaced at once. Otherwise, its lack would later count as a full disk.
+        var isDue = IsPastBeginning || IsScarce || maker.IsShort || Space != LogSpace.Enough;
+        if (isDue && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
             var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));

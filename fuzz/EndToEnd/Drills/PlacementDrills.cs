@@ -20,6 +20,15 @@ internal static class PlacementDrills
         await drill.Session.Groups.GrowAsync(4, 3, Drill.Timeout);
         await drill.SettleAsync();
 
+        // The shortage is over, also for a log that grows into the need for its next segment.
+        var alarms = drill.Nodes.Sum(static node => node.CountLogged("the disk is full"));
+        for (var put = 0; put < 20; put++)
+        {
+            await drill.Session.Keys.PutAsync("filler", new byte[32 << 10]);
+        }
+
+        Expect.Equal(alarms, drill.Nodes.Sum(static node => node.CountLogged("the disk is full")));
+
         // It has room for a repair, but too little for balancing.
         var small = drill.Launch();
         small.Host.FreeDiskBytes = 220 << 20;
