@@ -21,6 +21,7 @@ internal static class TrialList
         Cases(600, OrderTrials.Reconciler),
         Cases(400, LeadershipTrials.Transfers),
         Cases(5, LeadershipTrials.EarlyElections),
+        Cases(100, LeadershipTrials.EarlyPreVotes),
         Cases(15, QuorumTrial.Quorum),
         Cases(4, DirectoryTrials.MemberHistory),
         Cases(15, DirectoryTrials.MemberCodecs),

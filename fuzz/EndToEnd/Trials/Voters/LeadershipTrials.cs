@@ -84,4 +84,48 @@ internal static class LeadershipTrials
             return string.Join(' ', ticks);
         }
     }
+
+    /// <summary>A pre-vote from just before the report is answered. The second candidate does not wait for one with a shorter log.</summary>
+    public static void EarlyPreVotes(Trial trial)
+    {
+        var (rank, isShorter, ticks, comesFirst) = (trial.Between(1, 2), trial.Chance(), trial.Between(0, 3), trial.Chance());
+        var node = Cores.Create(new() { Voters = UpTo(4) }, self: 2 + rank);
+        var election = new EarlyElection(new(3), node);
+        var request = new Message
+        {
+            Type = MessageType.MsgPreVote,
+            From = Id(2),
+            To = node.Id,
+            Term = new(3),
+            LogTerm = new(1),
+            Index = isShorter ? node.LastIndex.Previous : node.LastIndex,
+        };
+        Action[] events = [() => election.Hear(request), () => election.ReportDown(Self)];
+        node.Depose(leader: 1);
+        events[comesFirst ? 0 : 1]();
+        for (var tick = 0; tick < ticks; tick++)
+        {
+            election.Tick();
+        }
+
+        _ = Campaigns();
+        var isOver = !comesFirst && trial.Chance(0.2);
+        if (isOver)
+        {
+            node.Depose();
+        }
+
+        events[comesFirst ? 1 : 0]();
+        Expect.Equal(rank == 1 && isShorter && !isOver && ticks < (comesFirst ? 2 : 3), Campaigns());
+        var ready = node.TakeReady();
+        Message[] sent = [.. ready.Messages, .. ready.AfterAppend];
+        Expect.Equal(comesFirst && ticks < 2, sent.Any(static one => one.Type == MessageType.MsgPreVoteResp && one.To == Id(2)));
+
+        bool Campaigns()
+        {
+            var (leader, role) = node.SoftState;
+            node.Core.BecomeFollower(node.HardState.Term, leader);
+            return role != Role.Follower;
+        }
+    }
 }
