@@ -212,10 +212,10 @@ internal static class Catalogue
         new(
             "segment-freed-before-release",
             "Raft/Log/LogRoom.cs",
-            "            _checkpoint.Write();\n            foreach (var segment in _leaving)\n            {\n"
-                + "                _files.Delete(FileNames.Segment(segment.Number));\n            }",
-            "            foreach (var segment in _leaving)\n            {\n"
-                + "                _files.Delete(FileNames.Segment(segment.Number));\n            }\n\n            _checkpoint.Write();",
+            "_checkpoint.Write(); foreach (var segment in _leaving.Where(segment => segment != _reused)) "
+                + "{ _files.Delete(FileNames.Segment(segment.Number)); }",
+            "foreach (var segment in _leaving.Where(segment => segment != _reused)) "
+                + "{ _files.Delete(FileNames.Segment(segment.Number)); } _checkpoint.Write();",
             World.Reclaims
         ),
         // The host.
