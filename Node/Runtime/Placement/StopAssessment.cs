@@ -8,6 +8,10 @@ namespace Wetware.Host.Placement;
 /// <summary>What the stop of one member means for the groups, by one survey. It has no clock and does no I/O.</summary>
 internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
 {
+    /// <summary>Whether most voters of the first group have answered.</summary>
+    public bool HasHeardMajority =>
+        survey.LatestOf(GroupInfo.First) is { Voters: var voters } && voters.Count(survey.IsUp) > voters.Length / 2;
+
     private bool Leaves => survey.Find(member) is { LeavesOnStop: true };
 
     /// <summary>The leader of the first group plans all handovers.</summary>

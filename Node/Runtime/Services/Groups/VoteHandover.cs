@@ -19,7 +19,15 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     /// <summary>Groups that a warning names.</summary>
     private const int NamedMax = 10;
 
+    /// <summary>
+    /// The surveys that a leaving node repeats if it was ready, but no majority answers. After a partition, Raft can work over the
+    /// connections of the others while this node's own dials still back off, for up to three seconds.
+    /// </summary>
+    private const int RepeatsMax = 40;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private volatile bool _wasReady;
 
     /// <summary>If all members vote in all its groups, none could take over.</summary>
     private bool MayMove =>
@@ -30,6 +38,7 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     {
         if (first.Departure == Departure.None)
         {
+            _wasReady = first.Topology.IsReady;
             first.Departure = leaves ? Departure.Leaving : Departure.Stopping;
         }
     }
@@ -50,13 +59,14 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
 
         StopAssessment? last = null;
         var hasWaited = false;
+        var repeats = leaves && _wasReady ? RepeatsMax : 0;
         try
         {
             while (true)
             {
                 last = new(await surveyor.TakeAsync(isLinear: false, limit).WaitAsync(limit).ConfigureAwait(false), first.Topology.Node);
                 var step = last.NextStep();
-                if (step == StopStep.Stop)
+                if (step == StopStep.Stop && (last.HasHeardMajority || repeats-- <= 0))
                 {
                     break;
                 }

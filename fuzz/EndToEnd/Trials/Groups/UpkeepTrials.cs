@@ -107,6 +107,19 @@ internal static class UpkeepTrials
         await StopAsync(leaves: false, voters: 3, members: 4, seconds: 0.3, $"HandingOver {Incomplete}", later: static one =>
             one.Silence(3, 4)
         );
+        await StopAsync(
+            leaves: true,
+            voters: 2,
+            members: 2,
+            seconds: 0.3,
+            "HandingOver",
+            static one => one.Silence(2),
+            static one =>
+            {
+                one.Silence();
+                one.ShowFirst(2, [2]);
+            }
+        );
         await StopAsync(leaves: true, voters: 1, members: 1, seconds: 0, Incomplete);
         Expect.Says("needs 1 of", trial.LastMessage);
         Expect.Equal(
