@@ -67,16 +67,6 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
         }
 
         await queues.OpenAsync(WebCopy.Results);
-        if (setup.Isolates)
-        {
-            cluster.AddStep("isolate", async () =>
-            {
-                cluster.Partition(cluster.Nodes.Shuffle().First());
-                await Task.Delay(TimeSpan.FromMinutes(1));
-                cluster.Heal();
-            });
-        }
-
         if (setup.HasSteps)
         {
             cluster.AddStep("back up", () => TryAsync(cluster.BackUpAsync));

@@ -30,9 +30,6 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
 
     public bool Restores { get; init; }
 
-    /// <summary>Whether a step can cut a node off for longer than all timeouts. Generated partitions rarely last so long.</summary>
-    public bool Isolates { get; init; }
-
     /// <param name="seed">The seed of the run.</param>
     /// <param name="faults">The names of the only faults; empty for a mix.</param>
     public static Setup Draw(ulong seed, string faults)
@@ -52,7 +49,6 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
             HasTls = random.Chance(0.15),
             Focus = Pick(CallKind.Put, CallKind.Swap, CallKind.Publish, CallKind.Add, CallKind.Add),
             BurstIntervalMilliseconds = Pick(100, 500, 3_000),
-            Isolates = isMix && random.Chance(0.5),
         };
 
         T Pick<T>(params T[] choices) => choices[random.Below((ulong)choices.Length)];

@@ -5,7 +5,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Mutants;
 
-/// <summary>Bugs around the cores, which the default mix of <c>fuzz cluster</c> must find.</summary>
+/// <summary>Bugs around the cores, which the default mix of <c>fuzz cluster</c> must find. Changes with one name are planted together.</summary>
 internal static class ClusterMutants
 {
     private static readonly Mutant[] s_all =
@@ -29,22 +29,23 @@ internal static class ClusterMutants
             "_isStale || local is not { Status: QueueStatus.Ok, Keys.Count: 0 }",
             "true"
         ),
+        new("silent-watch", "Node/Runtime.AspNetCore/Api/Pipeline/EventStream.cs", "response.HasStarted && group is not null", "false"),
     ];
 
     public static Command Command()
     {
         var names = new Argument<string[]>("name") { Description = "The bugs to plant; by default all." };
-        names.AcceptOnlyFromAmong([.. s_all.Select(static mutant => mutant.Name)]);
+        names.AcceptOnlyFromAmong([.. s_all.Select(static mutant => mutant.Name).Distinct()]);
         var seeds = new CountOption("--seeds", 200, "The maximum number of seeds for each bug.", min: 1);
         var command = new Command("cluster", "Planted bugs in nodes and clients, which 'fuzz cluster' must find.") { names, seeds };
         command.SetAction(
             async (parsed, stop) =>
             {
                 var survivors = 0;
-                foreach (var mutant in s_all.Where(one => parsed.GetValue(names) is not [_, ..] chosen || chosen.Contains(one.Name)))
+                foreach (var name in parsed.GetValue(names) is [_, ..] chosen ? chosen : s_all.Select(static one => one.Name).Distinct())
                 {
-                    var found = await HuntAsync(mutant, (ulong)parsed.GetValue(seeds), stop);
-                    Console.WriteLine($"{mutant.Name}: {found ?? "NOT FOUND"}");
+                    var found = await HuntAsync(name, (ulong)parsed.GetValue(seeds), stop);
+                    Console.WriteLine($"{name}: {found ?? "NOT FOUND"}");
                     survivors += found is null ? 1 : 0;
                 }
 
@@ -54,18 +55,22 @@ internal static class ClusterMutants
         return command;
     }
 
-    private static async Task<string?> HuntAsync(Mutant mutant, ulong seeds, CancellationToken stop)
+    private static string Plant(Mutant mutant)
     {
-        var image = Path.Combine(
-            Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", mutant.Name)).FullName,
-            $"Wetware.{mutant.Project}.dll"
-        );
-        await File.WriteAllBytesAsync(image, MutantCompiler.Compile(mutant), stop);
-        using var mutated = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, [image], stop);
+        var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", mutant.Name));
+        var image = Path.Combine(folder.FullName, $"Wetware.{mutant.Project}.dll");
+        File.WriteAllBytes(image, MutantCompiler.Compile(mutant));
+        return image;
+    }
+
+    private static async Task<string?> HuntAsync(string name, ulong seeds, CancellationToken stop)
+    {
+        string[] images = [.. s_all.Where(one => one.Name == name).Select(Plant)];
+        using var mutated = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, images, stop);
         using var original = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, [], stop);
         for (var seed = 1UL; seed <= seeds; seed++)
         {
-            Console.Error.WriteLine($"{mutant.Name}: trying seed {seed}");
+            Console.Error.WriteLine($"{name}: trying seed {seed}");
             if (await mutated.RunAsync(new(seed)) is { Problem: not null } failure)
             {
                 if ((await original.RunAsync(new(seed))).Problem is null)
