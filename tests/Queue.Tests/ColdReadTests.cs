@@ -12,11 +12,12 @@ public sealed class ColdReadTests
     public void A_get_leaves_the_disk_to_its_caller(int valueBytes)
     {
         using var machine = new QueueMachine(MemoryPayloadFiles.Tiny);
-        var replica = new Replica(machine);
+        var queries = new ColdQueries(machine);
+        var replica = new Replica(machine) { Query = queries.Answer };
         var values = Enumerable.Range(1, 200).Select(i => Enumerable.Repeat((byte)i, valueBytes).ToArray()).ToList();
         replica.Do(QueueCommand.RaiseLevel(ClusterLevel.Max));
         values.ForEach(value => replica.Do(QueueCommand.Transact([QueueOperation.Put(value.AsMemory(0, 4), value)])));
         Assert.All(values, value => Assert.Equal(value, replica.Ask(QueueQuery.Get(value.AsMemory(0, 4))).Keys[0].Value.ToArray()));
-        Assert.InRange(replica.ColdReads, 20, 3 * values.Count);
+        Assert.InRange(queries.Reads, 20, 3 * values.Count);
     }
 }

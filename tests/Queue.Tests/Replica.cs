@@ -1,7 +1,6 @@
 using System.Buffers;
 using Wetware.Fuzz.Raft;
 using Wetware.Protocol.Queues;
-using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 
@@ -44,23 +43,15 @@ internal sealed class Replica(QueueMachine? machine = null)
         return QueueCodec.DecodeReply(_reply.WrittenMemory);
     }
 
-    public int ColdReads { get; private set; }
+    /// <summary>Answers in place of the machine.</summary>
+    public Action<ReadOnlySpan<byte>, IBufferWriter<byte>>? Query { get; init; }
 
     public QueueAnswer Ask(QueueQuery query)
     {
         var question = new ArrayBufferWriter<byte>();
         var answer = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, question);
-
-        // As a node does: the first reads from a file happen outside the machine.
-        List<ColdRead>? fetched = [];
-        while (Machine.TryQuery(question.WrittenSpan, answer, fetched) is { } missing)
-        {
-            Assert.Equal(0, answer.WrittenCount);
-            ColdReads++;
-            fetched = fetched!.Count < 3 && missing.TryFetch() ? [.. fetched, missing] : null;
-        }
-
+        (Query ?? Machine.Query)(question.WrittenSpan, answer);
         return QueueCodec.DecodeAnswer(answer.WrittenMemory);
     }
 
