@@ -172,7 +172,7 @@ internal static class CrawlBench
         var processor = node.Process.Usage.Processor - before;
         var stored = await client
             .Session.Crawls.ResultsAsync(id, cancellationToken: stop)
-            .CountAsync(result => isScan || result.Item.Extracted != "", stop);
+            .CountAsync(result => isScan || result.Item.Items.Count > 0, stop);
         Array.ForEach(hosts, static host => host.Dispose());
         return Report("Wetware", hosts, stored, seconds, processor.TotalSeconds, memory);
     }
