@@ -243,6 +243,19 @@ public sealed class GroupLog : IRaftStorage
             ? entry
             : null;
 
+    /// <summary>Reads the intact configuration changes after the snapshot, also those that follow a damaged entry.</summary>
+    public IEnumerable<Entry> ReadConfChanges()
+    {
+        var covered = Math.Max(_entries.Offset.Value, LatestSnapshot?.Metadata.Index.Value ?? 0);
+        for (var index = new LogIndex(covered).Next; index <= StoredLast; index = index.Next)
+        {
+            if (_entries[index].Type != EntryType.Normal && ReadStored(index) is { IsConfChange: true } entry)
+            {
+                yield return entry;
+            }
+        }
+    }
+
     /// <summary>Reads what is left of a damaged entry; null if it is not damaged, or its record cannot be recognized.</summary>
     public DamagedEntry? ReadDamaged(LogIndex index) =>
         index > _entries.Offset && index <= StoredLast && _entries[index] is { State: EntryState.Damaged, Offset: not 0 } position

@@ -47,6 +47,7 @@ internal static class DefaultMix
         HoleDrills.HolesInAllLogsAsync,
         HoleDrills.HoleUnderSnapshotAsync,
         HoleDrills.HoleWithoutCopyAsync,
+        HoleDrills.HoleBeforeJoinAsync,
         IdempotencyDrills.KeyedCommitsAsync,
         IdempotencyDrills.KeyedRepeatsAsync,
         BallastDrills.SnapshotBallastAsync,

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Replication;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -23,6 +24,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     /// <summary>How long a node serves its other groups between two starts that fetch a state.</summary>
     private static readonly TimeSpan s_statePause = TimeSpan.FromMinutes(1);
 
+    private readonly MemberDirectory _logged = new();
     private volatile HealthCondition? _condition;
 
     /// <summary>Which entry no member has provided in the last round; null if there is none. Safe for concurrent use.</summary>
@@ -53,7 +55,12 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
                     continue;
                 }
 
-                NodeId[] members = [.. status.Voters.Concat(status.Learners).Except([status.Node])];
+                var logged = await OnLoopAsync(() => LoggedMembers.Read(group)).ConfigureAwait(false);
+                logged.ForEach(_logged.Set);
+                NodeId[] members =
+                [
+                    .. status.Voters.Concat(status.Learners).Concat(logged.Select(static one => one.Node)).Except([status.Node]),
+                ];
                 var compacted = await LearnAsync(group.Id, repair, members, stop).ConfigureAwait(false);
                 var left = await RestoreAsync(group, repair, members, stop).ConfigureAwait(false);
 
@@ -174,7 +181,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     {
         try
         {
-            return await router.Peers.CallAsync(member, GroupPeers.Patience, ask, stop).ConfigureAwait(false);
+            return await router.Peers.Including(_logged.Find).CallAsync(member, GroupPeers.Patience, ask, stop).ConfigureAwait(false);
         }
         catch (WetwareException)
         {

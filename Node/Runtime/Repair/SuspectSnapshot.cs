@@ -125,28 +125,11 @@ internal sealed class SuspectSnapshot(
         }
 
         var conf = _own.Metadata.ConfState;
-        var entries = new EntryBuffer();
         List<NodeId> members = [.. conf.Voters, .. conf.Learners];
-        for (var next = _own.Metadata.Index.Next; next <= group.LastIndex; next = entries.Span[^1].Index.Next)
+        foreach (var named in LoggedMembers.Read(group))
         {
-            entries.Clear();
-            if (group.Entries(next, group.LastIndex.Next, PieceBytes, entries) != LogRead.Ok || entries.Count == 0)
-            {
-                break;
-            }
-
-            foreach (ref readonly var entry in entries.Span)
-            {
-                if (
-                    entry.IsConfChange
-                    && ConfChangeV2.TryDecode(entry, out var change)
-                    && MemberInfo.Decode(change.Context.Span) is { } named
-                )
-                {
-                    directory.Set(named);
-                    members.Insert(0, named.Node);
-                }
-            }
+            directory.Set(named);
+            members.Insert(0, named.Node);
         }
 
         return [.. members.Except([self])];

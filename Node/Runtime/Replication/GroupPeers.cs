@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Health;
 using Wetware.Host.Net;
 using Wetware.Protocol;
@@ -37,6 +38,10 @@ internal sealed class GroupPeers(
 
     /// <summary>Returns what watches another member while requests wait there.</summary>
     public MemberPulse PulseOf(NodeId member) => _pulses.TryGetValue(member, out var pulse) ? pulse : AddPulse(member);
+
+    /// <summary>Returns peers that also reach members which neither the applied state nor gossip knows.</summary>
+    public GroupPeers Including(Func<NodeId, MemberInfo?> findOther) =>
+        new(health, first, pool, member => find(member) ?? (findOther(member) is { } other ? (other.Peer, other.Addresses) : null));
 
     /// <summary>Calls another member.</summary>
     /// <exception cref="WetwareException">The call has failed or taken too long.</exception>

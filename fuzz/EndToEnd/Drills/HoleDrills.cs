@@ -28,11 +28,33 @@ internal static class HoleDrills
             await drill.Session.Keys.In(values.Group).PutAsync("filler", new byte[1].AsMemory());
         }
 
+        // The puts have needed only the other two.
+        await third.BackUpAsync();
+        await drill.SettleAsync();
         third.Host.Kill();
         await drill.Traffic.SendAsync(drill.Session);
         await RestartAsync(drill, values, [0, 0]);
         await VerifyAsync(drill, values);
         Expect.That(drill.Nodes.Exists(static node => node.CountLogged("replaced the damaged state") > 0));
+    }
+
+    /// <summary>Two members lose an entry from before the third one has joined, and its log is shorter than theirs.</summary>
+    public static async Task HoleBeforeJoinAsync(Drill drill)
+    {
+        var values = await PrepareAsync(drill);
+
+        // The leader stores a snapshot for the new member, and so does not need the entry.
+        var replaced = drill.Leader;
+        var third = await drill.AddAsync();
+        await drill.Session.Members.RemoveAsync(replaced.Id, Drill.Timeout);
+        drill.Nodes.Remove(replaced);
+        await drill.SettleAsync();
+        replaced.Host.Kill();
+        third.Host.Kill();
+        await drill.Traffic.SendAsync(drill.Session);
+        values = values with { Members = drill.Nodes.ConvertAll(static node => node.Id) };
+        await RestartAsync(drill, values, [0, 0]);
+        await VerifyAsync(drill, values);
     }
 
     /// <summary>The only copy is on a member that is down. The others say what they lack, and wait.</summary>

@@ -1,0 +1,24 @@
+using Wetware.Host.Consensus.Membership;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Repair;
+
+/// <summary>Finds whom to ask for a repair. A member that has joined after a damaged entry is in no applied configuration.</summary>
+internal static class LoggedMembers
+{
+    /// <summary>The members that the configuration changes after the snapshot name, in the order of the log.</summary>
+    public static List<MemberInfo> Read(GroupLog group)
+    {
+        var members = new List<MemberInfo>();
+        foreach (var entry in group.ReadConfChanges())
+        {
+            if (ConfChangeV2.TryDecode(entry, out var change) && MemberInfo.Decode(change.Context.Span) is { } named)
+            {
+                members.Add(named);
+            }
+        }
+
+        return members;
+    }
+}
