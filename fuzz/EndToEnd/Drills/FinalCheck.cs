@@ -44,7 +44,9 @@ internal static class FinalCheck
 
     private static async Task RestAsync(Drill drill)
     {
-        await Expect.UntilAsync(10, Sleeps);
+        // Each new leader commits one tick within five seconds, which wakes its group.
+        await Task.Delay(5_000);
+        await Expect.UntilAsync(5, Sleeps);
         var before = Describe();
         var steps = Kernel.Current.Steps;
         await Task.Delay(TimeSpan.FromSeconds(IdleSeconds));
