@@ -18,7 +18,10 @@ internal sealed class ClusterEntry(
     AdmissionCopy copy
 )
 {
-    private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder, env.Logger);
+    private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder, env.Logger)
+    {
+        IsToldToJoin = env.Options.Join is [_, ..],
+    };
 
     /// <summary>Whether a first start also succeeds while no configured peer answers. The node then keeps asking them.</summary>
     public bool JoinsInBackground { get; init; }

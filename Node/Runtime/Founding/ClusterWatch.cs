@@ -6,6 +6,7 @@ using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Storage;
 using Wetware.Membership.Routing;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Founding;
@@ -29,6 +30,9 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, Da
     private readonly RaftGroup _group = consensus.Group;
     private Kinship _saidOf;
     private long? _saidAt;
+
+    /// <summary>Whether the node was started with addresses to join.</summary>
+    public bool IsToldToJoin { get; init; }
 
     /// <summary>Whether another node has the data of a cluster with this name. Safe for concurrent use.</summary>
     private bool KnowsCluster => !table.IsAlone && Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
@@ -77,6 +81,10 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, Da
             if (evidence.Condition is null && table.IsAlone)
             {
                 await Task.WhenAny(changed, news).WaitAsync(stop).ConfigureAwait(false);
+                if (!table.IsAlone)
+                {
+                    continue;
+                }
             }
 
             // A new member announces its data at once. If it died as a voter with an empty record, the others would think its data lost.
@@ -108,7 +116,21 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, Da
         }
     }
 
-    private ClusterEvidence Judge(Lineage own) => ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder.FullPath);
+    /// <summary>A lone member that was told to join must get no traffic: its writes would never reach the cluster that was meant.</summary>
+    private ClusterEvidence Judge(Lineage own)
+    {
+        var status = _group.Status;
+        var evidence = ClusterEvidence.Judge(own, status, _group.Directory, Others(), folder.FullPath);
+        return
+            IsToldToJoin
+            && status is { Voters.Length: 1, Learners.IsEmpty: true }
+            && evidence is { Kinship: Kinship.Rival, Condition: { } rival }
+            ? evidence with
+            {
+                Condition = rival with { Severity = ConditionSeverity.Critical },
+            }
+            : evidence;
+    }
 
     private async Task<bool> HasGivenWayAsync()
     {

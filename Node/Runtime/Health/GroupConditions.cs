@@ -44,6 +44,8 @@ internal static class GroupConditions
             status.Leader == NodeId.None ? new(ConditionKind.NoLeader, new(status.Group), QuorumAdvice.NoLeader(status.Voters.Length))
             : status.RepairsUpTo > LogIndex.Zero
                 ? New(status, ConditionKind.LogRepairing, $"repairing the log up to entry {status.RepairsUpTo}")
+            : !status.IsReady && status.Applied >= status.Commit
+                ? New(status, ConditionKind.CatchingUp, "catching up: waiting for the leader's latest commit")
             : !status.IsReady || status.Commit.Value > status.Applied.Value + UnappliedEntriesMax
                 ? New(status, ConditionKind.CatchingUp, $"catching up: {status.Applied} of {status.Commit} entries are applied")
             : null

@@ -123,6 +123,17 @@ internal static class FoundingDrills
                 await Task.Delay(3_000);
                 Expect.That(drill.Nodes.TrueForAll(static node => node.CountLogged("two clusters have") == (node.Leads ? 1 : 0)));
                 Expect.That(await founder.Host.RunAsync(static node => node.Session.Keys.GetAsync("own")) is not null);
+
+                // Told to join, it takes no traffic. The others still do.
+                var options = founder.Options;
+                await founder.RestartAsync(options with { Join = [drill.Nodes[1].Address] });
+                await Expect.UntilAsync(10, async () =>
+                    (await founder.GetConditionsAsync()).Any(static one =>
+                        one is { Kind: ConditionKind.OtherCluster, Severity: ConditionSeverity.Critical }
+                    )
+                );
+                Expect.That(!await founder.IsReadyAsync() && await drill.Nodes[1].IsReadyAsync());
+                founder.Options = options;
             }
         }
 
