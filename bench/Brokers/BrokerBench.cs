@@ -92,6 +92,7 @@ internal static class BrokerBench
                     Console.WriteLine("For a rival, put redis-server, rabbitmq-server, etcd or nats-server on the PATH.");
                 }
 
+                Console.Error.WriteLine("This takes about three minutes. 'bench broker' runs all installed rivals and all loads.");
                 return CompareAsync(kinds, hasFloor: true, [Load.Standard], parsed.GetValue(smoke) ? Schedule.Smoke : s_quick, stop);
             },
             "artifacts/quick.html"
@@ -133,7 +134,13 @@ internal static class BrokerBench
             // A failure keeps the rounds before it.
             Console.WriteLine(
                 "Each system has three servers on this machine. Only Wetware uses TLS, and its client batches concurrent calls."
-                    + (hasFloor ? " The floor is three processes that only send, sync and answer." : "")
+                    + (
+                        hasFloor
+                            ? " The floor is no rival: its three processes only send, sync and answer, which takes the least time."
+                            : ""
+                    )
+                    + (Array.Exists(kinds, static kind => kind.Name == "redis") ? " Redis has no consensus." : "")
+                    + " CPU and bytes written are sums of all servers; memory is that of the largest."
             );
             comparison.Print();
         }

@@ -16,7 +16,7 @@ internal sealed class BuildsOption : Option<FileInfo[]>
             {
                 if (!File.Exists(path) || !File.Exists(WwBuild.ClientOf(path)))
                 {
-                    result.AddError($"--against {path} is not a ww with Wetware.Client.dll beside it");
+                    result.AddError($"--against {path} must name the executable ww, with Wetware.Client.dll beside it");
                 }
             }
         });

@@ -10,7 +10,12 @@ internal static class AllBench
 {
     public static Command Command(Area[] areas)
     {
-        var chosen = new Argument<string[]>("area") { Description = "The areas. [default: all]", Arity = ArgumentArity.ZeroOrMore };
+        var chosen = new Argument<string[]>("area")
+        {
+            Description = "The areas, by the names of their commands. [default: all]",
+            HelpName = "area",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
         chosen.AcceptOnlyFromAmong([.. areas.Select(static area => area.Command.Name)]);
         var report = new Option<FileInfo>("--report")
         {

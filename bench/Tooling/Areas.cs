@@ -91,9 +91,11 @@ internal static class Areas
 
     // Reports the unknown argument in one line, instead of a missing one that results from it.
     private static string Trouble(ParseResult parsed) =>
-        parsed.UnmatchedTokens is [var unknown, ..]
-            ? $"unknown argument '{unknown}'"
-            : string.Join(' ', parsed.Errors[0].Message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        parsed.UnmatchedTokens is [var unknown, ..] ? $"unknown argument '{unknown}'"
+        : parsed.Errors[0].SymbolResult is ArgumentResult { Parent: CommandResult } taken
+        && taken.Tokens.FirstOrDefault(static token => token.Value is ['-', '-', ..]) is { } option
+            ? $"unknown option '{option.Value}'"
+        : string.Join(' ', parsed.Errors[0].Message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     private static string Path(CommandResult result) =>
         result.Parent is CommandResult parent ? $"{Path(parent)} {result.Command.Name}" : result.Command.Name;
