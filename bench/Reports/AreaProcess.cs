@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Wetware.Fuzz.Processes;
@@ -14,7 +15,7 @@ internal static class AreaProcess
         Console.WriteLine($"-- bench {line}");
         var run = Begin(line);
         var output = new List<string>();
-        var start = new ProcessStartInfo("dotnet", [typeof(AreaProcess).Assembly.Location, .. line.Split(' ')])
+        var start = new ProcessStartInfo("dotnet", [typeof(AreaProcess).Assembly.Location, .. CommandLineParser.SplitCommandLine(line)])
         {
             RedirectStandardOutput = true,
             UseShellExecute = false,

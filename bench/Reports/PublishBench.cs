@@ -11,28 +11,39 @@ internal static class PublishBench
     /// <summary>The most important first. Together they take about two hours.</summary>
     private static readonly string[] s_lines =
     [
-        "broker --load publish --load end --load keys",
-        "machine",
-        "embed bytes client host",
+        "soak",
+        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load "90 % reads, 4" --load end""",
+        "embed client host",
+        "keys ww",
         "failover",
         "idle",
         "cold ww",
-        "keys ww",
-        "http",
+        "rpc compare 2",
+        "machine --rounds 2",
+        "http --rounds 2",
+        "crawl --pages 5000 --runs 3",
+        "locks",
         "footprint",
         "cluster gaps --rounds 3",
-        "rpc compare 3",
-        "crawl --pages 10000 --runs 3",
         "checker",
         "capnp",
         "membership table",
+        "simulator",
+        "singleton --kills 4",
+        "scrape",
+        "grains --rounds 2",
     ];
 
     private static readonly TimeSpan s_areaTimeout = TimeSpan.FromHours(2);
 
     public static Command Command(Area[] areas)
     {
-        var chosen = new Argument<string[]>("area") { Description = "The areas. [default: all]", Arity = ArgumentArity.ZeroOrMore };
+        var chosen = new Argument<string[]>("area")
+        {
+            Description = "The areas, by the names of their commands. [default: all]",
+            HelpName = "area",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
         chosen.AcceptOnlyFromAmong([.. s_lines.Select(PublishedResults.AreaOf)]);
         var render = new Option<bool>("--render-only") { Description = "Measure nothing, and rewrite the tables from the stored results." };
         var command = new Command(
@@ -78,13 +89,13 @@ internal static class PublishBench
                 }
             }
 
+            failed.ForEach(static area => Console.Error.WriteLine($"bench: {area} failed, and keeps its earlier results"));
             foreach (var page in results.Pages)
             {
                 await File.WriteAllTextAsync(page, results.Render(await File.ReadAllTextAsync(page, stop)), stop);
                 Console.WriteLine($"wrote {page}");
             }
 
-            failed.ForEach(static area => Console.Error.WriteLine($"bench: {area} failed, and keeps its earlier results"));
             return failed.Count == 0 ? 0 : 1;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)

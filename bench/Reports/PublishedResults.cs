@@ -33,7 +33,7 @@ internal sealed partial class PublishedResults(string root)
     private readonly List<AreaRun> _runs = JsonSerializer.Deserialize<List<AreaRun>>(File.ReadAllText(Path.Combine(root, FileName)), s_json)
         ?? [];
 
-    public IReadOnlyList<string> Pages => [Path.Combine(root, "docs", "reference", "benchmarks.md"), Path.Combine(root, "README.md")];
+    public IReadOnlyList<string> Pages => [Path.Combine(root, "docs", "reference", "results.md"), Path.Combine(root, "README.md")];
 
     public static string AreaOf(string command) => command.Split(' ')[0];
 
@@ -74,7 +74,9 @@ internal sealed partial class PublishedResults(string root)
 
     private static string Origin(AreaRun run) => $"{run.Versions}. {run.Machine}.";
 
-    private static string[] Cells(string row) => row.Trim('|').Split('|', StringSplitOptions.TrimEntries);
+    /// <summary>Some rows of the first table of a run.</summary>
+    private static string Excerpt(AreaRun run, string heading, params string[] rows) =>
+        string.Join('\n', rows.Prepend("---").Prepend(heading).Select(start => Row(run, start)));
 
     private static string Row(AreaRun run, string start) =>
         run.Output.FirstOrDefault(line => line.StartsWith($"| {start}", StringComparison.Ordinal))
@@ -88,13 +90,16 @@ internal sealed partial class PublishedResults(string root)
 
     private string Headline()
     {
-        var (broker, cluster, rpc) = (Run("broker"), Run("cluster"), Run("rpc"));
-        var table = s_headlineLoads.Prepend("---").Prepend("throughput").Select(start => Row(broker, start));
-        var gap = Cells(Row(cluster, "time without a write when the leader is killed"))[1];
-        var ping = Cells(Row(rpc, "ping, one at a time"));
-        return $"{string.Join('\n', table)}\n\n{Origin(broker)}\n\n"
-            + $"- Time without a write after SIGKILL of the leader, median / worst: {gap}.\n  {Origin(cluster)}\n"
-            + $"- RPC calls over loopback, one at a time, without TLS and with the non-default `RpcOptions.Inline`: {ping[2]}.\n"
-            + $"  Cap'n Proto in C++: {ping[1]}. {Origin(rpc)}";
+        var (broker, failover, rpc) = (Run("broker"), Run("failover"), Run("rpc"));
+        var origins = new[] { broker, failover, rpc }.Select(Origin).Distinct();
+        return string.Join(
+            "\n\n",
+            [
+                Excerpt(broker, "throughput", s_headlineLoads),
+                Excerpt(failover, "time without a write", "after SIGKILL"),
+                Excerpt(rpc, "throughput", "ping, one at a time, default options"),
+                .. origins,
+            ]
+        );
     }
 }
