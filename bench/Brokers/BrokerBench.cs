@@ -27,10 +27,13 @@ internal static class BrokerBench
 
     public static Command Command()
     {
-        var only = new Option<string[]>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
-        only.Validators.Add(static result =>
+        string[] names = [.. s_loads.Select(static load => load.Name), IdleConsumers.Name];
+        var only = new Option<string[]>("--load")
         {
-            string[] names = [.. s_loads.Select(static load => load.Name), IdleConsumers.Name];
+            Description = $"Runs only the loads whose name contains this text, such as 'keys'. The loads:\n{string.Join('\n', names)}",
+        };
+        only.Validators.Add(result =>
+        {
             foreach (var token in result.Tokens.Where(token => !names.Any(name => name.Contains(token.Value, StringComparison.Ordinal))))
             {
                 result.AddError($"--load '{token.Value}' is in none of: {string.Join("; ", names)}");

@@ -30,7 +30,7 @@ internal static class PublishBench
         "membership table",
         "simulator",
         "singleton --kills 4",
-        "scrape",
+        "scrape --whole",
         "grains --rounds 2",
     ];
 
