@@ -386,7 +386,7 @@ internal sealed class RaftGroup
             return;
         }
 
-        _memory.Keep(envelope.Entries);
+        envelope.MovePayloadsTo(_memory);
 
         // A snapshot counts only after its transfer, which gives it its data.
         if (envelope.Message is not { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true } && Fork.Step(envelope.Message))

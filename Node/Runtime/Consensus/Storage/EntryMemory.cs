@@ -15,6 +15,9 @@ internal sealed class EntryMemory
 
     private const int ChunkBytes = 32 << 10;
 
+    /// <summary>Smaller arrays are copied together, so that the number of chunks stays low.</summary>
+    private const int AdoptedBytesMin = 4 << 10;
+
     /// <summary>Bytes of chunks that wait for their reuse. Beyond it, the group is far behind, and the oldest become garbage.</summary>
     private const long WaitingBytesMax = 16 << 20;
 
@@ -49,9 +52,24 @@ internal sealed class EntryMemory
         return _open.AsMemory(_used - bytes, bytes);
     }
 
-    /// <summary>Replaces the borrowed payloads of received entries by copies.</summary>
-    public void Keep(Span<Entry> entries)
+    /// <summary>Makes the payloads of received entries last: adopts their array as a chunk, or replaces them by copies.</summary>
+    /// <param name="entries">The entries.</param>
+    /// <param name="payloads">The array from <see cref="ByteArrays"/> that holds their payloads. Empty afterwards if it was adopted.</param>
+    public void Keep(Span<Entry> entries, ref byte[] payloads)
     {
+        if (payloads.Length >= AdoptedBytesMin)
+        {
+            var last = LogIndex.Zero;
+            foreach (ref readonly var entry in entries)
+            {
+                last = entry.Index > last ? entry.Index : last;
+            }
+
+            Enqueue(payloads, last);
+            payloads = [];
+            return;
+        }
+
         foreach (ref var entry in entries)
         {
             if (IsReused(entry))
@@ -76,18 +94,22 @@ internal sealed class EntryMemory
     {
         if (_open.Length > 0)
         {
-            _full.Enqueue((_open, _last));
-            _fullBytes += _open.Length;
-        }
-
-        while (_fullBytes > WaitingBytesMax)
-        {
-            _ = Dequeue();
+            Enqueue(_open, _last);
         }
 
         _open = ByteArrays.Rent(bytes);
         _used = 0;
         _last = LogIndex.Zero;
+    }
+
+    private void Enqueue(byte[] chunk, LogIndex last)
+    {
+        _full.Enqueue((chunk, last));
+        _fullBytes += chunk.Length;
+        while (_fullBytes > WaitingBytesMax)
+        {
+            _ = Dequeue();
+        }
     }
 
     private byte[] Dequeue()

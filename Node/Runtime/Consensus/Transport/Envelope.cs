@@ -60,6 +60,9 @@ internal sealed class Envelope
         }
     }
 
+    /// <summary>Moves the payloads into a group's memory, where they outlive <see cref="Return"/>.</summary>
+    public void MovePayloadsTo(EntryMemory memory) => memory.Keep(Entries, ref _payloads);
+
     /// <summary>Returns the envelope after the message was handled.</summary>
     public void Return()
     {
