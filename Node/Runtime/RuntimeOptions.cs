@@ -287,7 +287,7 @@ public record RuntimeOptions
     /// </summary>
     [Setting(
         "How long to try to join at the first start while no configured peer answers. "
-            + "A refused connection ends it, unless the peer starts or members find the node within --found-after.",
+            + "If they refuse the connection, it waits only --found-after for them to start or for a member to call.",
         Min = "1ms",
         Max = "1d"
     )]

@@ -51,7 +51,13 @@ internal static class LockBench
         }
 
         var (few, many) = (medians[0], medians[1]);
-        return many.Bytes <= RatioMax * few.Bytes && (isSmoke || many.Processor <= RatioMax * few.Processor) ? 0 : 1;
+        if (many.Bytes <= RatioMax * few.Bytes && (isSmoke || many.Processor <= RatioMax * few.Processor))
+        {
+            return 0;
+        }
+
+        await Console.Error.WriteLineAsync($"bench: among many waiters, an acquisition costs more than {RatioMax} times as much");
+        return 1;
     }
 
     private static async Task<Cost> MeasureAsync(LockClient locks, LockOptions options, int waiters, int total, CancellationToken stop)

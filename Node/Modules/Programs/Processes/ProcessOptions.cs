@@ -53,8 +53,8 @@ public sealed record ProcessOptions
     [Setting("Memory of one program; a whole number of 64 KiB pages.", Min = "64KiB", Max = "4GiB")]
     public long MemoryBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>Bytes of memory of all programs; 0 for half of the machine's. Beyond it, the largest programs are stopped.</summary>
-    [Setting("Memory of all programs; 0 for half of the machine's. Beyond it, the largest programs are stopped.", Min = "0")]
+    /// <summary>Bytes of memory of all programs; 0 for half the memory budget. Beyond it, the largest programs are stopped.</summary>
+    [Setting("Memory of all programs; 0 for half the memory budget. Beyond it, the largest programs are stopped.", Min = "0")]
     public long TotalMemoryBytesMax { get; init; }
 
     /// <summary>The processor time that a program can use on Linux; null for no limit.</summary>
