@@ -59,7 +59,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.6.2
+          image: wetware:0.6.3
           args: [start, --json]
           env:
             # The first pod starts before this map exists, and founds the cluster.

@@ -61,7 +61,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.6.2
+          image: wetware:0.6.3
           command:
             - sh
             - -ec
