@@ -82,7 +82,16 @@ internal sealed class ClusterCampaign : IDisposable
 
     public async Task<RunResult> RunAsync(RunPlan plan, string? argument = null)
     {
-        _worker ??= new(_runtime);
+        if (_worker is null)
+        {
+            _worker = new(_runtime);
+            if (_options.WaitsForDebugger)
+            {
+                var notice = $"the simulator waits {Worker.DebuggerSecondsMax} s for a debugger: attach to process {_worker.Id}";
+                await Console.Error.WriteLineAsync(notice).ConfigureAwait(false);
+            }
+        }
+
         var request = new RunRequest(
             _scenario.DeclaringType!.AssemblyQualifiedName!,
             _scenario.Name,

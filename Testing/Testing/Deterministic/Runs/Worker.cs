@@ -21,7 +21,7 @@ internal static class Worker
 {
     private const long MemoryBytesMax = 4L << 30;
     private const int ThreadsMax = 8_000;
-    private const int DebuggerSecondsMax = 300;
+    public const int DebuggerSecondsMax = 300;
 
     public static void Serve()
     {
@@ -41,10 +41,12 @@ internal static class Worker
         }).Start();
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
+        var debuggerTimeout = TimeSpan.FromSeconds(DebuggerSecondsMax);
         foreach (var request in requests.GetConsumingEnumerable())
         {
             AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", request.BaseDirectory);
-            SpinWait.SpinUntil(() => !request.Options.WaitsForDebugger || Debugger.IsAttached, TimeSpan.FromSeconds(DebuggerSecondsMax));
+            SpinWait.SpinUntil(() => !request.Options.WaitsForDebugger || Debugger.IsAttached, debuggerTimeout);
+            debuggerTimeout = TimeSpan.Zero;
             var result = Run(request, setSimulated);
             var isFull =
                 Environment.WorkingSet > Math.Min(MemoryBytesMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5)

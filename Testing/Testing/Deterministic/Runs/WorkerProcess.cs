@@ -49,6 +49,8 @@ internal sealed class WorkerProcess : IDisposable
         _errors = ReadErrorsAsync();
     }
 
+    public int Id => _process.Id;
+
     public async Task<RunResult> RunAsync(RunRequest request, CancellationToken cancellationToken)
     {
         // If the process has died, the end of its output says so.
