@@ -1,4 +1,3 @@
-using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -18,8 +17,10 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 
     private readonly Lock _gate = new();
     private readonly Queue<Place> _free = new();
-    private readonly ChangeSignal _freed = new();
-    private Task _opening = Task.CompletedTask;
+
+    /// <summary>Invariant: none is completed, and there are some only while no place is free.</summary>
+    private readonly LinkedList<TaskCompletionSource<Place>> _waiters = new();
+    private bool _isOpening;
     private int _sessions;
     private volatile bool _isUsed;
 
@@ -27,28 +28,24 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     public bool IsOpen => _isUsed;
 
     /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
-    public async ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
+    public ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        LinkedListNode<TaskCompletionSource<Place>> waiter;
+        lock (_gate)
         {
-            Task freed;
-            lock (_gate)
+            while (_free.TryDequeue(out var place))
             {
-                while (_free.TryDequeue(out var place))
+                if (!place.Session.IsForgotten)
                 {
-                    if (!place.Session.IsForgotten)
-                    {
-                        return place;
-                    }
+                    return new(place);
                 }
-
-                freed = _freed.Next;
             }
 
-            // Without a quorum, no session can be opened. The caller receives the error.
-            var first = await Task.WhenAny(freed, OpenMore(freed)).WaitAsync(cancellationToken).ConfigureAwait(false);
-            await first.ConfigureAwait(false);
+            waiter = _waiters.AddLast(new TaskCompletionSource<Place>(TaskCreationOptions.RunContinuationsAsynchronously));
+            OpenIfNeeded();
         }
+
+        return new(WaitAsync(waiter, cancellationToken));
     }
 
     /// <summary>Gives a place to the next command.</summary>
@@ -56,11 +53,12 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         lock (_gate)
         {
-            _free.Enqueue(place with { Number = place.Number + QueueLimits.SessionWindow });
             _isUsed = true;
+            if (!place.Session.IsForgotten)
+            {
+                Offer(place with { Number = place.Number + QueueLimits.SessionWindow });
+            }
         }
-
-        _freed.Raise();
     }
 
     /// <summary>Stops using a session that the cluster has closed.</summary>
@@ -70,25 +68,46 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         {
             _sessions -= session.IsForgotten ? 0 : 1;
             session.IsForgotten = true;
+            OpenIfNeeded();
         }
     }
 
-    /// <summary>Opens one session at a time. If there are enough, it only waits for <paramref name="free"/>.</summary>
-    private Task OpenMore(Task free)
+    private async Task<Place> WaitAsync(LinkedListNode<TaskCompletionSource<Place>> waiter, CancellationToken cancellationToken)
     {
-        lock (_gate)
+        using var registration = cancellationToken.Register(() =>
         {
-            if (_opening.IsCompleted)
+            lock (_gate)
             {
-                if (_sessions == SessionsMax)
+                if (waiter.Value.TrySetCanceled(cancellationToken))
                 {
-                    return free;
+                    _waiters.Remove(waiter);
                 }
-
-                _opening = OpenAsync();
             }
+        });
+        return await waiter.Value.Task.ConfigureAwait(false);
+    }
 
-            return _opening;
+    /// <summary>Wakes only the first waiter, so that a burst of commands has linear cost. Called under the lock.</summary>
+    private void Offer(Place place)
+    {
+        if (_waiters.First is { } first)
+        {
+            _waiters.RemoveFirst();
+            first.Value.SetResult(place);
+        }
+        else
+        {
+            _free.Enqueue(place);
+        }
+    }
+
+    /// <summary>Opens one session at a time. Called under the lock.</summary>
+    private void OpenIfNeeded()
+    {
+        if (!_isOpening && _waiters.Count > 0 && _sessions < SessionsMax)
+        {
+            _isOpening = true;
+            _ = OpenAsync();
         }
     }
 
@@ -96,18 +115,45 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         // Not under the lock.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var opened = new Opened(await open().ConfigureAwait(false));
+        try
+        {
+            Add(new Opened(await open().ConfigureAwait(false)));
+        }
+        catch (Exception failure)
+        {
+            // Without a quorum, no session can be opened.
+            FailWaiters(failure);
+        }
+    }
+
+    private void Add(Opened session)
+    {
         lock (_gate)
         {
             // All at once, or a command could wait for a place that a later one finds.
             _sessions++;
             for (var number = 1UL; number <= (ulong)places; number++)
             {
-                _free.Enqueue(new Place(opened, number));
+                Offer(new Place(session, number));
             }
-        }
 
-        _freed.Raise();
+            _isOpening = false;
+            OpenIfNeeded();
+        }
+    }
+
+    private void FailWaiters(Exception failure)
+    {
+        lock (_gate)
+        {
+            foreach (var waiter in _waiters)
+            {
+                waiter.SetException(failure);
+            }
+
+            _waiters.Clear();
+            _isOpening = false;
+        }
     }
 
     /// <summary>A session of the queue machine. It may have expired there.</summary>
