@@ -16,6 +16,12 @@ internal static class Compaction
             return false;
         }
 
+        Empty(state, chunk);
+        return true;
+    }
+
+    public static void Empty(QueueState state, Chunk chunk)
+    {
         try
         {
             Read(state, chunk, isMoved: true);
@@ -24,8 +30,6 @@ internal static class Compaction
         {
             state.Payloads.Suspect(chunk, isDamaged: true);
         }
-
-        return true;
     }
 
     /// <summary>Reads and verifies all payloads. Each chunk is read once, however many queues share it. Lost ones pass.</summary>

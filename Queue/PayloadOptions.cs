@@ -46,4 +46,7 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 
     /// <summary>Each machine sets its own.</summary>
     internal Storage.QueryReads? Queries { get; init; }
+
+    /// <inheritdoc cref="Queries"/>
+    internal Storage.PrefetchBuffer? Prefetched { get; init; }
 }

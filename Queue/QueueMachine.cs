@@ -24,6 +24,7 @@ public sealed class QueueMachine : IDisposable
     private readonly ReplyWriter _reply = new();
     private readonly QueryHandler _queries = new();
     private readonly QueryReads _reads = new();
+    private readonly PrefetchBuffer _prefetched = new();
     private readonly MessageReader _incoming = new();
     private readonly byte[] _small = new byte[4096];
     private byte[]? _large;
@@ -42,7 +43,7 @@ public sealed class QueueMachine : IDisposable
     {
         Limits.Check();
         ArgumentNullException.ThrowIfNull(payloads);
-        _payloads = payloads with { Queries = _reads };
+        _payloads = payloads with { Queries = _reads, Prefetched = _prefetched };
         _state = new QueueState(_payloads);
         _commands = new CommandHandler(_state, _sessions, _reply, _incoming);
         Repair = new PayloadRepair(_state);
@@ -176,8 +177,43 @@ public sealed class QueueMachine : IDisposable
         _state.Seal();
         Compaction.Run(_state);
         _state.CompactIndexes();
+        _prefetched.EndCommand();
         Invariant.Check(_reply.Bytes.Length <= QueueLimits.ReplyBytesMax);
         reply.Write(_reply.Bytes);
+    }
+
+    /// <summary>
+    /// Returns what the next command is likely to wait for. The caller fetches that and asks again, until nothing is left. It can also
+    /// apply the command at any time, with the same result.
+    /// </summary>
+    internal ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command)
+    {
+        if (!_prefetched.IsActive)
+        {
+            return [];
+        }
+
+        Prefetcher.CompactEarly(_state);
+        try
+        {
+            _incoming.Open(command);
+            var reader = CommandReader.Read(_incoming, _state.Level);
+            Prefetcher.RequestMessages(_state, reader);
+            if (_prefetched.WantsBlocks)
+            {
+                Prefetcher.RequestKeys(_state, time, reader);
+            }
+        }
+        catch (Exception failure) when (failure is DecodeException or IOException)
+        {
+            // The command reports it, if it gets there.
+        }
+        finally
+        {
+            Close();
+        }
+
+        return _prefetched.TakeMissing();
     }
 
     /// <summary>Executes a query on the current state, without changing it.</summary>

@@ -234,18 +234,21 @@ public sealed class RawNode
     /// Later Readys have the others again. A host uses it when entries take long, so that it can handle ticks and messages in between.
     /// </summary>
     /// <param name="ready">The last Ready.</param>
-    /// <param name="count">The number of applied entries, at least 1.</param>
+    /// <param name="count">The number of applied entries. After 0, set <see cref="HoldsApply"/> until the first one can be applied.</param>
     public void ReportApplied(Ready ready, int count)
     {
         ArgumentNullException.ThrowIfNull(ready);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
         var applied = ready.CommittedEntries[..count];
         if (count < ready.CommittedEntries.Length)
         {
             Core.Apply.Return(ready.CommittedEntries.Span, count);
         }
 
-        _ = StepLocal(ready.AfterApply with { Entries = applied });
+        if (count > 0)
+        {
+            _ = StepLocal(ready.AfterApply with { Entries = applied });
+        }
     }
 
     /// <summary>

@@ -45,6 +45,22 @@ internal struct KeyBucket
         return false;
     }
 
+    /// <summary>Requests the blocks with a matching tag.</summary>
+    public readonly void Prefetch(UInt128 key, SlabAllocator cells, IBlockStore store)
+    {
+        var first = 0;
+        foreach (var piece in Tags.Read(Tags.Count, cells))
+        {
+            var tags = MemoryMarshal.Cast<byte, ushort>(piece);
+            if (tags.IndexOf(TagOf(key)) is >= 0 and var found && (first + found) / Limits.BlockKeys < Blocks.Count)
+            {
+                store.Prefetch(Blocks.Items[(first + found) / Limits.BlockKeys]);
+            }
+
+            first += tags.Length;
+        }
+    }
+
     public void Add(ReadOnlySpan<UInt128> keys, SlabAllocator cells, IBlockStore store)
     {
         foreach (ref readonly var key in keys)

@@ -62,6 +62,15 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
         return Count > 0 && _answers[PlaceOf(key)];
     }
 
+    /// <summary>Requests what <see cref="Contains"/> will read.</summary>
+    public void Prefetch(UInt128 key)
+    {
+        if (Count > 0 && _recent[PlaceOf(key)] != key && _filter.Passes(BucketOf(key), key))
+        {
+            _buckets[BucketOf(key)].Prefetch(key, Cells, store);
+        }
+    }
+
     /// <summary>Adds a key that is not in the set.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
     public void Add(UInt128 key)

@@ -47,6 +47,8 @@ internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, Pay
 
     public ReadOnlySpan<byte> Read(uint number) => payloads.ReadAlone(messages.Read(SlotOf(number)), -queue, number);
 
+    public bool Prefetch(uint number) => payloads.PrefetchAlone(messages.Read(SlotOf(number)).Payload);
+
     public void Free(uint number) => Remove(SlotOf(number));
 
     /// <summary>Frees the oldest blocks, and returns their number.</summary>

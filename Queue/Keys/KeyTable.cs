@@ -68,6 +68,12 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     public KeyEntry Find(scoped ReadOnlySpan<byte> key, ulong clock) =>
         Find(key) is { Exists: true } entry && entry.Record.End > clock ? entry : default;
 
+    /// <inheritdoc cref="KeyTree.Prefetch"/>
+    public void Prefetch(scoped ReadOnlySpan<byte> key, int valueLength) => _tree.Prefetch(key, valueLength);
+
+    /// <inheritdoc cref="KeyTree.PrefetchDue"/>
+    public void PrefetchDue(ulong clock, int most) => _tree.PrefetchDue(clock, most);
+
     /// <inheritdoc cref="KeyTree.Skip"/>
     public KeyEntry Skip(ulong clock, scoped ReadOnlySpan<byte> prefix) => _tree.Skip(clock, prefix);
 

@@ -32,6 +32,36 @@ internal sealed class KeyTree
 
     public KeyEntry Find(scoped ReadOnlySpan<byte> key) => !_leaves.Lacks(SeekLeaf(key), key) && SeekInLeaf(key) ? Current() : default;
 
+    /// <summary>Requests the leaf of a key, unless the key is new and can be added without a read.</summary>
+    public void Prefetch(scoped ReadOnlySpan<byte> key, int valueLength)
+    {
+        var leaf = _byKey.Find(key, likely: _cursor.Leaf);
+        var bytes = KeyEntry.RecordBytes + key.Length + (LargeValues.Takes(key, valueLength) ? 0 : valueLength);
+        if (!_leaves.Lacks(leaf, key) || !_leaves.TakesDelta(leaf, bytes))
+        {
+            _leaves.Prefetch(leaf);
+        }
+    }
+
+    /// <summary>Requests the next leaves with expired keys, at most so many.</summary>
+    public void PrefetchDue(ulong clock, int left)
+    {
+        if (!Times.HasPassed(NextDue, clock))
+        {
+            return;
+        }
+
+        foreach (var leaf in _byTime)
+        {
+            if (left-- == 0 || _leaves[leaf].Due > clock)
+            {
+                return;
+            }
+
+            _leaves.Prefetch(leaf);
+        }
+    }
+
     /// <summary>The first key that is not less than a key.</summary>
     public KeyEntry From(scoped ReadOnlySpan<byte> key)
     {

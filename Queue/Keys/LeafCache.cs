@@ -74,6 +74,32 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return leaf.Bytes.AsSpan(0, leaf.Used);
     }
 
+    /// <summary>Requests a leaf for the next command, or keeps it in memory for that.</summary>
+    public void Prefetch(int number)
+    {
+        _pages.Touch(_leaves[number].LruHandle);
+        PrefetchBlock(_leaves[number]);
+    }
+
+    /// <summary>Requests the leaves that so many changes are likely to flush.</summary>
+    public void PrefetchFlushes(int changes)
+    {
+        var number = _swept;
+        for (var left = _buffer.IsNearFlush ? Math.Min(_last, Limits.SweptLeavesMax) : 0; left > 0 && changes > 0; left--)
+        {
+            number = (number % _last) + 1;
+            if (_leaves[number].Deltas.Count is > 0 and var deltas)
+            {
+                PrefetchBlock(_leaves[number]);
+                changes -= deltas;
+            }
+        }
+    }
+
+    /// <summary>Whether a leaf on disk has room for so many more bytes, as a delta.</summary>
+    public bool TakesDelta(int number, int bytes) =>
+        _leaves[number].Used + bytes <= leafBytes && _buffer.Accepts(_leaves[number].Deltas, bytes);
+
     /// <summary>Whether a leaf is only on disk, and is known not to have a key.</summary>
     public bool Lacks(int number, ReadOnlySpan<byte> key)
     {
@@ -170,6 +196,14 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         _owner.Release();
         _leaves.Release();
         _buffer.Release();
+    }
+
+    private void PrefetchBlock(in KeyLeaf leaf)
+    {
+        if (leaf is { Bytes: null, Used: > 0 })
+        {
+            cold.Prefetch(leaf.Block);
+        }
     }
 
     private bool TryAddDelta(ref KeyLeaf leaf, int at, int removed, ReadOnlySpan<byte> added)

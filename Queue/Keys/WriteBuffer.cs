@@ -38,6 +38,8 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
 
     public bool NeedsFlush => !_isFrozen && WithLinks(Cells.BytesUsed) > FlushEighths * Eighth;
 
+    public bool IsNearFlush => !_isFrozen && WithLinks(Cells.BytesUsed + leafBytes) > FlushEighths * Eighth;
+
     public bool NeedsDrain => !_isFrozen && Cells.Bytes > 0 && IsClosed;
 
     private bool IsClosed => _isMostlyRead || BytesHeld > 8 * Eighth;

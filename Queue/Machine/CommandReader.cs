@@ -48,7 +48,7 @@ internal readonly ref struct CommandReader
 
     public uint LeaseVisibility => _raw.Lease.Visibility;
 
-    public uint LeaseBytes => _raw.Lease.Bytes;
+    public int LeaseBytesMax => _raw.Lease.Bytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)_raw.Lease.Bytes;
 
     public bool LeaseIdleOnly => _raw.Lease.IdleOnly;
 

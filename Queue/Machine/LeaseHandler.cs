@@ -35,7 +35,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        var bytesMax = command.LeaseBytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)command.LeaseBytes;
+        var bytesMax = command.LeaseBytesMax;
         var count = 0;
         var bytes = 0;
         TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);

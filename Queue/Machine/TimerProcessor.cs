@@ -9,6 +9,10 @@ namespace Wetware.Queue.Machine;
 /// </summary>
 internal static class TimerProcessor
 {
+    /// <summary>How many items of overdue work a command does.</summary>
+    public static int StepOf(QueueState state, bool isTick) =>
+        !isTick && HasBacklog(state) ? Limits.BacklogStepItemsMax : Limits.StepItemsMax;
+
     /// <summary>Advances the clock, and does the work that precedes a command.</summary>
     /// <param name="state">The state.</param>
     /// <param name="time">The time of the command. An earlier one than the clock's leaves the clock as it is.</param>
@@ -23,7 +27,7 @@ internal static class TimerProcessor
         }
 
         // Clients do not wait for a backlog that an earlier command has left.
-        var step = !isTick && HasBacklog(state) ? Limits.BacklogStepItemsMax : Limits.StepItemsMax;
+        var step = StepOf(state, isTick);
         state.SetClock(Math.Max(state.Clock, time));
         if (Times.HasPassed(state.Dates.GraceEnd, state.Clock))
         {

@@ -50,6 +50,9 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
         return true;
     }
 
+    /// <summary>Requests a page that is on disk. Returns whether it can be loaded without a wait.</summary>
+    public bool Prefetch(int number) => cold.Prefetch(_cold[number].Block);
+
     /// <summary>Takes a page back into an empty one.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public void Load(int number, MessagePage into, int epoch)

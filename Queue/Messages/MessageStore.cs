@@ -43,6 +43,9 @@ internal sealed class MessageStore(MessagePager cache)
     /// <summary>A message, for reading. The reference is valid until the next change.</summary>
     public ref readonly Message Read(int slot) => ref PageOf(slot)[slot & IndexMask];
 
+    /// <summary>Requests the page of a message. Returns whether it can be read without a wait.</summary>
+    public bool Prefetch(int slot) => _pages[slot >> MessagePage.LengthLog] is not null || cache.Prefetch(slot >> MessagePage.LengthLog);
+
     public int QueueOf(int slot) => PageOf(slot).Queue;
 
     public ulong OffsetOf(int slot) => PageOf(slot).First + (uint)(slot & IndexMask);

@@ -94,7 +94,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         var bytes = _pages.Rent(chunk.Used);
         try
         {
-            Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
+            Read(chunk, 0, bytes.AsMemory(0, chunk.Used), ReadKind.Chunk);
         }
         catch (ColdReadException)
         {
@@ -113,15 +113,20 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 
     /// <summary>Reads a range of a stored chunk from the disk.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public void Read(Chunk chunk, int start, Memory<byte> destination)
+    public void Read(Chunk chunk, int start, Memory<byte> destination, ReadKind kind)
     {
         Invariant.Check(start + destination.Length <= chunk.Used);
-        if (chunk.File is null || options.Queries?.TryRead(chunk.File, start, destination.Span) != true)
+        if (chunk.File is null || !TryReadNow(chunk.File, start, destination.Span, kind))
         {
             var (source, position) = SourceOf(chunk);
             Read(source, position + start, destination);
         }
     }
+
+    /// <summary>Requests a range for the next command. Returns whether it can be read without a wait.</summary>
+    public bool Prefetch(Chunk chunk, int start, int length, ReadKind kind) =>
+        chunk.Bytes is not null
+        || (chunk is { File: { } file, IsDamaged: false } && options.Prefetched?.Request(file, start, length, kind) == true);
 
     /// <summary>Reads a range of a stored chunk whose file is damaged. Returns whether the file has it.</summary>
     /// <exception cref="IOException">The disk fails in another way.</exception>
@@ -179,6 +184,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             }
         }
     }
+
+    private bool TryReadNow(IStoredBytes file, int start, Span<byte> destination, ReadKind kind) =>
+        options.Queries?.TryRead(file, start, destination) == true || options.Prefetched?.TryRead(file, start, destination, kind) == true;
 
     private void Read(IStoredBytes source, long position, Memory<byte> destination)
     {

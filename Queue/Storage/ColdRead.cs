@@ -2,10 +2,13 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>A range of a file that a query needs, and that no cache has. Its caller reads it, and asks again.</summary>
+/// <summary>A range of a file that a query or a command needs, and that no cache has. Its caller reads it, and asks again.</summary>
 internal sealed class ColdRead(IStoredBytes file, long position, int length)
 {
-    private byte[]? _bytes;
+    /// <summary>Set when the read is complete, so a read that was given up can still end.</summary>
+    private volatile byte[]? _bytes;
+
+    public bool IsFetched => _bytes is not null;
 
     /// <summary>Waits for the disk, on any thread. Returns false if the file is damaged or deleted.</summary>
     public bool TryFetch()
@@ -17,15 +20,36 @@ internal sealed class ColdRead(IStoredBytes file, long position, int length)
             _bytes = bytes;
             return true;
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
             return false;
         }
     }
 
+    /// <summary>Reads the range if that needs no wait.</summary>
+    public bool TryFetchCached()
+    {
+        var bytes = ByteArrays.Rent(length);
+        if (!file.TryReadCached(position, bytes.AsSpan(0, length)))
+        {
+            ByteArrays.Return(bytes);
+            return false;
+        }
+
+        _bytes = bytes;
+        return true;
+    }
+
     /// <summary>Answers a read, if it is for this range. Files never change, so the bytes are still valid.</summary>
     public bool TryCopy(IStoredBytes source, long at, Span<byte> destination) =>
-        source == file && at == position && destination.Length == length && _bytes.AsSpan(0, length).TryCopyTo(destination);
+        source == file && at == position && destination.Length == length && IsFetched && _bytes.AsSpan(0, length).TryCopyTo(destination);
 
-    public void Release() => ByteArrays.Return(_bytes!);
+    public void Release()
+    {
+        if (_bytes is { } bytes)
+        {
+            _bytes = null;
+            ByteArrays.Return(bytes);
+        }
+    }
 }

@@ -50,6 +50,8 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
 
     public ReadOnlySpan<byte> Read(uint number) => _payloads.ReadAlone(_entries[(int)number].AsMessage, Queue, number);
 
+    public bool Prefetch(uint number) => _payloads.PrefetchAlone(_entries[(int)number].Place);
+
     public void Free(uint number)
     {
         ref var entry = ref _entries.Own((int)number);
@@ -70,6 +72,16 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         }
 
         return left == 0;
+    }
+
+    /// <summary>Empties a chunk that is nearly due and has been prefetched, and requests the next one.</summary>
+    public void CompactEarly()
+    {
+        if (_payloads.PrefetchSparse() is { } chunk)
+        {
+            Empty(chunk);
+            _ = _payloads.PrefetchSparse();
+        }
     }
 
     /// <inheritdoc cref="ChunkCache.EndWrites"/>

@@ -222,7 +222,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             if (chunk is { Bytes: null, IsDamaged: false })
             {
                 var record = TakeAlone(length);
-                _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, PayloadRecord.Bytes(length)));
+                _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, PayloadRecord.Bytes(length)), ReadKind.Block);
                 _alone = record;
                 if (PayloadRecord.IsSound(record.AsSpan(0, PayloadRecord.Bytes(length)), queue, offset, message))
                 {
@@ -238,6 +238,17 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         // A file notices and reports its damage when it is read as a whole.
         return Read(message, queue, offset);
     }
+
+    /// <summary>Requests what <see cref="Read"/> needs.</summary>
+    public void Prefetch(PayloadLocation place) => _cache.Prefetch(_chunks[place.Chunk], 0, _chunks[place.Chunk].Used, ReadKind.Chunk);
+
+    /// <summary>Requests what <see cref="ReadAlone"/> needs. Returns whether it is there.</summary>
+    public bool PrefetchAlone(PayloadLocation place) =>
+        _cache.Prefetch(_chunks[place.Chunk], place.Start, PayloadRecord.Bytes(place.Length), ReadKind.Block);
+
+    /// <summary>Requests the chunk that <see cref="FindSparse"/> will find soon, and returns it if it is there.</summary>
+    public Chunk? PrefetchSparse() =>
+        FindSparse(Limits.SparseChunks * 3 / 4) is { } chunk && _cache.Prefetch(chunk, 0, chunk.Used, ReadKind.Chunk) ? chunk : null;
 
     /// <summary>Brings a chunk into memory. Returns false if its file is damaged.</summary>
     public bool TryLoad(Chunk chunk)
@@ -275,7 +286,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
     /// of all records is freed. Null while a frozen copy exists.
     /// </summary>
-    public Chunk? FindSparse()
+    public Chunk? FindSparse(int slackChunks = Limits.SparseChunks)
     {
         var areFewLeft = _snapshotChunks > 0 && (!IsLarge || _snapshotChunks <= Limits.SparseChunks);
         if (
@@ -287,7 +298,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return left;
         }
 
-        if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (Limits.SparseChunks * (long)options.ChunkBytes))
+        if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (slackChunks * (long)options.ChunkBytes))
         {
             return null;
         }

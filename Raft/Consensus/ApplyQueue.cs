@@ -64,9 +64,10 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     public void Return(ReadOnlySpan<Entry> batch, int from)
     {
         Invariant.Check(batch[^1].Index == Applying);
-        Applying = batch[from - 1].Index;
+        Applying = batch[from].Index.Previous;
         _bytes -= BytesOf(batch[from..]);
-        _countMax = 2 * (ulong)from;
+        _isPaused = _bytes >= bytesMax;
+        _countMax = Math.Max(1, 2 * (ulong)from);
     }
 
     /// <summary>The size of entries for the limit.</summary>

@@ -20,7 +20,7 @@ internal sealed class BytesInMemory(ReadOnlyMemory<byte> bytes) : IStoredBytes
 
     public void Read(long position, Span<byte> destination)
     {
-        Invariant.Check(!IsDisposed);
+        ObjectDisposedException.ThrowIf(IsDisposed, this);
         bytes.Span.Slice((int)position, destination.Length).CopyTo(destination);
     }
 

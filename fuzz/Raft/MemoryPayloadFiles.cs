@@ -23,6 +23,9 @@ internal sealed class MemoryPayloadFiles : IPayloadFiles
     /// <summary>The bytes of all writes so far.</summary>
     public long BytesWritten { get; private set; }
 
+    /// <summary>The reads that the machine has waited for.</summary>
+    public int Waits { get; private set; }
+
     public void Write(long write, ReadOnlyMemory<byte> bytes)
     {
         Invariant.Check(!_isDisposed);
@@ -49,7 +52,11 @@ internal sealed class MemoryPayloadFiles : IPayloadFiles
         return hasEnded;
     }
 
-    public void Read(IStoredBytes file, long position, Memory<byte> destination) => file.Read(position, destination.Span);
+    public void Read(IStoredBytes file, long position, Memory<byte> destination)
+    {
+        Waits++;
+        file.Read(position, destination.Span);
+    }
 
     public void Expect(IStoredBytes file) => Invariant.Check(file is not BytesInMemory { IsDisposed: true });
 

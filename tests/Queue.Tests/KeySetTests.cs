@@ -82,6 +82,8 @@ public sealed class KeySetTests : IDisposable
             return _blocks[(int)number];
         }
 
+        public bool Prefetch(uint number) => true;
+
         public void Free(uint number) => _blocks[(int)number] = [];
     }
 }

@@ -14,6 +14,9 @@ internal sealed class Replica(QueueMachine? machine = null)
 
     public ulong Now { get; set; } = 1_000_000;
 
+    /// <summary>Whether it reads ahead for each command, as a node does.</summary>
+    public bool Prefetches { get; init; } = machine is null;
+
     public byte[] LastReply => _reply.WrittenSpan.ToArray();
 
     public static byte[] Encode(QueueCommand command, ulong session = 0, ulong sequence = 0)
@@ -39,6 +42,11 @@ internal sealed class Replica(QueueMachine? machine = null)
     public QueueReply Apply(ReadOnlySpan<byte> command)
     {
         _reply.ResetWrittenCount();
+        while (Prefetches && Machine.Prefetch(Now, command.ToArray()) is { Length: > 0 } reads)
+        {
+            Array.ForEach(reads, static read => read.TryFetch());
+        }
+
         Machine.Apply(Machine.Applied.Next, Now, command, _reply);
         return QueueCodec.DecodeReply(_reply.WrittenMemory);
     }

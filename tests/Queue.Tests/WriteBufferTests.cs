@@ -116,7 +116,10 @@ public sealed class WriteBufferTests : IDisposable
         var sharers = 1;
         using var tiny = new QueueMachine(MemoryPayloadFiles.Tiny with { CacheBytes = 8 << 10, ChunkBytes = 512, Sharers = () => sharers });
         using var plain = new QueueMachine();
-        var (cold, hot) = (new Replica(tiny) { Query = new ColdQueries(tiny).Answer }, new Replica(plain));
+        var (cold, hot) = (
+            new Replica(tiny) { Query = new ColdQueries(tiny).Answer, Prefetches = steps.Length % 2 == 0 },
+            new Replica(plain)
+        );
         (QueueCapture Capture, byte[] Expected)? captured = null;
         Do(QueueCommand.RaiseLevel(ClusterLevel.Max));
         foreach (var (verb, first, count, bytes, life) in steps)

@@ -45,6 +45,7 @@ internal sealed class RaftGroup
     private readonly DateKeeper? _dates;
     private readonly EntryMemory _memory = new();
     private readonly CommitNotices _notices;
+    private readonly ApplyPrefetch _prefetch;
     private volatile HealthCondition? _superseded;
     private volatile DigestMismatch _mismatch = DigestMismatch.None;
     private LogIndex _applied;
@@ -79,6 +80,7 @@ internal sealed class RaftGroup
         _reserve = new DiskReserve(node.Id, machine, log, _members);
         _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
         _notices = new CommitNotices(id, links);
+        _prefetch = new ApplyPrefetch(id, machine, log);
         _transfer = new LeadershipTransfer(node, log, _members);
         _election = new EarlyElection(id, node);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
@@ -162,7 +164,7 @@ internal sealed class RaftGroup
         _node.HardState.Commit is var commit && commit > _applied && (!_arrived.IsEmpty || _node.LastIndex > commit);
 
     /// <summary>Whether nothing of the group is being written, read or compacted.</summary>
-    public bool IsAtRest => _appendsInFlight == 0 && !_isInstalling && !_snapshots.IsBusy && !_node.HasReady;
+    public bool IsAtRest => _appendsInFlight == 0 && !_isInstalling && !_snapshots.IsBusy && !_node.HasReady && !_prefetch.IsHolding;
 
     /// <inheritdoc cref="GroupSettings.IdleTickSpan"/>
     public int IdleTickSpan => _settings.IdleTickSpan;
@@ -234,6 +236,7 @@ internal sealed class RaftGroup
         _snapshots.Tick(_applied);
         _transfer.Tick();
         _notices.Tick();
+        _prefetch.Tick();
         Waiters.Tick();
         if (Starvation > TimeSpan.Zero)
         {
@@ -263,7 +266,7 @@ internal sealed class RaftGroup
     /// <exception cref="LogDamagedException">The log cannot read a stored entry.</exception>
     public void Pump(ref long effort, long now, bool holdsApply)
     {
-        _node.HoldsApply = holdsApply || _machine.IsBacklogged;
+        _node.HoldsApply = holdsApply || _machine.IsBacklogged || _prefetch.IsHolding;
         if (!_arrived.IsEmpty && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             KeepDate(now);
@@ -452,6 +455,12 @@ internal sealed class RaftGroup
         foreach (ref readonly var entry in ready.CommittedEntries.Span)
         {
             Invariant.Check(entry.Index == _applied.Next);
+            if (_prefetch.TryHold(entry, _node.HardState.Commit))
+            {
+                _node.HoldsApply = true;
+                break;
+            }
+
             var before = _machine.Work;
             if (entry.Type == EntryType.Normal)
             {

@@ -8,6 +8,7 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Queue;
 using Wetware.Queue.Applications;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Host.State;
 
@@ -69,6 +70,9 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
             Application.Append(index, time, date);
         }
     }
+
+    public ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) =>
+        MachineKinds.Of(command.Span) == MachineKind.Application ? [] : Queues.Prefetch(time, command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
         MachineKinds.Of(command.Span) == MachineKind.Application ? SpaceEffect.Fills : Queues.EffectOf(command);

@@ -51,6 +51,8 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
     public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load) =>
         inner.LoadSnapshot(group, snapshot, load);
 
+    public void Fetch(GroupId group, Func<Action> read) => inner.Fetch(group, read);
+
     public void Tick() => inner.Tick();
 
     public bool Pump() => inner.Pump();

@@ -243,6 +243,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         reply.Write(_answer.WrittenSpan);
     }
 
+    Queue.Storage.ColdRead[] IStateMachine.Prefetch(ulong time, ReadOnlyMemory<byte> command) =>
+        _machine.Prefetch(time, command[sizeof(ulong)..]);
+
     void IStateMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
     IStateCapture IStateMachine.Capture()

@@ -27,6 +27,11 @@ internal sealed class MemoryLogs : ILogWriter
         return storage;
     }
 
+    /// <summary>The reads that a test has yet to run.</summary>
+    public Queue<Func<Action>> Fetches { get; } = new();
+
+    public void Fetch(GroupId group, Func<Action> read) => Fetches.Enqueue(read);
+
     public void Append(AppendJob job)
     {
         var (ready, storage) = (job.Ready, _storages[job.Group.Id]);

@@ -98,6 +98,35 @@ public sealed class ReplayTests : IMessageTransport
         Assert.Equal(group.Status.Commit, group.Status.Applied);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_group_answers_while_its_next_command_waits_for_the_disk(bool hangs)
+    {
+        using var machine = new QueueStateMachine(MemoryPayloadFiles.Tiny);
+        var puts = Enumerable.Range(0, 200).Select(static i => QueueOperation.Put(BitConverter.GetBytes(i * 7 % 50), new byte[50]));
+        var (groups, logs, queues, group) = Restarted(machine, puts.Select(static put => Encode(QueueCommand.Transact(put))));
+        groups.Turn(logs, queues, [], isTick: false, now: 0);
+        var held = group.Status.Applied;
+        for (var tick = 1; tick < ApplyPrefetch.TicksMax; tick++)
+        {
+            groups.Turn(logs, queues, [Heartbeat()], isTick: true, now: tick);
+            Assert.Equal(Enumerable.Repeat(MessageType.MsgHeartbeatResp, tick), _sent);
+            Assert.Equal(held, group.Status.Applied);
+            Assert.False(group.IsAtRest);
+        }
+
+        Assert.True(held < group.Status.Commit);
+        groups.Turn(logs, queues, [], isTick: hangs, now: ApplyPrefetch.TicksMax);
+        Assert.Equal(hangs ? group.Status.Commit : held, group.Status.Applied);
+        while (logs.Fetches.TryDequeue(out var read))
+        {
+            groups.Turn(logs, queues, [new(RaftEventKind.Call, s_group) { Subject = read() }], isTick: false, now: ApplyPrefetch.TicksMax);
+        }
+
+        Assert.Equal((50, group.Status.Commit), (machine.Keys, group.Status.Applied));
+    }
+
     SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {
         foreach (ref readonly var happened in batch.Messages)

@@ -59,6 +59,9 @@ internal interface IStateMachine
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
+    /// <inheritdoc cref="Queue.QueueMachine.Prefetch"/>
+    Queue.Storage.ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) => [];
+
     /// <summary>What a command does for a full disk.</summary>
     SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;
 

@@ -10,4 +10,7 @@ internal interface ILogScheduler
 
     /// <summary>Stores a snapshot, and posts the returned action as a <see cref="RaftEventKind.Call"/>.</summary>
     void Store(GroupId group, Func<Action> run);
+
+    /// <summary>Like <see cref="Store"/>, for a read that a committed command waits for.</summary>
+    void Fetch(GroupId group, Func<Action> read) => Store(group, read);
 }

@@ -51,6 +51,9 @@ internal interface ILogWriter : IDiskState
     /// </param>
     void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load);
 
+    /// <summary>Reads from the files beside the log on another thread, and then calls the returned action on the loop.</summary>
+    void Fetch(GroupId group, Func<Action> read) => read()();
+
     /// <summary>Called at each tick of the loop.</summary>
     void Tick();
 

@@ -13,6 +13,7 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     // A semaphore would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
     private readonly AutoResetEvent _start = new(false);
     private readonly Thread _thread;
+    private readonly PrefetchThreads _readers = new();
 
     // Guards the number of snapshots that are being stored or read.
     private readonly object _gate = new();
@@ -51,6 +52,9 @@ internal sealed class LogThread : ILogScheduler, IDisposable
             null
         );
     }
+
+    public void Fetch(GroupId group, Func<Action> read) =>
+        _readers.Run(() => _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = read() }, TurnsMax));
 
     /// <summary>
     /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The loop must have ended.

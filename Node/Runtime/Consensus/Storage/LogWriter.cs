@@ -205,6 +205,8 @@ internal sealed class LogWriter : ILogWriter
         });
     }
 
+    public void Fetch(GroupId group, Func<Action> read) => _work.Fetch(group, read);
+
     public void Tick()
     {
         _reclaimPause = Math.Max(0, _reclaimPause - 1);

@@ -113,13 +113,6 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     public void Read(IStoredBytes file, long position, Memory<byte> destination)
     {
         Invariant.Check(position >= 0 && position + destination.Length <= file.Length);
-
-        // On a busy machine, the other thread would wait for a processor much longer than the read takes.
-        if (file.TryReadCached(position, destination.Span))
-        {
-            return;
-        }
-
         if (_reader?.TryBegin(file, position, destination) != true)
         {
             _reader = new PayloadReader(file, position, destination);

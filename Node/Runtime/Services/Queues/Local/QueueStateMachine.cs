@@ -6,6 +6,7 @@ using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Loops;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
@@ -83,6 +84,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
         Charge(Use);
         Observed?.Invoke(_machine);
     }
+
+    public ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) => _machine.Prefetch(time, command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command);
 

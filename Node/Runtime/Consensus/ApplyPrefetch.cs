@@ -1,0 +1,56 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Queue.Storage;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus;
+
+/// <summary>Holds a committed command back while other threads read what it needs, so that the loop continues. Owned by the loop.</summary>
+internal sealed class ApplyPrefetch(GroupId id, IStateMachine machine, ILogWriter log)
+{
+    /// <summary>After this timeout, commands read for themselves until the fetch has ended, and so report a disk that hangs.</summary>
+    public const int TicksMax = 20;
+
+    /// <summary>A replica with more unapplied entries waits on the loop, as backpressure on the appends.</summary>
+    private const ulong LagMax = 1024;
+
+    private int _fetches;
+    private int _ticksLeft;
+
+    public bool IsHolding => _fetches > 0 && _ticksLeft > 0;
+
+    public void Tick() => _ticksLeft = Math.Max(0, _ticksLeft - 1);
+
+    /// <summary>Starts the reads for the next entry. Returns whether it must wait for them.</summary>
+    public bool TryHold(in Entry entry, LogIndex commit)
+    {
+        if (_fetches > 0 || commit - entry.Index > LagMax || entry.Type != EntryType.Normal || entry.Data.Length < EntryHeader.Bytes)
+        {
+            return false;
+        }
+
+        var reads = machine.Prefetch(EntryHeader.TimeOf(entry.Data.Span), entry.Data[EntryHeader.Bytes..]);
+        var shares = Math.Min(reads.Length, PrefetchThreads.CountMax);
+        _fetches = shares;
+        _ticksLeft = TicksMax;
+        for (var share = 0; share < shares; share++)
+        {
+            Fetch(reads, share, shares);
+        }
+
+        return IsHolding;
+    }
+
+    private void Fetch(ColdRead[] reads, int first, int step) => log.Fetch(id, () =>
+        {
+            for (var i = first; i < reads.Length; i += step)
+            {
+                // The command repeats a failed read, and learns why.
+                _ = reads[i].TryFetch();
+            }
+
+            return () => _fetches--;
+        });
+}

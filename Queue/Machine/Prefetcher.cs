@@ -1,0 +1,88 @@
+using Wetware.Capnp;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Requests what a command is likely to read from the disk. It changes no replicated state, so a wrong prediction only costs time.
+/// </summary>
+internal static class Prefetcher
+{
+    /// <summary>Compacts shortly before a command would, as far as the chunks have been fetched.</summary>
+    public static void CompactEarly(QueueState state)
+    {
+        state.Cold.CompactEarly();
+        if (state.Payloads.PrefetchSparse() is { } chunk)
+        {
+            Compaction.Empty(state, chunk);
+        }
+    }
+
+    /// <summary>Requests the pages and the payloads of the messages that a lease takes.</summary>
+    public static void RequestMessages(QueueState state, scoped in CommandReader command)
+    {
+        if (command.Kind != CommandKind.Lease || state.Queues.Find(command.LeaseQueue) is not { Lanes: null } queue)
+        {
+            return;
+        }
+
+        var count = Math.Min(command.LeaseCount, QueueLimits.LeaseCountMax);
+        var room = command.LeaseBytesMax;
+
+        // The lease also changes the message after its last one.
+        for (var slot = queue.First; slot != 0 && state.Messages.Prefetch(slot) && count > 0 && room > 0; count--)
+        {
+            var message = state.Messages.Read(slot);
+            if (message.Payload.Length is > 0 and <= QueueLimits.InlineBytesMax)
+            {
+                state.Payloads.Prefetch(message.Payload);
+            }
+
+            room -= message.Payload.Length;
+            slot = message.Next;
+        }
+    }
+
+    /// <summary>Requests the leaves of the keys that a command names, expires or flushes, and the blocks of its dedupe keys.</summary>
+    /// <exception cref="DecodeException">An operation is malformed.</exception>
+    public static void RequestKeys(QueueState state, ulong time, scoped in CommandReader command)
+    {
+        var keys = command.Kind == CommandKind.Transact ? RequestOperations(state, command.Operations) : 0;
+        if (command.Idempotency is { } idempotency)
+        {
+            state.Keys.Prefetch(idempotency.Key.Span, QueueLimits.SmallValueBytesMax);
+            keys++;
+        }
+
+        var step = TimerProcessor.StepOf(state, isTick: command.Kind == CommandKind.Tick);
+        state.Keys.PrefetchDue(Math.Max(time, state.Clock), step / Limits.TreeItemCost);
+        state.Keys.Leaves.PrefetchFlushes(keys);
+    }
+
+    /// <returns>The number of keys that they change.</returns>
+    private static int RequestOperations(QueueState state, StructListReader<Wire.Operation.Reader> operations)
+    {
+        var changes = 0;
+        for (var i = 0; i < Math.Min(operations.Count, QueueLimits.OperationsMax); i++)
+        {
+            var operation = new OperationReader(operations[i]);
+            switch (operation.Kind)
+            {
+                case OperationKind.Put or OperationKind.Delete or OperationKind.Expect:
+                    state.Keys.Prefetch(operation.Key, operation.Kind == OperationKind.Put ? operation.Value.Length : 0);
+                    changes += operation.Kind == OperationKind.Expect ? 0 : 1;
+                    break;
+                case OperationKind.Enqueue when operation.HasKey && state.Queues.Find(operation.Queue) is { } queue:
+                    var key = KeySet.Fingerprint(operation.Key);
+                    queue.Keys?.New.Prefetch(key);
+                    queue.Keys?.Old.Prefetch(key);
+                    queue.Backlog?.Keys.Prefetch(key);
+                    break;
+            }
+        }
+
+        return changes;
+    }
+}

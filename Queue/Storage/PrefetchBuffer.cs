@@ -1,0 +1,101 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// What was read ahead for the next command. Prefetching starts with a cache miss and ends some commands after the last one, so a state
+/// that fits in memory does not pay for it.
+/// </summary>
+internal sealed class PrefetchBuffer
+{
+    /// <summary>More than the leases that take the small messages of one chunk one by one, with their acks.</summary>
+    private const int ActiveCommands = 32 << 10;
+
+    /// <summary>Enough for a full batch of keys, each in another leaf. A command waits for what is beyond it.</summary>
+    private const int BytesMax = 8 << 20;
+
+    /// <summary>Each round can reveal further reads: a page of messages names the chunks of their payloads.</summary>
+    private const int RoundsMax = 8;
+
+    private readonly Dictionary<(IStoredBytes File, int Position, int Length), ColdRead> _reads = [];
+    private readonly List<ColdRead> _missing = [];
+    private long _commands;
+    private long _activeUntil;
+    private long _blocksUntil;
+    private int _bytes;
+    private int _rounds;
+
+    public bool IsActive => _commands < _activeUntil && _rounds < RoundsMax;
+
+    /// <summary>Whether the page cache has lacked a block. Otherwise a second lookup of each key would gain nothing.</summary>
+    public bool WantsBlocks => _commands < _blocksUntil;
+
+    /// <summary>Returns whether a range can be read without a wait. Otherwise <see cref="TakeMissing"/> lists it once.</summary>
+    public bool Request(IStoredBytes file, int position, int length, ReadKind kind)
+    {
+        if (_reads.TryGetValue((file, position, length), out var known))
+        {
+            return known.IsFetched;
+        }
+
+        if (_bytes + length > BytesMax)
+        {
+            return false;
+        }
+
+        var read = new ColdRead(file, position, length);
+        _reads.Add((file, position, length), read);
+        _bytes += length;
+        if (!read.TryFetchCached())
+        {
+            _missing.Add(read);
+            CountMiss(kind);
+        }
+
+        return read.IsFetched;
+    }
+
+    /// <summary>Ends a round, and returns what the caller must fetch.</summary>
+    public ColdRead[] TakeMissing()
+    {
+        var missing = _missing.ToArray();
+        _missing.Clear();
+        _rounds++;
+        return missing;
+    }
+
+    /// <summary>Reads from this buffer or the page cache. Returns false if the caller must wait for the disk.</summary>
+    public bool TryRead(IStoredBytes file, int position, Span<byte> destination, ReadKind kind)
+    {
+        var read = _reads.GetValueOrDefault((file, position, destination.Length));
+        if (read?.TryCopy(file, position, destination) == true || file.TryReadCached(position, destination))
+        {
+            return true;
+        }
+
+        CountMiss(kind);
+        return false;
+    }
+
+    public void EndCommand()
+    {
+        foreach (var (_, read) in _reads)
+        {
+            read.Release();
+        }
+
+        _reads.Clear();
+        _bytes = 0;
+        _rounds = 0;
+        _commands++;
+    }
+
+    private void CountMiss(ReadKind kind)
+    {
+        _activeUntil = _commands + ActiveCommands;
+        if (kind == ReadKind.Block)
+        {
+            _blocksUntil = _activeUntil;
+        }
+    }
+}
