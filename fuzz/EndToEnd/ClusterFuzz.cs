@@ -28,13 +28,15 @@ internal static class ClusterFuzz
         };
         var drills = new Option<string[]>("--drills")
         {
-            Description = "Only these drills, in turn.",
+            Description = "Only these drills, in turn. An unknown name lists them.",
+            HelpName = "name",
             AllowMultipleArgumentsPerToken = true,
         };
         drills.AcceptOnlyFromAmong(DefaultMix.DrillNames);
         var trials = new Option<string[]>("--trials")
         {
-            Description = "Only these trials, or without names all, in turn.",
+            Description = "Only these trials, or without names all, in turn. An unknown name lists them.",
+            HelpName = "name",
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,
         };
