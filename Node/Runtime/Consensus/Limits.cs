@@ -28,6 +28,9 @@ internal static class Limits
     /// </summary>
     public const int TransferTicks = 100;
 
+    /// <summary>The same for a leader that stops, which must retry within the timeout of its stop.</summary>
+    public const int StopTransferTicks = 30;
+
     /// <summary>
     /// How long a leader's thread pool must have run no work before the leader hands over, if the election timeout is shorter. After half
     /// of it, a follower says that it should not lead.

@@ -81,6 +81,12 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
             throw member.Oracle.Failure($"node {member.Id} takes part in an election while its lease of term {lease.Term} is valid");
         }
 
+        if (before.Role == Role.Leader && now.Role != Role.Leader)
+        {
+            // It can answer a read from its lease in the turn in which it steps down.
+            Of(before.Term).UsedAt[before.Config] = Now;
+        }
+
         if (before.Role == Role.Leader && before.Config != now.Config)
         {
             var usedAt = Of(before.Term).UsedAt;

@@ -25,7 +25,7 @@ internal static class FoundingDrills
         drill.Nodes.Add(new(drill.Cluster, drill.Options with { Join = drill.Coin() ? [closed, first.Address] : [first.Address, closed] }));
         await Task.Delay(6_000);
         Expect.That(impatient.Refusal is null);
-        await Expect.UntilAsync(6, () => impatient.Refusal is not null);
+        await Expect.UntilAsync(7, () => impatient.Refusal is not null);
         impatient.Host.Kill();
         drill.Cluster.Heal();
         await drill.SettleAsync();

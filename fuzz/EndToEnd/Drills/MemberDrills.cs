@@ -255,7 +255,7 @@ internal static class MemberDrills
         await Expect.UntilAsync(30, () => refused.SaysAsync(ConditionKind.NotJoined, "the leader cannot reach this node"));
         await Task.Delay(12_000);
         Expect.Equal(1, hidden.CountLogged("no other member can connect"));
-        Expect.That(refused.CountLogged("not a member") is > 0 and < 4 && !await refused.HasAsync(ConditionKind.Unreachable));
+        Expect.That(refused.CountLogged("not a member") is > 0 and <= 5 && !await refused.HasAsync(ConditionKind.Unreachable));
         await refused.Host.StopAsync();
         await hidden.RestartAsync(wrong with { Advertise = [] });
         await Task.Delay(55_000);

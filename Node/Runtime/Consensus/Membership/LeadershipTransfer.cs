@@ -22,9 +22,9 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
             // A full disk can still remove data, so it is better than one that hangs.
             _ = TryLeave(log.Trouble == DiskFault.Full ? VoterHealth.Starved : VoterHealth.Unfit);
         }
-        else if (members.Departure != Departure.None && node.SoftState.Role == Role.Leader)
+        else if (members.Departure != Departure.None && node.SoftState.Role == Role.Leader && !node.IsChangingMembers)
         {
-            // Only another leader can take the vote of this one.
+            // Only another leader can take the vote of this one. A voter does not campaign before it has applied a change of members.
             _ = TryLeave(VoterHealth.Starved);
         }
     }
@@ -40,7 +40,8 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
 
         // Directly after a check of the quorum, no voter counts as active. Then the next tick tries again.
         Transfer(healthMin);
-        _backoff = (node.HardState.Term, node.Transferee == NodeId.None ? 0 : Limits.TransferTicks);
+        var ticks = members.Departure == Departure.None ? Limits.TransferTicks : Limits.StopTransferTicks;
+        _backoff = (node.HardState.Term, node.Transferee == NodeId.None ? 0 : ticks);
         return _backoff.Ticks > 0;
     }
 

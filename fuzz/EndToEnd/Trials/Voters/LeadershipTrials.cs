@@ -11,6 +11,7 @@ namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 internal static class LeadershipTrials
 {
     private const int BackoffTicks = 100;
+    private const int StopBackoffTicks = 30;
 
     public static void Transfers(Trial trial)
     {
@@ -31,10 +32,18 @@ internal static class LeadershipTrials
             return;
         }
 
+        if (own.Fault == DiskFault.None)
+        {
+            // A leader that only stops waits for a change of members.
+            leader.Node.Core.PendingConfIndex = leader.Node.LastIndex.Next;
+            Tick(null);
+            leader.Node.Core.PendingConfIndex = default;
+        }
+
         // Each transfer fails. The pause after it ends with the term.
         for (var tick = 0; tick < BackoffTicks + 3; tick++)
         {
-            Tick(tick % BackoffTicks == 0 ? next : null);
+            Tick(tick % (own.Stays ? BackoffTicks : StopBackoffTicks) == 0 ? next : null);
         }
 
         leader.Node.Depose();
