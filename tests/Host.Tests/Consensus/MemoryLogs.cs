@@ -27,6 +27,8 @@ internal sealed class MemoryLogs : ILogWriter
         return storage;
     }
 
+    public int Snapshots { get; private set; }
+
     /// <summary>The reads that a test has yet to run.</summary>
     public Queue<Func<Action>> Fetches { get; } = new();
 
@@ -51,6 +53,7 @@ internal sealed class MemoryLogs : ILogWriter
 
     public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then)
     {
+        Snapshots++;
         var state = new ArrayBufferWriter<byte>();
         write(state);
         then(new Snapshot(metadata, state.WrittenMemory));

@@ -127,6 +127,38 @@ public sealed class ReplayTests : IMessageTransport
         Assert.Equal((50, group.Status.Commit), (machine.Keys, group.Status.Applied));
     }
 
+    [Fact]
+    public void Writes_to_an_idle_group_with_spare_memory_cause_one_snapshot_for_each_window()
+    {
+        const int WindowTicks = 200;
+        using var machine = new QueueStateMachine(PayloadOptions.InMemory);
+        var (groups, logs, queues, group) = Restarted(machine, [Encode(QueueCommand.Tick)]);
+        for (var tick = 0; tick < WindowTicks; tick++)
+        {
+            groups.Turn(logs, queues, [Heartbeat()], isTick: true, now: 0);
+        }
+
+        // The history of this key soon takes far more memory than the state.
+        var put = Headed(Encode(QueueCommand.Transact(QueueOperation.Put("key"u8.ToArray(), new byte[100_000]))), time: 1);
+        for (var last = group.Status.Applied; last.Value <= 400; last = last.Next)
+        {
+            var append = new Message
+            {
+                Type = MessageType.MsgApp,
+                From = s_leader,
+                To = s_self,
+                Term = new Term(1),
+                LogTerm = new Term(1),
+                Index = last,
+                Commit = last.Next,
+                Entries = new[] { new Entry(new Term(1), last.Next, EntryType.Normal, put) },
+            };
+            groups.Turn(logs, queues, [RaftEvent.Of(s_group, append)], isTick: false, now: 0);
+        }
+
+        Assert.Equal((401UL, 1), (group.Status.Applied.Value, logs.Snapshots));
+    }
+
     SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {
         foreach (ref readonly var happened in batch.Messages)

@@ -232,7 +232,7 @@ internal sealed class GroupSnapshots(
             !node.NeedsNewerSnapshot
             && _wanted.Count == 0
             && (!settings.IsPlaced || ReferenceEquals(_members, node.ConfState))
-            && !IsSlack
+            && !(_policy.AllowsIdleSnapshot && IsSlack)
             && !IsDue(applied)
             && !FreesRoom
         )
@@ -258,6 +258,7 @@ internal sealed class GroupSnapshots(
         var hasBorrowed =
             HasFailed && FreesRoom && log.TryBorrowRoom(id, written, FreedBytesMin + Math.Min(captured - _latestBytes, written));
         _latest = applied;
+        _policy.CountSnapshot();
         _isStoring = true;
         _members = node.ConfState;
         void Write(IBufferWriter<byte> output)

@@ -39,6 +39,12 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>Whether the group is nearly idle.</summary>
     public bool IsAtRest { get; private set; }
 
+    /// <summary>
+    /// Whether a snapshot may be taken only because the group is idle. There is one for each window, or a light load, and the start of a
+    /// heavy one, would cause one after another.
+    /// </summary>
+    public bool AllowsIdleSnapshot { get; private set; }
+
     /// <inheritdoc cref="IStateMachine.SharedBytes"/>
     public long SharedBytes { get; set; }
 
@@ -48,11 +54,14 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>The member's position among the voters. It staggers large snapshots, so that they do not slow a majority at once.</summary>
     public int Rank { get; set; }
 
+    public void CountSnapshot() => AllowsIdleSnapshot = false;
+
     public void Tick(LogIndex applied)
     {
         if (++_ticks >= WindowTicks)
         {
             IsAtRest = applied - _windowStart <= RestEntriesMax;
+            AllowsIdleSnapshot = IsAtRest;
             _ticks = 0;
             _windowStart = applied;
         }
@@ -89,7 +98,7 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
                 || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
                 // A busy group gives the disk back too, although acks and purges add little to its log.
                 || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
-                || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
+                || (AllowsIdleSnapshot && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
             );
     }
 
