@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Numerics;
 using System.Reflection;
+using System.Security.Cryptography.X509Certificates;
 using Wetware.Core;
 using Wetware.Linearizability.Scheduling;
 
@@ -32,7 +33,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     private Prng _entropy;
     private Prng _keys;
     private int _readings;
-    private int _stallReading;
+    private int _readingsUntilStall;
     private int _pointsLeft;
     private int _threads;
 
@@ -169,7 +170,8 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public TimeSpan ReadClock()
     {
-        if (++_readings == _stallReading && !HasExactTimers)
+        _readings++;
+        if (_readingsUntilStall > 0 && !HasExactTimers && IsRepeatable() && --_readingsUntilStall == 0)
         {
             Stall();
         }
@@ -186,23 +188,26 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     int IStrategy.Choose(ControlledThread previous, List<ControlledThread> candidates) =>
         candidates.Count > 1 && _random.Chance(_shuffleChance) ? (int)_random.Below((ulong)candidates.Count) : 0;
 
+    /// <summary>
+    /// Whether the caller reads the clock whatever the process has run before. A static constructor does not, nor do the runtime's caches
+    /// of certificate stores and JSON accessors. Other threads would also wait for a stalled constructor in native code.
+    /// </summary>
+    private static bool IsRepeatable() => !Array.Exists(new StackTrace().GetFrames(), static frame => HasStaticState(frame.GetMethod()));
+
+    private static bool HasStaticState(MethodBase? method) =>
+        method is ConstructorInfo { IsStatic: true } or { DeclaringType.Name: "ReflectionEmitCachingMemberAccessor" }
+        || (method is { Name: nameof(X509Chain.Build) } && method.DeclaringType == typeof(X509Chain));
+
     private int DrawReading(double chance) => _random.Chance(chance) ? _random.Between(1, 1 << _random.Between(1, 4)) : 0;
 
     /// <summary>The thread loses its processor for a while, so work piles up for it. On a busy computer, that tends to repeat.</summary>
     private void Stall()
     {
-        if (Array.Exists(new StackTrace().GetFrames(), static frame => frame.GetMethod() is ConstructorInfo { IsStatic: true }))
-        {
-            // Other threads would wait for it in native code.
-            _stallReading++;
-            return;
-        }
-
         var process = OsProcess.Current;
         process.Preempted++;
         Sleep(StallMillisecondsMax * Math.Pow(0.01, _random.NextDouble()));
         process.Preempted--;
-        _stallReading = DrawReading(0.6);
+        _readingsUntilStall = DrawReading(0.6);
     }
 
     private void Run(Action body)
@@ -231,7 +236,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         _entropy = _random.Fork();
         _keys = _random.Fork();
         _readings = 0;
-        _stallReading = DrawReading(_stallChance);
+        _readingsUntilStall = DrawReading(_stallChance);
         _pointsLeft = _random.Chance(_preemptChance) ? _random.Between(1, 3) : 0;
         if (Steps > StepsMax - SampledSteps)
         {
