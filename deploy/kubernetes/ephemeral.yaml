@@ -59,7 +59,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.6.3
+          image: wetware:0.7.0
           args: [start, --json]
           env:
             # The first pod starts before this map exists, and founds the cluster.

@@ -61,7 +61,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.6.3
+          image: wetware:0.7.0
           command:
             - sh
             - -ec
