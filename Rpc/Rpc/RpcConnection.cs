@@ -77,6 +77,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         var connection = new RpcConnection(transport, options ?? RpcOptions.Default);
         connection._core.Quota.Enter(connection.EndWithAbort);
         transport.Start(new FrameSink(connection._core));
+        connection.Silence?.Start();
         return connection;
     }
 

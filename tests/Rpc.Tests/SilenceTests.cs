@@ -1,4 +1,5 @@
 using Wetware.Rpc.Link;
+using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Tests;
 
@@ -58,5 +59,49 @@ public class SilenceTests
         }
 
         Assert.False(peer.Connection.Closed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_transport_that_starts_slowly_is_not_used_before_it_has_started()
+    {
+        var hasty = RpcOptions.Default with { SilenceMax = TimeSpan.FromMilliseconds(20) };
+
+        // The start lasts until another connection with the same interval has made all its checks.
+        var transport = new SlowTransport(() =>
+        {
+            using var witness = RpcConnection.Start(Transports.InMemory().One, hasty);
+            using var unanswered = witness.Bootstrap();
+            Assert.True(witness.Closed.Wait(s_patience));
+        });
+        using var connection = RpcConnection.Start(transport, hasty);
+
+        Assert.True(await transport.HadStartedAtFirstFlush.Task.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public void A_connection_can_end_before_its_checks_start()
+    {
+        var watch = new SilenceWatch(TimeSpan.FromHours(1), static () => default, static () => { }, static () => { });
+        watch.Dispose();
+        Assert.Null(Record.Exception(watch.Start));
+    }
+
+    private sealed class SlowTransport(Action starting) : FrameTransport
+    {
+        private volatile bool _hasStarted;
+
+        public TaskCompletionSource<bool> HadStartedAtFirstFlush { get; } = new();
+
+        public override string Peer => "a slow peer";
+
+        internal override void Start(ITransportSink sink)
+        {
+            starting();
+            _hasStarted = true;
+        }
+
+        internal override void Flush() => HadStartedAtFirstFlush.TrySetResult(_hasStarted);
+
+        internal override void Close() => HasStopped();
     }
 }

@@ -15,6 +15,7 @@ internal sealed class SilenceWatch : IDisposable
     private readonly Func<Signs> _look;
     private readonly Action _ask;
     private readonly Action _lose;
+    private readonly TimeSpan _interval;
     private readonly Timer _timer;
     private Signs _last;
     private int _silent;
@@ -30,12 +31,12 @@ internal sealed class SilenceWatch : IDisposable
     {
         Invariant.Check(silence > TimeSpan.Zero);
         (_look, _ask, _lose) = (look, ask, lose);
-
-        // All connections check at the same moments, so that they share a wake-up.
-        var interval = silence / LooksMax;
-        var first = interval - TimeSpan.FromTicks(Stopwatch.GetElapsedTime(0).Ticks % Math.Max(1, interval.Ticks));
-        _timer = new Timer(static watch => ((SilenceWatch)watch!).Look(), this, first, interval);
+        _interval = TimeSpan.FromTicks(Math.Max(silence.Ticks / LooksMax, TimeSpan.TicksPerMillisecond));
+        _timer = new Timer(static watch => ((SilenceWatch)watch!).OnTimer(), this, Timeout.Infinite, Timeout.Infinite);
     }
+
+    /// <summary>Starts the checks. They send, so the transport must have started. After <see cref="Dispose"/>, it does nothing.</summary>
+    public void Start() => Schedule(TimeSpan.Zero);
 
     public void Dispose() => _timer.Dispose();
 
@@ -79,6 +80,21 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     public void FrameReceived() => _receivingSince = 0;
+
+    // A periodic timer would queue one check for each period in which the thread pool is starved. These would then run at the same
+    // time, and count a living peer as silent. So each check schedules the next.
+    private void OnTimer()
+    {
+        Look();
+        Schedule(_interval / 2);
+    }
+
+    // All connections check at multiples of the interval, so that they share a wake-up.
+    private void Schedule(TimeSpan delayMin)
+    {
+        var earliest = Stopwatch.GetElapsedTime(0) + delayMin;
+        _timer.Change(delayMin + _interval - TimeSpan.FromTicks(earliest.Ticks % _interval.Ticks), Timeout.InfiniteTimeSpan);
+    }
 
     /// <summary>Signs of life.</summary>
     /// <param name="Received">How often bytes have arrived.</param>
