@@ -12,6 +12,7 @@ Area[] areas =
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Machines.DeadlineBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "ww floor --smoke --metrics"),
+    new(Wetware.Bench.Baselines.CompareBench.Command(), "keys follower-traced --smoke", "batch --backlog 2000 --smoke"),
     new(Wetware.Bench.Growth.KeysBench.Command(), "ww --keys 10000"),
     new(Wetware.Bench.Growth.SoakBench.Command(), "--minutes 0.05"),
     new(Wetware.Bench.Lifecycle.ColdBench.Command(), "ww --smoke"),

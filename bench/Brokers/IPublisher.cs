@@ -6,6 +6,9 @@ internal interface IPublisher : IAsyncDisposable
     /// <summary>Publishes a message, and returns when a majority of the servers has it.</summary>
     Task PublishAsync(ReadOnlyMemory<byte> payload);
 
+    /// <summary>The same for several messages, with the system's call for that. A system without one pipelines them.</summary>
+    Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads) => Task.WhenAll(Array.ConvertAll(payloads, PublishAsync));
+
     /// <summary>The number of messages that the system holds.</summary>
     Task<long> CountAsync();
 

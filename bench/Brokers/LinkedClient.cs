@@ -5,6 +5,7 @@ internal sealed class LinkedClient : IPublisher, IKeyClient, IConsumer, IRequest
 {
     private readonly IAsyncDisposable _client;
     private readonly Func<ReadOnlyMemory<byte>, Task> _publish;
+    private readonly Func<ReadOnlyMemory<byte>[], Task> _publishBatch;
     private readonly Func<ReadOnlyMemory<byte>, Task> _publishTraced;
     private readonly Func<ReadOnlyMemory<byte>, Task> _openAndPublish;
     private readonly Func<Task> _purge;
@@ -18,6 +19,7 @@ internal sealed class LinkedClient : IPublisher, IKeyClient, IConsumer, IRequest
     {
         _client = client;
         Bind(nameof(PublishAsync), out _publish);
+        Bind(nameof(PublishBatchAsync), out _publishBatch);
         Bind(nameof(PublishTracedAsync), out _publishTraced);
         Bind(nameof(OpenAndPublishAsync), out _openAndPublish);
         Bind(nameof(PurgeAsync), out _purge);
@@ -32,6 +34,8 @@ internal sealed class LinkedClient : IPublisher, IKeyClient, IConsumer, IRequest
     }
 
     public Task PublishAsync(ReadOnlyMemory<byte> payload) => _publish(payload);
+
+    public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads) => _publishBatch(payloads);
 
     public Task PublishTracedAsync(ReadOnlyMemory<byte> payload) => _publishTraced(payload);
 

@@ -12,13 +12,19 @@ namespace Wetware.Bench.Brokers;
 /// <param name="ReadPercent">For keys: how many of a hundred calls read.</param>
 internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Operation = Operation.Publish, int ReadPercent = 0)
 {
+    /// <summary>The most that a transaction of etcd takes by default.</summary>
+    public const int BatchMessages = 128;
+
     /// <summary>The load of the benchmarks that have only one.</summary>
     public static Load Standard { get; } = new(1, 64, 256);
+
+    public static Load Batches { get; } = new(1, 8, 256, Operation.Batch);
 
     public string Name =>
         Operation switch
         {
             Operation.Keys => $"keys at followers, {ReadPercent} % reads",
+            Operation.Batch => $"batches of {BatchMessages}",
             Operation.EndToEnd => "end to end",
             Operation.TracedPublish => "publish in a recorded span",
             Operation.OpenAndPublish => "open and publish",
@@ -44,6 +50,15 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
             stop
         );
 
+    /// <summary>Ends a round: checks the number of stored messages, removes them, and lets the servers come to rest.</summary>
+    public static async Task EmptyAsync(IBroker broker, IPublisher client, long expected, TimeSpan time, CancellationToken stop)
+    {
+        await CheckAsync(broker, client, expected, stop);
+        await client.PurgeAsync().WaitAsync(TimeSpan.FromMinutes(2) + time, stop);
+        await CheckAsync(broker, client, 0, stop);
+        await broker.Servers.SettleAsync(time / 4, stop);
+    }
+
     /// <summary>Opens the connections. They stay open for all rounds, so that no round pays for handshakes.</summary>
     public async Task<Comparison.Cell> ConnectAsync(IBroker broker, Resources owner, CancellationToken stop)
     {
@@ -67,23 +82,27 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
         var callers = Callers(clients);
         var meter = new CostMeter(broker.Servers.All, await broker.ReadLoopTimesAsync(stop));
         var round = await ClosedLoop.RunAsync(callers, time, stop);
+        round = round with
+        {
+            Operations = round.Operations * (Operation == Operation.Batch ? BatchMessages : 1),
+            PayloadBytes = ReadPercent == 0 ? Bytes : null,
+        };
         var rest = Stopwatch.StartNew();
         await consumers.AwaitAsync(round.Operations, stop);
         round = meter.Charge(round with { Time = round.Time + rest.Elapsed }, await broker.ReadLoopTimesAsync(stop));
-        await CheckAsync(broker, clients[0], Operation is Operation.Keys or Operation.EndToEnd ? 0 : round.Operations, stop);
         await Task.WhenAll(callers.Select(static call => call.Target).OfType<KeyCaller>().Select(static caller => caller.ReadAsync()));
-        await clients[0].PurgeAsync().WaitAsync(TimeSpan.FromMinutes(2) + time, stop);
-        await CheckAsync(broker, clients[0], 0, stop);
-        await broker.Servers.SettleAsync(time / 4, stop);
+        await EmptyAsync(broker, clients[0], Operation is Operation.Keys or Operation.EndToEnd ? 0 : round.Operations, time, stop);
         return round;
     }
 
     private Func<ValueTask> NewCaller(IPublisher client)
     {
         var payload = RandomNumberGenerator.GetBytes(Bytes);
+        var batch = Enumerable.Repeat<ReadOnlyMemory<byte>>(payload, Operation == Operation.Batch ? BatchMessages : 0).ToArray();
         return Operation switch
         {
             Operation.Keys => new KeyCaller((IKeyClient)client, payload, ReadPercent).CallAsync,
+            Operation.Batch => () => new(client.PublishBatchAsync(batch)),
             Operation.TracedPublish => () => new(((IRequestClient)client).PublishTracedAsync(payload)),
             Operation.OpenAndPublish => () => new(((IRequestClient)client).OpenAndPublishAsync(payload)),
             _ => () => new(client.PublishAsync(payload)),

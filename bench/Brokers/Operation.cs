@@ -5,6 +5,9 @@ internal enum Operation
 {
     Publish,
 
+    /// <summary>Each call publishes <see cref="Load.BatchMessages"/> messages.</summary>
+    Batch,
+
     /// <inheritdoc cref="IRequestClient.PublishTracedAsync"/>
     TracedPublish,
 

@@ -41,6 +41,13 @@ internal sealed class Servers : IDisposable
         return server;
     }
 
+    /// <summary>Puts a new process in the place of one that has ended.</summary>
+    public Child Replace(int index, Child server)
+    {
+        _all[index].Dispose();
+        return _all[index] = server;
+    }
+
     /// <summary>Runs a round, and adds what it has cost the servers and this process.</summary>
     public async Task<Round> MeasureAsync(Func<Task<Round>> run)
     {

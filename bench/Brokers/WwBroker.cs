@@ -88,6 +88,23 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
             stop
         );
 
+    /// <summary>Sends SIGKILL to a follower that is not the <see cref="Founder"/>. Returns its number, counted from the leader.</summary>
+    public async Task<int> KillFollowerAsync(CancellationToken stop)
+    {
+        await FindLeaderAsync(stop);
+        var number = _leader == Nodes - 1 ? 2 : 1;
+        Servers.All[(_leader + number) % Nodes].Kill();
+        return number;
+    }
+
+    /// <summary>Starts a killed node with its folder and its port, and waits until it is ready.</summary>
+    public Task RestartAsync(int number, CancellationToken stop)
+    {
+        var i = (_leader + number) % Nodes;
+        var arguments = WwNode.Arguments(Folders[i], join: _addresses[_leader], listen: _addresses[i].Split("/p2p/")[0]);
+        return Servers.Replace(i, new(build.Program, [.. arguments, .. Options])).LineAsync(stop).WaitAsync(s_startTimeout, stop);
+    }
+
     public Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => ReadMetricAsync("wetware_raft_busy_time_seconds_total", stop);
 
     /// <summary>The value of a metric without labels, on each node that reports it.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
 using Wetware.Bench.Start;
 
@@ -11,13 +12,20 @@ internal sealed class WwBuild
     private readonly Assembly _bench = typeof(WwBuild).Assembly;
 
     public WwBuild(string program)
+        : this(program, isIsolated: program != WwProgram.Built) { }
+
+    private WwBuild(string program, bool isIsolated)
     {
         Program = program;
+        var folder = Path.GetDirectoryName(program)!;
         if (program != WwProgram.Built)
         {
-            var folder = Path.GetDirectoryName(program)!;
             var version = FileVersionInfo.GetVersionInfo(ClientOf(program)).ProductVersion!.Split('+')[0];
             Name = $"Wetware {version} in {folder}";
+        }
+
+        if (isIsolated)
+        {
             _bench = new Libraries(folder).LoadFromAssemblyPath(_bench.Location);
         }
     }
@@ -28,7 +36,20 @@ internal sealed class WwBuild
 
     public string Program { get; }
 
+    /// <summary>Whether its libraries are ReadyToRun, as those of a published build are.</summary>
+    public bool IsCompiledAhead
+    {
+        get
+        {
+            using var library = new PEReader(File.OpenRead(ClientOf(Program)));
+            return library.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
+        }
+    }
+
     public static string ClientOf(string program) => Path.Combine(Path.GetDirectoryName(program)!, "Wetware.Client.dll");
+
+    /// <summary>Returns this build with the libraries of its folder, even if this program has its own copy of them.</summary>
+    public WwBuild Isolate() => _bench == typeof(WwBuild).Assembly ? new(Program, isIsolated: true) : this;
 
     /// <summary>Returns a static method of this program, linked to the build's libraries. Its signature can name only the base library.</summary>
     public T Link<T>(T method)

@@ -3,7 +3,7 @@ using Wetware.Client;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>A client of Wetware with default options. It uses only the API of 0.3.3, so that it links to an earlier <see cref="WwBuild"/>.</summary>
+/// <summary>A client of Wetware with default options. It links to a <see cref="WwBuild"/> from 0.3.3 on; batches need a later one.</summary>
 internal sealed class WwClient(WetwareClient client, string name, MessageQueue queue, PartitionedQueue? partitions, bool isKeyed)
     : IPublisher,
         IKeyClient,
@@ -35,6 +35,8 @@ internal sealed class WwClient(WetwareClient client, string name, MessageQueue q
 
     public Task PublishAsync(ReadOnlyMemory<byte> payload) =>
         (isKeyed ? Queues[Random.Shared.Next(Queues.Count)] : partitions?.Choose() ?? queue).PublishAsync(payload).AsTask();
+
+    public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads) => queue.PublishBatchAsync(payloads).AsTask();
 
     public async Task PublishTracedAsync(ReadOnlyMemory<byte> payload)
     {
@@ -70,7 +72,7 @@ internal sealed class WwClient(WetwareClient client, string name, MessageQueue q
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
     /// <summary>The application records its own spans, and not those of Wetware.</summary>
-    private static ActivitySource RecordRequests()
+    public static ActivitySource RecordRequests()
     {
         var requests = new ActivitySource("bench");
         ActivitySource.AddActivityListener(

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,7 +19,7 @@ namespace Wetware.Bench.Embedding;
 /// A web application that embeds a node, and publishes the orders that it gets as JSON. OpenTelemetry collects its metrics, and the spans
 /// of requests that their sender has sampled. It ends with its standard input. Like <see cref="WwClient"/>, it uses only the API of 0.3.3.
 /// </summary>
-internal static partial class OrderHost
+internal static class OrderHost
 {
     private const string Name = "order-host";
 
@@ -50,23 +49,13 @@ internal static partial class OrderHost
     /// <summary>A request with an order of about the payload's size.</summary>
     public static HttpRequestMessage Request(ReadOnlyMemory<byte> payload, Operation operation)
     {
-        var order = new Order(
-            Guid.NewGuid(),
-            "item 1234",
-            Quantity: 2,
-            Price: 19.9m,
-            Note: Convert.ToBase64String(payload.Span[..(payload.Length * 7 / 16)])
-        );
         var path = operation switch
         {
             Operation.OpenAndPublish => "/reopened",
             Operation.TracedPublish => "/traced",
             _ => "/plain",
         };
-        var post = new HttpRequestMessage(HttpMethod.Post, path)
-        {
-            Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(order, OrderJson.Default.Order)),
-        };
+        var post = new HttpRequestMessage(HttpMethod.Post, path) { Content = new ByteArrayContent(Order.Like(payload.Span).ToJson()) };
         post.Content.Headers.ContentType = new("application/json");
         var flags = operation == Operation.TracedPublish ? "01" : "00";
         post.Headers.Add("traceparent", $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-{flags}");
@@ -102,7 +91,7 @@ internal static partial class OrderHost
             );
 
         await using var app = builder.Build();
-        var json = new JsonPayloadSerializer<Order>(OrderJson.Default.Order);
+        var json = Order.Serializer();
         var orders = new Lazy<Task<MessageQueue<Order>>>(() =>
             app.Services.GetRequiredService<WetwareSession>().Queues.OpenAsync(WwBroker.Queue, json)
         );
@@ -128,11 +117,6 @@ internal static partial class OrderHost
         await (await queue).PublishAsync(order, cancellationToken: stop);
         return Results.Accepted();
     }
-
-    internal sealed record Order(Guid Id, string Item, int Quantity, decimal Price, string Note);
-
-    [JsonSerializable(typeof(Order))]
-    private sealed partial class OrderJson : JsonSerializerContext;
 
     /// <summary>A collector would share the machine with the load.</summary>
     private sealed class NullExporter<T> : BaseExporter<T>

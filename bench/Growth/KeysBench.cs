@@ -27,45 +27,48 @@ internal static class KeysBench
             async (parsed, stop) =>
             {
                 var shares = new Samples("rate of the last tenth", " x");
+                var totals = new Samples("rate", "/s");
                 foreach (var kind in await systems.ReadAsync(parsed, hasMetrics: false, stop))
                 {
                     using var folder = new TemporaryFolder();
                     await using var broker = await kind.StartAsync(folder, parsed.GetValue(bytes), stop);
-                    var rates = await FillAsync(broker, parsed.GetValue(keys), parsed.GetValue(bytes), stop);
-                    shares.Add("relative to the best tenth", broker.Name, rates[^1] / rates.Max());
+                    var steps = await FillAsync(broker, parsed.GetValue(keys), parsed.GetValue(bytes), stop);
+                    shares.Add("relative to the best tenth", broker.Name, steps[^1].Rate / steps.Max(static step => step.Rate));
+                    var seconds = steps.Sum(static step => step.Time.TotalSeconds);
+                    totals.Add("over the whole run", broker.Name, steps.Sum(static step => step.Operations) / seconds);
                 }
 
                 shares.Print();
+                totals.PrintWithRatios(isMoreBetter: true);
             }
         );
     }
 
-    private static async Task<List<double>> FillAsync(IBroker broker, long keys, int bytes, CancellationToken stop)
+    public static RandomKeys[] Callers(IKeyClient client, int bytes) =>
+        [.. Enumerable.Range(0, InFlight).Select(i => new RandomKeys(client, i, bytes))];
+
+    public static ClosedLoop Start(RandomKeys[] callers) =>
+        new(callers.Select(static caller => new Func<ValueTask>(() => new(caller.PutAsync()))));
+
+    private static async Task<List<Round>> FillAsync(IBroker broker, long keys, int bytes, CancellationToken stop)
     {
         await using var client = await broker.ConnectAsync(0, stop);
-        RandomKeys[] callers = [.. Enumerable.Range(0, InFlight).Select(i => new RandomKeys((IKeyClient)client, i, bytes))];
+        var callers = Callers((IKeyClient)client, bytes);
         using var timeline = new Timeline($"{LineCharts.Keys}, {broker.Name}");
         var meter = new CostMeter(broker.Servers.All, []);
-        using var loop = new ClosedLoop(callers.Select(static caller => new Func<ValueTask>(() => new(caller.PutAsync()))));
-        var rates = new List<double>();
-        while (rates.Count < Steps)
+        using var loop = Start(callers);
+        var steps = new List<Round>();
+        while (steps.Count < Steps)
         {
-            var round = meter.Charge(await StepAsync(), []);
-            timeline.Add($"{keys * (rates.Count + 1) / Steps:N0}", round, ("peak memory", Spread.Format(round.PeakBytes / 1e6, " MB")));
-            rates.Add(round.Rate);
+            var total = keys * (steps.Count + 1) / Steps;
+            await loop.WaitForTotalAsync(total, stop);
+            var round = meter.Charge(loop.Take(), []);
+            timeline.Add($"{total:N0}", round, ("peak memory", Spread.Format(round.PeakBytes / 1e6, " MB")));
+            steps.Add(round);
         }
 
         await loop.DrainAsync(stop);
         await RandomKeys.CheckAsync((IKeyClient)client, callers, stop);
-        return rates;
-
-        async Task<Round> StepAsync()
-        {
-            do
-            {
-                await loop.WaitAsync(TimeSpan.FromMilliseconds(50), stop);
-            } while (loop.Total < keys * (rates.Count + 1) / Steps);
-            return loop.Take();
-        }
+        return steps;
     }
 }

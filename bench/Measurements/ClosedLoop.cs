@@ -46,6 +46,15 @@ internal sealed class ClosedLoop : IDisposable
         }
     }
 
+    /// <summary>Lets the callers work until so many operations have returned since the start, and for at least a moment.</summary>
+    public async Task WaitForTotalAsync(long total, CancellationToken stop)
+    {
+        do
+        {
+            await WaitAsync(TimeSpan.FromMilliseconds(50), stop);
+        } while (Total < total);
+    }
+
     /// <summary>Returns the operations since the last call. The callers go on.</summary>
     public Round Take()
     {

@@ -6,6 +6,9 @@ internal sealed class Comparison(Schedule schedule)
     /// <summary>Ends the first heading of a table whose columns are different measures.</summary>
     public const string BySystem = ", by system";
 
+    /// <summary>The number of servers that store each message, in all systems.</summary>
+    private const int Replicas = 3;
+
     private static readonly (string Heading, string Unit, bool IsWorst, Func<Round, double?> Of)[] s_details =
     [
         ("p50", " ms", false, static round => round.Latency.P50),
@@ -17,6 +20,7 @@ internal sealed class Comparison(Schedule schedule)
         ("Raft loop per op", " us", false, static round => round.LoopTime?.TotalMicroseconds / round.Operations),
         ("peak memory", " MB", true, static round => round.PeakBytes / 1e6),
         ("written per op", " B", false, static round => (double?)round.WrittenBytes / round.Operations),
+        ("written per byte and node", " B", false, WrittenPerByte),
         ("allocated per op", " B", false, static round => (double?)round.AllocatedBytes / round.Operations),
     ];
 
@@ -32,7 +36,7 @@ internal sealed class Comparison(Schedule schedule)
         foreach (var cell in cells)
         {
             await Console.Error.WriteLineAsync($"{cell.Load}: {cell.System}: warm-up");
-            await cell.RunAsync(schedule.WarmUp);
+            await (cell.WarmUpAsync ?? cell.RunAsync)(schedule.WarmUp);
         }
 
         for (var number = 1; number <= schedule.Rounds; number++)
@@ -65,6 +69,55 @@ internal sealed class Comparison(Schedule schedule)
         }
     }
 
+    /// <inheritdoc cref="Samples.PrintShares(string, IEnumerable{ValueTuple{string, string}})"/>
+    public void PrintShares(string heading, IEnumerable<(string Load, string Base)> pairs) => _rates.PrintShares(heading, pairs);
+
+    /// <summary>Prints one table for each later system, with the main figures of the first system beside its own.</summary>
+    public void PrintSummary()
+    {
+        var systems = _rounds.Select(static one => one.System).Distinct().ToArray();
+        foreach (var other in systems.Skip(1))
+        {
+            Table.Print(
+                [
+                    $"{systems[0]} / {other}{BySystem}",
+                    "rate",
+                    "ratio",
+                    "written per byte and node",
+                    "peak memory",
+                    "CPU per op, with clients",
+                ],
+                from load in _rounds.GroupBy(static one => one.Load)
+                let rounds = load.ToLookup(static one => one.System, static one => one.Round)
+                where rounds.Contains(other)
+                select Summary(load.Key, rounds[systems[0]], rounds[other])
+            );
+        }
+    }
+
+    private static double? WrittenPerByte(Round round) => (double?)round.WrittenBytes / round.Operations / round.PayloadBytes / Replicas;
+
+    private static string[] Summary(string load, IEnumerable<Round> ours, IEnumerable<Round> theirs)
+    {
+        return
+        [
+            load,
+            Both(rounds => Rate(rounds).Median, "/s"),
+            Rate(ours).Versus(Rate(theirs), isMoreBetter: true),
+            Both(static rounds => Spread.Of(rounds.Select(WrittenPerByte))?.Median, " B"),
+            Both(static rounds => rounds.Max(static round => round.PeakBytes) / 1e6, " MB"),
+            Both(static rounds => Spread.Of(rounds.Select(Processor))?.Median, " us"),
+        ];
+
+        string Both(Func<IEnumerable<Round>, double?> figure, string unit) =>
+            $"{Spread.Format(figure(ours), unit)} / {Spread.Format(figure(theirs), unit)}";
+
+        static Spread Rate(IEnumerable<Round> rounds) => Spread.Of(rounds.Select(static round => (double?)round.Rate))!.Value;
+
+        static double? Processor(Round round) =>
+            (round.ServerTime + (round.ClientTime ?? TimeSpan.Zero))?.TotalMicroseconds / round.Operations;
+    }
+
     private static string[] Details(IGrouping<string, Round> rounds) =>
         [
             rounds.Key,
@@ -74,5 +127,9 @@ internal sealed class Comparison(Schedule schedule)
         ];
 
     /// <summary>A load on a system, with the function that runs it for a time and checks what was stored.</summary>
-    internal sealed record Cell(string Load, string System, Func<TimeSpan, Task<Round>> RunAsync);
+    internal sealed record Cell(string Load, string System, Func<TimeSpan, Task<Round>> RunAsync)
+    {
+        /// <summary>The warm-up, if that is not a round.</summary>
+        public Func<TimeSpan, Task<Round>>? WarmUpAsync { get; init; }
+    }
 }

@@ -20,6 +20,9 @@ internal sealed record Round(long Operations, TimeSpan Time, Percentiles Latency
     /// <summary>What all servers have written to storage.</summary>
     public long? WrittenBytes { get; init; }
 
+    /// <summary>The bytes that an operation stores: a message with its headers, or a value.</summary>
+    public int? PayloadBytes { get; init; }
+
     /// <summary>The managed bytes of the callers' process.</summary>
     public long? AllocatedBytes { get; init; }
 }

@@ -25,10 +25,18 @@ internal sealed class Samples(string title, string unit)
     }
 
     /// <summary>Prints how each later row compares with the first one. More is better.</summary>
-    public void PrintShares() =>
-        Print("relative to the first row", Systems, (row, system) =>
-            row != _all[0].Row && Find(_all[0].Row, system) is { } first ? Find(row, system)?.Versus(first, isMoreBetter: true) : null
+    public void PrintShares() => PrintShares("relative to the first row", _all.Select(one => (one.Row, _all[0].Row)).Distinct().Skip(1));
+
+    /// <summary>Prints how some rows compare with others. More is better.</summary>
+    public void PrintShares(string heading, IEnumerable<(string Row, string Base)> pairs)
+    {
+        var bases = pairs.ToDictionary();
+        Print(heading, Systems, (row, system) =>
+            bases.TryGetValue(row, out var other) && Find(other, system) is { } spread
+                ? Find(row, system)?.Versus(spread, isMoreBetter: true)
+                : null
         );
+    }
 
     private Spread? Find(string row, string system) =>
         Spread.Of(_all.Where(one => one.Row == row && one.System == system).Select(static one => (double?)one.Value));

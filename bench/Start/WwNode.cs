@@ -31,9 +31,9 @@ internal sealed class WwNode : IAsyncDisposable
     public int Left { get; private set; }
 
     /// <summary>The command line of a node.</summary>
-    public static string[] Arguments(string folder, string? join)
+    public static string[] Arguments(string folder, string? join, string listen = "/ip4/127.0.0.1/tcp/0")
     {
-        string[] arguments = ["start", "--json", "--log", "Warning", "--listen", "/ip4/127.0.0.1/tcp/0", "--data-folder", folder];
+        string[] arguments = ["start", "--json", "--log", "Warning", "--listen", listen, "--data-folder", folder];
         return join is null ? arguments : [.. arguments, "--join", join];
     }
 
