@@ -38,6 +38,15 @@ public sealed record ExploreOptions
     /// <summary>The real time after which a thread that waits outside the scheduler's control ends the test. 30 s by default.</summary>
     public TimeSpan UncontrolledTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The longest time that may pass at once while threads could run, so that a distant timer or timeout races with them. No limit by
+    /// default. With zero, only those within 100 ms do.
+    /// </summary>
+    public TimeSpan TimeJumpMax { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>The gaps that would fail the test, and are only listed in <see cref="FuzzSummary.Unchecked"/> instead.</summary>
+    public GapKinds Accepts { get; init; }
+
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>
     public string? ReportFolder { get; init; } = FuzzOptions.Default.ReportFolder;
 
@@ -54,6 +63,7 @@ public sealed record ExploreOptions
         ArgumentOutOfRangeException.ThrowIfNegative(ShrinkSchedules);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(UncontrolledTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(UncontrolledTimeout, TimeSpan.FromDays(1));
+        ArgumentOutOfRangeException.ThrowIfLessThan(TimeJumpMax, TimeSpan.Zero);
         return new FuzzOptions
         {
             Programs = Programs,

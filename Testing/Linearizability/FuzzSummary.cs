@@ -7,8 +7,13 @@ namespace Wetware.Linearizability;
 /// <param name="Calls">The calls of all runs. One that was left waiting, as the model allows, has an unknown outcome.</param>
 public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, CallCounts Calls)
 {
+    /// <summary>What a test under controlled schedules has not checked, such as a timer that never fired.</summary>
+    public IReadOnlyList<Gap> Unchecked { get; init; } = ValueList<Gap>.None;
+
     /// <inheritdoc/>
-    public override string ToString() => $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}";
+    public override string ToString() =>
+        $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}"
+        + string.Concat(Unchecked.Select(static gap => $"\nunchecked: {gap}"));
 
     internal FuzzSummary Plus(CallCounts run) => new(Seed, Runs + 1, OverlappingRuns + Math.Sign(run.Overlapping), Calls.Plus(run));
 

@@ -27,6 +27,8 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <summary>The calls in the order of their invocation. One in progress has not returned before <see cref="long.MaxValue"/>.</summary>
     public List<Operation<TInput, TOutput>> History { get; } = [];
 
+    public FailedAssertions Assertions { get; } = new();
+
     public bool IsCreated { get; private set; }
 
     /// <summary>The position of the call that has thrown the scheduler's failure.</summary>
@@ -59,6 +61,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
         scheduler.Reschedule(thread);
         Perform(0, program.Clients.FirstOrDefault([]));
         scheduler.Block(thread, null, () => others.TrueForAll(static other => other.HasEnded));
+        others.ForEach(other => thread.Clock = thread.Clock.Join(other.Clock));
         Perform(0, program.After);
         scheduler.Begin(thread, Disposing);
         if (_system is IAsyncDisposable disposable)

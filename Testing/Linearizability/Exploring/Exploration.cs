@@ -1,6 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Wetware.Core;
 using Wetware.Linearizability.Fuzzing;
-using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Weaving;
 
@@ -43,11 +44,15 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     private readonly Judge<TState, TInput, TOutput> _judge;
     private readonly Sandbox _sandbox;
     private readonly Scheduler _scheduler;
+    private readonly RaceDetector _races;
+    private readonly Coverage _coverage;
     private readonly Twins _twins = new();
     private readonly Subject _subject;
     private Prng _random;
     private FuzzSummary _summary;
+    private FailedAssertions? _assertions;
     private bool _hasHung;
+    private bool _wasConcurrent;
 
     public Exploration(Model<TState, TInput, TOutput> model, Subject subject, ExploreOptions options, CancellationToken cancellationToken)
     {
@@ -57,9 +62,18 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _random = new(_summary.Seed);
         _judge = new(model, options.Check, cancellationToken);
         _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
-        _scheduler = new(options.UncontrolledTimeout);
+        _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox.Contains);
+        _races = new(_sandbox.Contains);
+        _coverage = new(_sandbox, _races, subject.Entry.Method);
+        _scheduler = new(options.UncontrolledTimeout)
+        {
+            JumpMax = options.TimeJumpMax,
+            Observer = _coverage,
+            Detector = _races,
+        };
         var copies = (Delegate[])new ObjectCopier(_sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
         _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
     }
 
     /// <summary>The work so far, in schedules of the usual length.</summary>
@@ -99,7 +113,20 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             }
         }
 
-        return _summary;
+        if (shrinker is null && !_wasConcurrent)
+        {
+            Require(GapKinds.SingleThread, "the scenario", "so no race was checked");
+        }
+
+        if (_sandbox.NotRewritten.FirstOrDefault(static one => one.Location.Length == 0) is { } inMemory)
+        {
+            Require(GapKinds.Assembly, inMemory.GetName().Name!, "because it has no file");
+        }
+
+        return _summary with
+        {
+            Unchecked = _coverage.Gaps,
+        };
     }
 
     /// <summary>Tries random schedules of a program. By default, it tries fewer if they are long.</summary>
@@ -108,7 +135,16 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         var (strategy, stepsEnd) = (new RandomStrategy(_random.Next()), _scheduler.Steps + ((long)schedules * UsualSteps));
         for (var tried = 0; tried < schedules && (!limitsSteps || tried < SchedulesMin || _scheduler.Steps < stepsEnd); tried++)
         {
-            if (Try(program, strategy.Next(), _random.Next()) is { } failure)
+            var next = strategy.Next();
+            var seed = _random.Next();
+            var failure = Try(program, next, seed);
+            if (failure is null && _races.Suspect is { } suspect && tried + 1 < schedules)
+            {
+                tried++;
+                failure = Try(program, new PostponingStrategy([.. _scheduler.Switches], suspect.Activity, suspect.Step), seed);
+            }
+
+            if (failure is not null)
             {
                 return failure;
             }
@@ -127,23 +163,45 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _cancellation.ThrowIfCancellationRequested();
         _scheduler.Reset(strategy, new(s_start, seed));
         var run = new ControlledRun<TInput, TOutput>(_scheduler, _sandbox, new(_twins), _subject, _options);
+        _sandbox.Statics?.Restore();
+        _races.Reset();
+        _assertions = run.Assertions;
         run.Start(program);
         var hang = Drive(run);
+        _wasConcurrent |= _scheduler.WasConcurrent;
         var history = run.History.ToArray();
         _summary = _summary.Plus(CallCounts.Of(history));
-        var (thrown, wrong) = (_scheduler.Failure, _scheduler.Failure is null ? _judge.FindWrong(history) : null);
+        var jumped = _scheduler.Jumped;
+        var caught = FindCaught(run);
+        if (
+            caught is null
+            && jumped > TimeSpan.Zero
+            && _scheduler.Failure?.GetBaseException() is TimeoutException or OperationCanceledException
+        )
+        {
+            // A stalled thread does not make a timeout wrong.
+            _coverage.Add(GapKinds.EarlyTimeout, _scheduler.Failure.GetBaseException().GetType().Name);
+            return null;
+        }
+
+        var thrown = caught ?? _scheduler.Failure;
+        var wrong = thrown is null ? _judge.FindWrong(history) : null;
         if (thrown is null && wrong is null && hang is null)
         {
             return null;
         }
 
         var trace = new TraceWriter<TInput, TOutput>(_sandbox, [.. _scheduler.Trace], history);
-        return new(program, [.. _scheduler.Switches], seed, () => Describe().With(trace.Write()));
+        return new(program, [.. _scheduler.Switches], seed, () => Describe().With(trace.Write()) with { Advice = AdviceOn(jumped) });
 
         Finding Describe() =>
             thrown switch
             {
-                CollectionRaceException race => new(trace.Describe(race)),
+                DataRaceException race => new(trace.Describe(race)),
+                not null when thrown == caught => new(
+                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {thrown.Message}\n{Remedy(GapKinds.CaughtAssertion)}",
+                    Exception: run.Outside(thrown)
+                ),
                 not null => new(
                     $"{(run.Thrower is { } at ? $"'{ValueText.Of(history[at].Input)}'" : "code outside the calls")} threw {thrown.GetType().Name}: {thrown.Message}",
                     Exception: run.Outside(thrown)
@@ -154,8 +212,49 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     public void Dispose()
     {
+        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
         _scheduler.Dispose();
         _sandbox.Dispose();
+    }
+
+    private static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";
+
+    private static string? AdviceOn(TimeSpan jumped) =>
+        jumped > TimeSpan.Zero
+            ? $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax"
+            : null;
+
+    private void Require(GapKinds kind, string name, string reason)
+    {
+        _coverage.Add(kind, name);
+        if (!_options.Accepts.HasFlag(kind))
+        {
+            throw new LinearizabilityException($"{new Gap(kind, name)}, {reason}; {Remedy(kind)}") { Seed = _summary.Seed };
+        }
+    }
+
+    private void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (ControlledThread.Current?.Scheduler == _scheduler && !_scheduler.IsAborting && _scheduler.Failure is null)
+        {
+            _assertions?.Note(thrown.Exception);
+        }
+    }
+
+    /// <summary>A failed assertion that has not ended the run, and that the test neither expects nor accepts.</summary>
+    private Exception? FindCaught(ControlledRun<TInput, TOutput> run)
+    {
+        if (
+            run.Assertions.FirstUnexpected is not { } failed
+            || failed == _scheduler.Failure
+            || failed == _scheduler.Failure?.GetBaseException()
+        )
+        {
+            return null;
+        }
+
+        _coverage.Add(GapKinds.CaughtAssertion, failed.GetType().Name);
+        return _options.Accepts.HasFlag(GapKinds.CaughtAssertion) ? null : failed;
     }
 
     /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>

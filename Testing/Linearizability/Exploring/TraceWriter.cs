@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Reports;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Weaving;
@@ -68,10 +68,10 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
         return new(rows, IsComplete: steps.Length < Limits.TraceStepsMax);
     }
 
-    public string Describe(CollectionRaceException race) =>
+    public string Describe(DataRaceException race) =>
         race.Message
         + string.Concat(
-            race.Users.Select(user => $"\n  {user.Thread.Name}: {sandbox.Find(user.Site)!.Action} at {sandbox.Find(user.Site)!.Place}")
+            race.Accesses.Select(user => $"\n  {user.Thread.Name}: {sandbox.Find(user.Site)!.Action} at {sandbox.Find(user.Site)!.Place}")
         );
 
     public string Describe(Hang hang)

@@ -14,6 +14,9 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
 
     public Interleaving? Interleaving { get; private init; }
 
+    /// <summary>Follows the interleaving in the report.</summary>
+    public string? Advice { get; init; }
+
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
 
     /// <summary>The message of a failed test. Writes the timeline into the folder, if there is one.</summary>
@@ -21,6 +24,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     {
         var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');
         report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
+        report.Append(Advice is null ? "" : $"{Advice}\n");
         if ((Result is not null || Interleaving is not null) && folder is not null)
         {
             try

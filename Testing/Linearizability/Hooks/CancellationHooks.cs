@@ -46,9 +46,12 @@ internal static class CancellationHooks
         // This throws if it is disposed.
         _ = source.Token;
         Disarm(source);
-        thread.Scheduler.Attached[source] = ClockHooks
-            .System()
-            .CreateTimer(_ => Expire(source), null, limit.Time, Timeout.InfiniteTimeSpan);
+        thread.Scheduler.Attached[source] = ClockHooks.Timeouts.CreateTimer(
+            _ => Expire(source),
+            null,
+            limit.Time,
+            Timeout.InfiniteTimeSpan
+        );
     }
 
     [Replaces]
@@ -79,7 +82,7 @@ internal static class CancellationHooks
     private static void Disarm(object owner) => (ThreadHooks.Attached(owner) as VirtualTimer)?.Dispose();
 
     /// <returns>False if the source is disposed, which stops its timer.</returns>
-    private static bool Expire(CancellationTokenSource source)
+    public static bool Expire(CancellationTokenSource source)
     {
         try
         {

@@ -6,7 +6,14 @@ namespace Wetware.Linearizability.Hooks;
 /// <summary>The clocks of the <see cref="VirtualHost"/>.</summary>
 internal static class ClockHooks
 {
-    private static readonly VirtualTime s_time = new();
+    private static readonly VirtualTime s_time = new(TimerRole.Delay);
+
+    /// <summary>The same clock for timers of each <see cref="TimerRole"/>.</summary>
+    public static TimeProvider Callbacks { get; } = new VirtualTime(TimerRole.Callback);
+
+    public static TimeProvider Timeouts { get; } = new VirtualTime(TimerRole.Timeout);
+
+    public static TimeProvider Guards { get; } = new VirtualTime(TimerRole.Guard);
 
     [Replaces(typeof(TimeProvider))]
     public static TimeProvider System() => s_time;
@@ -105,7 +112,7 @@ internal static class ClockHooks
         public long Ticks { get; set; }
     }
 
-    private sealed class VirtualTime : TimeProvider
+    private sealed class VirtualTime(TimerRole role) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => Offsets.UtcNow();
 
@@ -119,7 +126,7 @@ internal static class ClockHooks
             }
 
             var work = ThreadHooks.InContext(() => callback(state));
-            var timer = new VirtualTimer(scheduler, () => scheduler.Queue(work));
+            var timer = new VirtualTimer(scheduler, () => scheduler.Queue(work), role);
             timer.Change(dueTime, period);
             return timer;
         }

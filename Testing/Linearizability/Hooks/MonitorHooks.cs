@@ -1,4 +1,5 @@
 using System.Reflection;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
@@ -35,7 +36,7 @@ internal static class MonitorHooks
     public static void Exit(object gate)
     {
         Monitor.Exit(gate);
-        ControlledThread.Current?.Locks.RemoveAll(held => held == gate && !Monitor.IsEntered(gate));
+        Forget(held => held == gate && !Monitor.IsEntered(gate));
     }
 
     [Replaces(typeof(Monitor))]
@@ -157,6 +158,7 @@ internal static class MonitorHooks
         if (isTaken)
         {
             ControlledThread.Current?.Locks.Add(gate);
+            RaceDetector.Of(ControlledThread.Current)?.Acquire(ControlledThread.Current!, gate);
         }
         else
         {
@@ -181,8 +183,16 @@ internal static class MonitorHooks
         return false;
     }
 
-    private static void ForgetReleased() =>
-        ControlledThread.Current?.Locks.RemoveAll(static held => held is Lock { IsHeldByCurrentThread: false });
+    private static void ForgetReleased() => Forget(static held => held is Lock { IsHeldByCurrentThread: false });
+
+    private static void Forget(Predicate<object> isReleased)
+    {
+        if (ControlledThread.Current is { } thread && thread.Locks.Find(isReleased) is { } gate)
+        {
+            RaceDetector.Of(thread)?.Release(thread, gate);
+            thread.Locks.RemoveAll(isReleased);
+        }
+    }
 
     private static IEnumerable<PulseWait> WaitsFor(object gate) =>
         (ControlledThread.Current?.Scheduler.Threads ?? [])

@@ -1,4 +1,5 @@
-using System.Text;
+using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
@@ -42,35 +43,35 @@ internal static class Probes
 
     public static void EndAtomic() => ControlledThread.Current?.AtomicDepth -= 1;
 
-    /// <summary>
-    /// The collections of the core library cannot be rewritten, so their calls are atomic here. But if a thread reaches one while another is
-    /// stopped just before it, nothing keeps them apart.
-    /// </summary>
-    public static void Collection(object? receiver, int site)
+    /// <summary>Notes the receiver or an argument of the next call, which runs code that may not be rewritten.</summary>
+    public static void Operand(object? operand, string member)
     {
-        if (ControlledThread.Current is not { AtomicDepth: 0 } thread)
+        if (operand is not null && ControlledThread.Current is { } thread)
         {
-            return;
+            RaceDetector.Of(thread)?.Prepare(thread, operand, member);
         }
-
-        var here = new SiteId(site);
-        foreach (var other in thread.Scheduler.Threads)
-        {
-            if (
-                receiver is not null
-                && other.Collection == receiver
-                && (here.IsWrite || other.Site.IsWrite)
-                && IsUnsafe(receiver.GetType())
-            )
-            {
-                thread.Scheduler.Fail(new CollectionRaceException(receiver.GetType(), (other, other.Site), (thread, here)));
-            }
-        }
-
-        thread.Collection = receiver;
-        thread.Scheduler.Point(thread, here);
-        thread.Collection = null;
     }
+
+    /// <summary>The same for a struct, such as an enumerator, or a variable of a type parameter.</summary>
+    public static void Variable<T>(ref T operand, string member)
+        where T : allows ref struct
+    {
+        if (!typeof(T).IsByRefLike && ControlledThread.Current is not null)
+        {
+            Operand(RuntimeHelpers.Box(ref Unsafe.As<T, byte>(ref operand), typeof(T).TypeHandle), member);
+        }
+    }
+
+    /// <summary>Follows the operands. Threads can switch here if one of them is watched, or if the call is a point anyway.</summary>
+    public static void Call(int site, bool isPoint)
+    {
+        if (ControlledThread.Current is { } thread)
+        {
+            RaceDetector.Of(thread)?.Call(thread, new(site), isPoint);
+        }
+    }
+
+    public static void External(int site) => ControlledThread.Current?.Scheduler.Observer?.OnExternalCall(new(site));
 
     /// <summary>An exception in a bare continuation would end the process.</summary>
     public static Action Guard(Action continuation) =>
@@ -100,6 +101,4 @@ internal static class Probes
         Point(site);
         return result;
     }
-
-    private static bool IsUnsafe(Type type) => type.Namespace == "System.Collections.Generic" || type == typeof(StringBuilder);
 }

@@ -99,7 +99,7 @@ internal static class SignalHooks
 
     private static async Task<bool> WaitTimedAsync(SemaphoreSlim semaphore, WaitLimit limit)
     {
-        using var expiry = new CancellationTokenSource(limit.Time, ClockHooks.System());
+        using var expiry = new CancellationTokenSource(limit.Time, ClockHooks.Timeouts);
         var link = limit.Token.Register(expiry.Cancel);
         var wait = semaphore.WaitAsync(expiry.Token);
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -13,10 +13,32 @@ internal static class TaskHooks
     public static Task Delay(WaitLimit limit) => Task.Delay(limit.Time, ClockHooks.System(), limit.Token);
 
     [Replaces]
-    public static Task WaitAsync(Task task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.System(), limit.Token);
+    public static Task WaitAsync(Task task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.Timeouts, limit.Token);
 
     [Replaces]
-    public static Task<T> WaitAsync<T>(Task<T> task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.System(), limit.Token);
+    public static Task<T> WaitAsync<T>(Task<T> task, WaitLimit limit) => task.WaitAsync(limit.Time, ClockHooks.Timeouts, limit.Token);
+
+    [Replaces]
+    public static void RunSynchronously(Task task) => RunSynchronously(task, TaskScheduler.Current);
+
+    /// <summary>The original would wait in the core library for the task's children, or for a scheduler that does not run it inline.</summary>
+    [Replaces]
+    public static void RunSynchronously(Task task, TaskScheduler scheduler)
+    {
+        if (
+            ControlledThread.Current?.Carrier!.Pool is not { } pool
+            || scheduler != TaskScheduler.Default
+            || task.Status != TaskStatus.Created
+        )
+        {
+            task.RunSynchronously(scheduler);
+            return;
+        }
+
+        task.Start(scheduler);
+        pool.RunLatest();
+        _ = Ended(task);
+    }
 
     [Replaces]
     public static bool Wait(Task task, WaitLimit limit) => Ends(task, limit, () => task.IsCompleted) && task.Wait(limit.Time, limit.Token);

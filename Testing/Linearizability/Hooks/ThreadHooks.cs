@@ -86,6 +86,11 @@ internal static class ThreadHooks
         }
 
         limit.Await(thread, () => started.HasEnded);
+        if (started.HasEnded && ControlledThread.Current is { } own)
+        {
+            own.Clock = own.Clock.Join(started.Clock);
+        }
+
         return started.HasEnded;
     }
 

@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Hooks;
 internal static class TimerHooks
 {
     [Replaces(typeof(PeriodicTimer))]
-    public static PeriodicTimer NewPeriodicTimer(TimeSpan period) => new(period, ClockHooks.System());
+    public static PeriodicTimer NewPeriodicTimer(TimeSpan period) => new(period, ClockHooks.Callbacks);
 
     [Replaces(typeof(Timer))]
     public static Timer NewTimer(TimerCallback callback)
@@ -34,17 +34,21 @@ internal static class TimerHooks
         if (ControlledThread.Current?.Scheduler is { } scheduler)
         {
             var work = ThreadHooks.InContext(() => callback(state));
-            scheduler.Attached[timer] = new VirtualTimer(scheduler, () =>
-            {
-                if (IsAlive(timer))
+            scheduler.Attached[timer] = new VirtualTimer(
+                scheduler,
+                () =>
                 {
-                    scheduler.Queue(work);
-                }
-                else
-                {
-                    scheduler.Timers.Remove((VirtualTimer)scheduler.Attached[timer]);
-                }
-            });
+                    if (IsAlive(timer))
+                    {
+                        scheduler.Queue(work);
+                    }
+                    else
+                    {
+                        scheduler.Timers.Remove((VirtualTimer)scheduler.Attached[timer]);
+                    }
+                },
+                TimerRole.Callback
+            );
         }
 
         Change(timer, due, period);

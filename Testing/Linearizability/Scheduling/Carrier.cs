@@ -12,6 +12,9 @@ internal sealed class Carrier
 
     public ControlledThread? Assigned { get; set; }
 
+    /// <summary>The host of the last run in which it took part.</summary>
+    public VirtualHost? Host { get; set; }
+
     public PoolCapture? Pool { get; private set; }
 
     /// <summary>Starts the thread. It ends when it is woken without an assignment.</summary>

@@ -54,8 +54,17 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public List<object> Locks { get; } = [];
 
-    /// <summary>The collection that it is about to use, if that is not thread-safe.</summary>
-    public object? Collection { get; set; }
+    /// <summary>What happens before its next step.</summary>
+    public VectorClock Clock { get; set; }
+
+    /// <summary>Its entry in vector clocks; negative until it needs one.</summary>
+    public int Slot { get; set; } = -1;
+
+    /// <summary>The timer that has started or woken it, or the work that started it.</summary>
+    public VirtualTimer? Cause { get; set; }
+
+    /// <summary>Whether a timer has started or woken it, and it has not run since.</summary>
+    public bool IsDue { get; set; }
 
     /// <summary>Where it was when its run was aborted.</summary>
     public StackTrace? Stack { get; set; }

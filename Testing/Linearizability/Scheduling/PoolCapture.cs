@@ -8,7 +8,7 @@ namespace Wetware.Linearizability.Scheduling;
 /// Catches the tasks and continuations that one thread gives to the thread pool. The runtime puts them into the thread's local queue if it
 /// has one, so the thread gets a queue that the pool does not know, and cannot steal from. No other thread is affected.
 /// </summary>
-internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread> runTask)
+internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTask)
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -34,11 +34,14 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread> runTas
         type.GetField("workQueue", Any)?.SetValue(locals, pool);
         type.GetField("assignedGlobalWorkItemQueue", Any)?.SetValue(locals, pool.GetType().GetField("workItems", Any)?.GetValue(pool));
         current.SetValue(null, locals);
-        return new(pop.CreateDelegate<Func<object?>>(queue), run.CreateDelegate<Action<Task, Thread>>());
+        return new(pop.CreateDelegate<Func<object?>>(queue), run.CreateDelegate<Action<Task, Thread?>>());
     }
 
     /// <summary>The latest item; null for none. Only the owning thread may call this.</summary>
     public Action? Take() => pop() is { } item ? Runner(item) : null;
+
+    /// <summary>Runs the task that the calling thread has just started, here and now.</summary>
+    public void RunLatest() => runTask((Task)pop()!, null);
 
     private Action Runner(object item) =>
         item is Task task ? () => runTask(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute;

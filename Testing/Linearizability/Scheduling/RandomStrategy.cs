@@ -33,6 +33,9 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private int _filter;
     private ulong _walkOdds;
 
+    /// <summary>The jumps of time that are left in this schedule; null until it has met a distant timer.</summary>
+    private int? _jumps;
+
     /// <summary>Draws the next schedule. The previous one gives the number of steps to expect.</summary>
     public RandomStrategy Next()
     {
@@ -54,6 +57,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _sites.Clear();
         _visits.Clear();
         _held.Clear();
+        _jumps = null;
         Array.Clear(_steps);
         return this;
     }
@@ -95,6 +99,22 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _held.RemoveAll(_ => _random.Chance(0.5));
         _held.Add(thread);
         return true;
+    }
+
+    public bool Jumps(ControlledThread previous, List<ControlledThread> candidates)
+    {
+        _jumps ??= _random.Chance(0.5) ? _random.Between(1, 3) : 0;
+
+        // A timer does most harm while a thread is stopped in the middle of a call.
+        var jumps =
+            _jumps > 0
+            && _random.Chance(
+                candidates.TrueForAll(_held.Contains) ? 0.75
+                : _held.Count > 0 ? 0.4
+                : 0.15
+            );
+        _jumps -= jumps ? 1 : 0;
+        return jumps;
     }
 
     public int Choose(ControlledThread previous, List<ControlledThread> candidates)

@@ -10,6 +10,9 @@ internal sealed class ReplayStrategy(Switch[] switches) : IStrategy
 
     public bool Preempts(ControlledThread thread) => _targets.Contains((thread.Activity, thread.Steps));
 
+    public bool Jumps(ControlledThread previous, List<ControlledThread> candidates) =>
+        _targets[(previous.Activity, previous.Steps)].Contains(Switch.Jump);
+
     public int Choose(ControlledThread previous, List<ControlledThread> candidates) =>
         Math.Max(0, candidates.FindIndex(one => _targets[(previous.Activity, previous.Steps)].Contains(one.Id)));
 }

@@ -30,7 +30,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Aborts that a thread may swallow. Then it is left parked.</summary>
     private const int AbortsMax = 100;
 
-    /// <summary>The time that may pass in a run while threads could run. Short timeouts race with them, and long ones never expire early.</summary>
+    /// <summary>The time that may pass in a run while threads could run. So short timeouts race with them in each schedule.</summary>
     private static readonly TimeSpan s_slackMax = TimeSpan.FromMilliseconds(100);
 
     private readonly List<Carrier> _carriers = [];
@@ -48,6 +48,8 @@ internal sealed class Scheduler : IDisposable
     private int _ownThreads;
     private int _aborts;
     private bool _keepsStacks;
+    private bool _couldJump;
+    private VirtualTimer? _firing;
     private Halt _halt;
     private volatile bool _hasEscape;
 
@@ -61,6 +63,17 @@ internal sealed class Scheduler : IDisposable
 
     /// <summary>Whether the time waits for all threads that can run.</summary>
     public bool HasExactTimers { get; set; }
+
+    /// <summary>The longest jump of time to a distant timer while threads could run.</summary>
+    public TimeSpan JumpMax { get; init; }
+
+    /// <summary>The sum of such jumps in this run.</summary>
+    public TimeSpan Jumped { get; private set; }
+
+    public IRunObserver? Observer { get; init; }
+
+    /// <summary>The race detector, which the probes of rewritten code find here.</summary>
+    public object? Detector { get; init; }
 
     public VirtualHost Host { get; private set; } = new(default, 0);
 
@@ -93,7 +106,7 @@ internal sealed class Scheduler : IDisposable
     public bool IsFinished { get; set; }
 
     /// <summary>Whether the run had several threads. Otherwise, it has only one schedule.</summary>
-    public bool WasConcurrent => _ownThreads > 0 || _carriers is [_, { Assigned: not null }, ..];
+    public bool WasConcurrent => _ownThreads > 0 || _couldJump || _carriers is [_, { Assigned: not null }, ..];
 
     public bool IsAborting { get; private set; }
 
@@ -107,6 +120,8 @@ internal sealed class Scheduler : IDisposable
         _slack = s_slackMax;
         _activityBegan = Steps;
         _ownThreads = 0;
+        _couldJump = false;
+        Jumped = TimeSpan.Zero;
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
         Host = host;
@@ -124,7 +139,7 @@ internal sealed class Scheduler : IDisposable
     {
         var thread = new ControlledThread(this, id ?? (FirstOwnId + ++_ownThreads), name ?? $"thread {_ownThreads}", body);
         Assign(thread);
-        Threads.Add(thread);
+        Fork(thread);
         return thread;
     }
 
@@ -141,7 +156,7 @@ internal sealed class Scheduler : IDisposable
     }
 
     /// <summary>Adds an item of the thread pool.</summary>
-    public void Queue(Action body) => Threads.Add(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
+    public void Queue(Action body) => Fork(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
 
     /// <summary>Lets the threads run. After a stall, it may be called again with more patience.</summary>
     /// <param name="patience">The steps without a new activity that are a stall.</param>
@@ -193,6 +208,7 @@ internal sealed class Scheduler : IDisposable
     public void Begin(ControlledThread thread, int activity)
     {
         thread.Activity = activity;
+        thread.Cause = null;
         thread.Steps = 0;
         _activityBegan = _sliceBegan = Steps;
         _idleRounds = 0;
@@ -251,7 +267,8 @@ internal sealed class Scheduler : IDisposable
         }
 
         ThrowIfAborting(thread);
-        using var timer = new VirtualTimer(this, () => thread.Until = null);
+        using var timer = new VirtualTimer(this, () => Expire(thread), resource is null ? TimerRole.Delay : TimerRole.Timeout);
+        thread.Cause = null;
         timer.Change(timeout ?? Timeout.InfiniteTimeSpan, TimeSpan.Zero);
         thread.Until = until;
         thread.Resource = resource;
@@ -297,6 +314,23 @@ internal sealed class Scheduler : IDisposable
         }
     }
 
+    /// <summary>Adds a thread that the running thread or the firing timer has started.</summary>
+    private void Fork(ControlledThread thread)
+    {
+        var parent = ControlledThread.Current;
+        thread.Clock = _firing?.Clock ?? parent?.Clock ?? default;
+        thread.Cause = _firing ?? parent?.Cause;
+        thread.IsDue = _firing is not null;
+        Threads.Add(thread);
+    }
+
+    private void Expire(ControlledThread thread)
+    {
+        thread.Until = null;
+        thread.Cause = _firing;
+        thread.IsDue = true;
+    }
+
     private void Assign(ControlledThread thread)
     {
         if (!_carriers.Exists(static carrier => carrier.Assigned is null))
@@ -315,6 +349,12 @@ internal sealed class Scheduler : IDisposable
         try
         {
             _origin.Value = thread.IsPooled ? null : thread;
+            if (Observer is not null && thread.Carrier!.Host != Host)
+            {
+                thread.Carrier.Host = Host;
+                Observer.OnFirstUseOfThread();
+            }
+
             thread.Body();
         }
         catch (Exception failure)
@@ -374,22 +414,27 @@ internal sealed class Scheduler : IDisposable
         while (true)
         {
             Gather(previous, reason);
-            if (reason == Reason.Preempted && _candidates.Count == 0)
+            previous.Steps += reason == Reason.Preempted ? 0 : 1;
+            var jumps = MayJump(previous, reason) && _strategy.Jumps(previous, _candidates);
+            if (reason == Reason.Preempted && _candidates.Count == 0 && !jumps)
             {
                 return previous;
             }
 
             Steps += ChoiceSteps;
-            previous.Steps += reason == Reason.Preempted ? 0 : 1;
             _halt = _candidates.Count == 0 && reason == Reason.Blocked ? Halt.Idle : Halt.Stalled;
             if (_halt == Halt.Idle || Stall > _patience || Failure is not null)
             {
                 return null;
             }
 
-            var next = _candidates.Count == 0 ? previous : Choose(previous, reason);
+            var next =
+                jumps ? Jump(previous, reason)
+                : _candidates.Count == 0 ? previous
+                : Choose(previous, reason);
             if (next != _clock)
             {
+                next.IsDue = false;
                 return next;
             }
 
@@ -406,11 +451,14 @@ internal sealed class Scheduler : IDisposable
             if (!thread.HasEnded && (thread != previous || reason == Reason.Blocked) && thread.Until?.Invoke() != false)
             {
                 _candidates.Add(thread);
+
+                // The thread that has run last has ended its wait.
+                thread.Clock = thread.Until is not null && thread.PassedOver == 0 ? thread.Clock.Join(previous.Clock) : thread.Clock;
             }
         }
 
         var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || Stall > DistantTimerSteps;
-        if (!IsFinished && Timers.Count > 0 && (isIdle || Timers[0].Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)))
+        if (!IsFinished && Timers.Count > 0 && (isIdle || IsNear(Timers[0])))
         {
             _candidates.Add(_clock);
         }
@@ -418,6 +466,50 @@ internal sealed class Scheduler : IDisposable
         {
             _clock.PassedOver = 0;
         }
+    }
+
+    /// <summary>Under an observer, timers fire in their order: the clock waits until the work of the last one has begun.</summary>
+    private bool IsNear(VirtualTimer timer) =>
+        timer.Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)
+        && (Observer is null || !_candidates.Exists(static thread => thread.IsDue));
+
+    /// <summary>
+    /// Whether time may jump to the next timer. Not while the work of another distant timer is under way: a reply after one second must
+    /// beat a timeout of five. The ticks of one timer may overlap.
+    /// </summary>
+    private bool MayJump(ControlledThread previous, Reason reason)
+    {
+        if (
+            JumpMax == TimeSpan.Zero
+            || IsFinished
+            || reason == Reason.Yielded
+            || Timers is not [{ IsGuard: false } next, ..]
+            || next.Due - Host.Elapsed > JumpMax
+            || _candidates.Contains(_clock)
+            || (reason == Reason.Preempted ? Holds(previous) : _candidates.Count == 0)
+            || _candidates.Exists(Holds)
+        )
+        {
+            return false;
+        }
+
+        _couldJump = true;
+        return true;
+
+        bool Holds(ControlledThread thread) =>
+            thread.IsDue || (thread.Cause is { } cause && cause != Timers[0] && cause.Length > s_slackMax);
+    }
+
+    private ControlledThread Jump(ControlledThread previous, Reason reason)
+    {
+        if (reason == Reason.Preempted)
+        {
+            Note(previous, StepKind.Preemption);
+        }
+
+        Switches.Add(new(previous.Activity, previous.Steps, Switch.Jump));
+        Jumped += Timers[0].Due - Host.Elapsed;
+        return _clock;
     }
 
     private ControlledThread Choose(ControlledThread previous, Reason reason)
@@ -454,8 +546,11 @@ internal sealed class Scheduler : IDisposable
 
         while (Timers.Count > 0 && Timers[0].Due <= Host.Elapsed)
         {
-            Timers[0].Fire();
+            _firing = Timers[0];
+            _firing.Fire();
         }
+
+        _firing = null;
     }
 
     private void BeginSlice()

@@ -6,5 +6,9 @@ namespace Wetware.Linearizability.Scheduling;
 /// </summary>
 /// <param name="Activity">What the thread was doing.</param>
 /// <param name="Step">Its steps in that activity.</param>
-/// <param name="Target">The id of the thread that ran next.</param>
-internal readonly record struct Switch(int Activity, int Step, int Target);
+/// <param name="Target">The id of the thread that ran next, or <see cref="Jump"/>.</param>
+internal readonly record struct Switch(int Activity, int Step, int Target)
+{
+    /// <summary>Time has jumped to a distant timer.</summary>
+    public const int Jump = -2;
+}

@@ -10,6 +10,7 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
 {
     private Prng _random = new(seed);
     private long _reads;
+    private Random? _shared;
 
     [field: ThreadStatic]
     public static VirtualHost? Current { get; set; }
@@ -19,7 +20,10 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// <summary>The time since its start.</summary>
     public TimeSpan Elapsed { get; set; }
 
-    public Random Shared => field ??= new(NextSeed());
+    public Random Shared => _shared ??= new(NextSeed());
+
+    /// <summary>Whether the object stands for <see cref="Random.Shared"/>, which is thread-safe.</summary>
+    public bool IsShared(object one) => one == _shared;
 
     public int NextSeed() => (int)(_random.Next() >> 33);
 

@@ -5,12 +5,26 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>A timer in the time of one run. After that run, it does nothing.</summary>
 /// <param name="scheduler">Its scheduler.</param>
 /// <param name="fire">Runs inside the scheduler, so it may only start a thread or set a flag.</param>
-internal sealed class VirtualTimer(Scheduler scheduler, Action fire) : ITimer
+/// <param name="role">What it is for.</param>
+internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole role = TimerRole.Guard) : ITimer
 {
+    /// <summary>A timeout from this length on guards against a hang. No thread is stalled for so long.</summary>
+    private static readonly TimeSpan s_guardMin = TimeSpan.FromMinutes(1);
+
+    private SiteId _site;
     private TimeSpan _period;
     private bool _isDisposed;
 
     public TimeSpan Due { get; private set; }
+
+    /// <summary>The time from its setting to <see cref="Due"/>.</summary>
+    public TimeSpan Length { get; private set; }
+
+    /// <summary>Whether it fires only when no thread can run, or it is near.</summary>
+    public bool IsGuard { get; private set; }
+
+    /// <summary>What happens before its callback.</summary>
+    public VectorClock Clock { get; private set; }
 
     public bool Change(TimeSpan dueTime, TimeSpan period)
     {
@@ -22,12 +36,24 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire) : ITimer
 
         _period = period;
         Arm(dueTime);
+        if (dueTime >= TimeSpan.Zero && scheduler.Observer is { } observer)
+        {
+            _site = ControlledThread.Current.Site;
+            Clock = ControlledThread.Current.Clock;
+            IsGuard =
+                role == TimerRole.Guard
+                || (role == TimerRole.Timeout && dueTime >= s_guardMin)
+                || (role != TimerRole.Callback && period <= TimeSpan.Zero && observer.IsInTest(_site));
+            observer.OnTimer(_site, hasFired: false);
+        }
+
         return true;
     }
 
     public void Fire()
     {
         Arm(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
+        scheduler.Observer?.OnTimer(_site, hasFired: true);
         fire();
     }
 
@@ -57,6 +83,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire) : ITimer
 
         if (delay >= TimeSpan.Zero)
         {
+            Length = delay;
             Due = scheduler.Host.Elapsed + delay;
             timers.Insert(CountDueBy(Due), this);
         }

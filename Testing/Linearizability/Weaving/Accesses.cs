@@ -1,5 +1,6 @@
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Weaving;
@@ -7,32 +8,6 @@ namespace Wetware.Linearizability.Weaving;
 /// <summary>Says which instructions another thread could observe or influence.</summary>
 internal static class Accesses
 {
-    private static readonly string[] s_changes =
-    [
-        "Add",
-        "TryAdd",
-        "Remove",
-        "Clear",
-        "Insert",
-        "Enqueue",
-        "Dequeue",
-        "TryDequeue",
-        "Push",
-        "Pop",
-        "TryPop",
-        "Sort",
-        "Reverse",
-        "Append",
-        "Trim",
-        "EnsureCapacity",
-        "UnionWith",
-        "ExceptWith",
-        "IntersectWith",
-        "SymmetricExceptWith",
-        "GetValueRefOrAdd",
-        "set_",
-    ];
-
     /// <summary>A load or a store of memory that may be shared; otherwise null.</summary>
     public static Access? OfMemory(Instruction instruction, Instruction? previous)
     {
@@ -85,6 +60,8 @@ internal static class Accesses
         var isShared = (space, type.Name) switch
         {
             _ when type.IsArray => true,
+            ("System.Timers" or "System.Threading", "Timer" or "PeriodicTimer") or ("System.Net.Http", "HttpClient") => true,
+            ("System.Threading", "CancellationTokenSource") when callee is { Name: ".ctor", HasParameters: true } => true,
             (
                 _,
                 "ExecutionContext"
@@ -130,15 +107,13 @@ internal static class Accesses
             return null;
         }
 
-        // Threads may set different items of a list.
         var isWrite =
-            UsesCollection(callee)
-            && (type.Name, callee.Name) is not ("List`1" or "IList`1", "set_Item")
-            && Array.Exists(s_changes, start => callee.Name.StartsWith(start, StringComparison.Ordinal));
-        var action =
-            type.Name == "Scope" ? "Lock.Exit" : $"{Site.Plain(type.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
+            callee.HasThis
+            && (space == "System.Collections.Generic" || type.Name == "StringBuilder")
+            && callee.Name is not ("MoveNext" or "Dispose" or "set_Item")
+            && MemberNames.UseOf(callee.Name) == Use.Write;
         return new(
-            action,
+            ActionOf(callee),
             isWrite,
             type.Name is "Interlocked" or "Volatile" ? KindOf(Resolve(callee.ReturnType, type, callee)) : MetadataType.Void
         )
@@ -150,20 +125,10 @@ internal static class Accesses
         };
     }
 
-    /// <summary>Whether the first argument may be a collection that must not be used during a change. Reading its count does no harm.</summary>
-    public static bool UsesCollection(MethodReference callee) =>
-        callee.Name is not ("get_Count" or "get_Capacity" or "get_Comparer" or "get_Keys" or "get_Values")
-        && (callee.DeclaringType.Namespace, callee.DeclaringType.Name) switch
-        {
-            ("System.Collections.Generic", "CollectionExtensions") or (_, "CollectionsMarshal") => callee.Parameters
-                is [{ ParameterType.IsValueType: false }, ..],
-            ("System.Linq", "Enumerable") => callee.Parameters is [{ ParameterType.Name: "IEnumerable`1" }, ..]
-                && !callee.ReturnType.Name.Contains("Enumerable", StringComparison.Ordinal)
-                && callee.Name is not ("Count" or "Any"),
-            ("System.Collections.Generic", not "LinkedListNode`1") or ("System.Text", "StringBuilder") => callee.HasThis
-                && !callee.DeclaringType.IsValueType,
-            _ => false,
-        };
+    public static string ActionOf(MethodReference callee) =>
+        callee.DeclaringType.Name == "Scope" ? "Lock.Exit"
+        : callee.Name == ".ctor" ? $"new {Site.Plain(callee.DeclaringType.Name)}"
+        : $"{Site.Plain(callee.DeclaringType.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
 
     /// <summary>The functions whose results a call publishes in code that is not rewritten. Another thread may publish its own first.</summary>
     public static IEnumerable<ParameterDefinition> FactoriesOf(MethodReference callee) =>
@@ -191,8 +156,13 @@ internal static class Accesses
                 return Resolve(modified.ElementType, owner, method);
             case ByReferenceType reference:
                 return new ByReferenceType(Resolve(reference.ElementType, owner, method));
-            case ArrayType { IsVector: true } array:
-                return new ArrayType(Resolve(array.ElementType, owner, method));
+            case PointerType pointer:
+                return new PointerType(Resolve(pointer.ElementType, owner, method));
+            case ArrayType array:
+                var copy = new ArrayType(Resolve(array.ElementType, owner, method));
+                copy.Dimensions.Clear();
+                array.Dimensions.ToList().ForEach(copy.Dimensions.Add);
+                return copy;
             case GenericInstanceType generic:
                 var resolved = new GenericInstanceType(generic.ElementType);
                 foreach (var argument in generic.GenericArguments)
@@ -203,6 +173,30 @@ internal static class Accesses
                 return resolved;
             default:
                 return type;
+        }
+    }
+
+    /// <summary>Whether a type is a struct; null if its assembly is missing. A mere reference to a type does not say, until this has asked.</summary>
+    public static bool? IsStruct(TypeReference type)
+    {
+        if (type is TypeSpecification or TypeDefinition or GenericParameter || type.IsValueType)
+        {
+            return type.IsValueType;
+        }
+
+        try
+        {
+            var isStruct = type.Resolve()?.IsValueType;
+            if (isStruct == true)
+            {
+                type.IsValueType = true;
+            }
+
+            return isStruct;
+        }
+        catch (Exception failure) when (failure is IOException or AssemblyResolutionException or ArgumentException)
+        {
+            return null;
         }
     }
 

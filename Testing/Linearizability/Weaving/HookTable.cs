@@ -2,6 +2,7 @@ using System.Reflection;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Races;
 
 namespace Wetware.Linearizability.Weaving;
 
@@ -12,6 +13,7 @@ internal sealed class HookTable
     private readonly Dictionary<string, MethodInfo> _replacements = [];
     private readonly HashSet<string> _owners = [];
     private readonly Dictionary<MethodInfo, MethodReference> _imported = [];
+    private readonly Dictionary<AssemblyNameReference, bool> _isBaseLibrary = [];
 
     private readonly Dictionary<string, MethodInfo> _limits = typeof(WaitLimit)
         .GetMethods()
@@ -29,6 +31,8 @@ internal sealed class HookTable
             typeof(TaskHooks),
             typeof(CancellationHooks),
             typeof(TimerHooks),
+            typeof(ContextHooks),
+            typeof(HttpHooks),
             typeof(ClockHooks),
             typeof(ClockHooks.Offsets),
             typeof(EntropyHooks),
@@ -47,6 +51,9 @@ internal sealed class HookTable
 
     public static string NamespaceOf(TypeReference type) =>
         type.GetElementType().DeclaringType is { } outer ? NamespaceOf(outer) : type.Namespace;
+
+    public bool IsBaseLibrary(AssemblyNameReference assembly) =>
+        _isBaseLibrary.TryGetValue(assembly, out var known) ? known : _isBaseLibrary[assembly] = ThreadSafety.IsBaseLibrary(assembly.Name);
 
     public Instruction Call(Delegate hook) => Call(hook.Method);
 
@@ -76,6 +83,7 @@ internal sealed class HookTable
                     or "System.Threading"
                     or "System.Threading.Tasks"
                     or "System.Diagnostics"
+                    or "System.Net.Http"
                     or "System.Collections.Generic"
                     or "System.Runtime.CompilerServices"
                 )

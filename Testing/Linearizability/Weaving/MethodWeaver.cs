@@ -18,8 +18,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
     private string Name => field ??= Site.MethodName(method.DeclaringType.FullName, method.Name);
 
-    /// <param name="inheritsStatics">Whether a static constructor ends with <see cref="Sandbox.InheritStatics"/>.</param>
-    public void Weave(bool inheritsStatics)
+    private string Function => field ??= Site.FunctionName(method.DeclaringType.FullName, method.Name);
+
+    /// <param name="tracksStatics">Whether a static constructor tells the <see cref="Sandbox"/> of its start and its end.</param>
+    public void Weave(bool tracksStatics)
     {
         var body = method.Body;
         var lines = method.DebugInformation.SequencePoints.Where(static point => !point.IsHidden).ToLookup(static point => point.Offset);
@@ -40,6 +42,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         if (isInitializer)
         {
             _code.Add(hooks.Call(Probes.BeginAtomic));
+            _code.AddRange(tracksStatics ? [Create(OpCodes.Ldtoken, OwnType()), hooks.Call(Sandbox.BeginStaticConstructor)] : []);
         }
         else if (method is { Name: "Finalize", IsVirtual: true, HasParameters: false })
         {
@@ -65,7 +68,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             }
             else if (isInitializer && copies[last].OpCode == OpCodes.Ret)
             {
-                _code.AddRange(inheritsStatics ? [Create(OpCodes.Ldtoken, OwnType()), hooks.Call(Sandbox.InheritStatics)] : []);
+                _code.AddRange(tracksStatics ? [Create(OpCodes.Ldtoken, OwnType()), hooks.Call(Sandbox.EndStaticConstructor)] : []);
                 _code.Add(hooks.Call(Probes.EndAtomic));
             }
 
@@ -159,12 +162,44 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         else if (!IsOwnStruct(instruction) && Accesses.OfMemory(instruction, previous) is { } access)
         {
             Probe(Probes.Point, access);
-            _code.AddRange(access.IsWrite ? [.. Show(access), .. group] : [.. group, .. Show(access)]);
+            _code.AddRange(access.IsWrite ? [.. Show(access), .. Tearing(group, access) ?? group] : [.. group, .. Show(access)]);
         }
         else
         {
             _code.AddRange(group);
         }
+    }
+
+    /// <summary>What takes the place of a store that may be wider than a word; null for any other.</summary>
+    private Instruction[]? Tearing(Instruction[] group, Accesses.Access access)
+    {
+        var type = group switch
+        {
+            [{ Operand: FieldReference field }] => Accesses.Resolve(field.FieldType, field.DeclaringType, null),
+            [{ Operand: TypeReference operand }] => operand,
+            _ => null,
+        };
+        if (type is null || type.IsPrimitive || !(type.IsGenericParameter || Accesses.IsStruct(type) == true))
+        {
+            return null;
+        }
+
+        var (store, code) = (group[0], group[0].OpCode.Code);
+        var value = Local(type);
+        Instruction[] address = code switch
+        {
+            Code.Stfld or Code.Stsfld =>
+            [
+                Create(OpCodes.Stloc, value),
+                Create(code == Code.Stfld ? OpCodes.Ldflda : OpCodes.Ldsflda, (FieldReference)store.Operand),
+            ],
+            Code.Initobj => [Create(OpCodes.Ldloca, value), Create(OpCodes.Initobj, type)],
+            Code.Stelem_Any => [Create(OpCodes.Stloc, value), Create(OpCodes.Conv_I)],
+            _ => [Create(OpCodes.Stloc, value)],
+        };
+        var hook = typeof(TornWrites).GetMethod(code == Code.Stelem_Any ? nameof(TornWrites.StoreElement) : nameof(TornWrites.Store))!;
+        var site = LoadSite(new($"{access.Action} (next part of the struct)", true, MetadataType.Void), isAwait: false);
+        return [.. address, Create(OpCodes.Ldloc, value), site, hooks.Call(hook, type)];
     }
 
     private bool IsOwnStruct(Instruction instruction) =>
@@ -191,13 +226,15 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             WrapFactory(callee, factory);
         }
 
-        if (access is not null && constraint is null && Accesses.UsesCollection(callee))
+        var named = access ?? new(Accesses.ActionOf(callee), false, MetadataType.Void);
+        if (CallOperands.IsExternal(callee))
         {
-            Beneath(callee, callee.HasThis ? 0 : 1, () =>
-            {
-                _code.Add(Create(OpCodes.Dup));
-                Probe(Probes.Collection, access);
-            });
+            Probe(Probes.External, named);
+        }
+
+        if (EmitOperands(group[^1].OpCode.Code, callee, constraint))
+        {
+            _code.AddRange([LoadSite(named, isAwait: false), Create(OpCodes.Ldc_I4, access is null ? 0 : 1), hooks.Call(Probes.Call)]);
         }
         else if (access is not null)
         {
@@ -215,8 +252,92 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _code.Add(hooks.Call(Probes.Guard));
         }
 
-        _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? group);
+        var capturesContext = space == "System" && callee is { Name: ".ctor", DeclaringType.Name: "Progress`1" };
+        _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.BeginCapture)] : []);
+        _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
+        _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.EndCapture)] : []);
         _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
+    }
+
+    /// <summary>Shows the race detector what a call of the base library uses. Returns false if that is nothing.</summary>
+    private bool EmitOperands(Code code, MethodReference callee, TypeReference? constraint)
+    {
+        var owner = callee.DeclaringType;
+        if (owner.IsArray || owner.Scope is not AssemblyNameReference scope || !hooks.IsBaseLibrary(scope))
+        {
+            return false;
+        }
+
+        var operands = CallOperands.Of(callee, isVirtual: code == Code.Callvirt).ToList();
+        var variable = default(TypeReference);
+        if (operands is [(CallOperands.Receiver, _), ..] && (constraint is not null || code == Code.Call))
+        {
+            var type = constraint ?? owner;
+            var isView = callee.Name == "MoveNext" || type.Name.StartsWith("AlternateLookup", StringComparison.Ordinal);
+            var isStruct = type.IsGenericParameter ? null : Accesses.IsStruct(type);
+            variable = (isStruct == true && isView) || (type.IsGenericParameter && owner.Namespace != "System") ? type : null;
+            if (variable is null && (constraint is not null || isStruct != false))
+            {
+                operands.RemoveAt(0);
+            }
+        }
+
+        if (operands.Count == 0)
+        {
+            return false;
+        }
+
+        var first = Math.Max(0, operands[0].Position);
+        var locals = method.Body.Variables.Count - first;
+        Beneath(callee, first, () => operands.ForEach(Emit));
+        return true;
+
+        void Emit((int Position, string Member) operand)
+        {
+            var local = operand.Position == CallOperands.Receiver ? null : method.Body.Variables[locals + operand.Position];
+            _code.Add(local is null ? Create(OpCodes.Dup) : Create(OpCodes.Ldloc, local));
+            _code.AddRange(
+                local?.VariableType is { IsValueType: true } or GenericParameter ? [Create(OpCodes.Box, local.VariableType)] : []
+            );
+            _code.Add(Create(OpCodes.Ldstr, operand.Member));
+            _code.Add(
+                local is null && variable is not null
+                    ? hooks.Call(typeof(Probes).GetMethod(nameof(Probes.Variable))!, variable)
+                    : hooks.Call(Probes.Operand)
+            );
+        }
+    }
+
+    /// <summary>
+    /// The JSON serializer is not rewritten, so it does not know the rewritten pipes. Each of its methods for a pipe has a twin for a stream.
+    /// </summary>
+    private Instruction[]? ThroughStream(MethodReference callee)
+    {
+        var pipe = callee.DeclaringType.Name == "JsonSerializer" ? callee.Parameters.FirstOrDefault()?.ParameterType : null;
+        if (pipe?.Name is not ("PipeWriter" or "PipeReader"))
+        {
+            return null;
+        }
+
+        var stream = method.Module.ImportReference(typeof(Stream));
+        var adapter = new MethodReference("AsStream", stream, pipe)
+        {
+            HasThis = true,
+            Parameters = { new(method.Module.TypeSystem.Boolean) },
+        };
+        Beneath(callee, 1, () => _code.AddRange([Create(OpCodes.Ldc_I4_1), Create(OpCodes.Callvirt, adapter)]));
+        var open = callee.GetElementMethod();
+        var twin = new MethodReference(open.Name, open.ReturnType, open.DeclaringType) { Parameters = { new(stream) } };
+        open.GenericParameters.ToList().ForEach(one => twin.GenericParameters.Add(new(one.Name, twin)));
+        open.Parameters.Skip(1).ToList().ForEach(one => twin.Parameters.Add(new(one.ParameterType)));
+        if (callee is not GenericInstanceMethod generic)
+        {
+            return [Create(OpCodes.Call, twin)];
+        }
+
+        var instance = new GenericInstanceMethod(twin);
+        generic.GenericArguments.ToList().ForEach(instance.GenericArguments.Add);
+        return [Create(OpCodes.Call, instance)];
     }
 
     private void WrapFactory(MethodReference callee, ParameterDefinition factory)
@@ -243,6 +364,14 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         if (code == Code.Call && isHash)
         {
             return [hooks.Call(EntropyHooks.Identity.GetHashCode)];
+        }
+
+        if (
+            code == Code.Call
+            && callee is { Name: nameof(SynchronizationContext.Post), DeclaringType.Name: nameof(SynchronizationContext) }
+        )
+        {
+            return [hooks.Call(ContextHooks.PostToPool)];
         }
 
         // The hook of a call of the base class would call this method again.
@@ -280,6 +409,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     {
         var site = new Site(access.Action, Name, _line?.Document.Url, _line?.StartLine ?? 0)
         {
+            Function = Function,
             IsAwait = isAwait,
             IsFlag = access.Value == MetadataType.Boolean,
         };

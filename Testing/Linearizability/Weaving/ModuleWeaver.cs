@@ -20,13 +20,16 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         var access = new CustomAttribute(module.ImportReference(typeof(IgnoresAccessChecksToAttribute).GetConstructors()[0]));
         access.ConstructorArguments.Add(new(module.TypeSystem.String, typeof(Probes).Assembly.GetName().Name));
         module.Assembly.CustomAttributes.Add(access);
-        foreach (var type in module.GetTypes())
+        foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type)))
         {
-            var inherits =
+            var tracks =
                 inheritsStatics
                 && !type.Name.StartsWith('<')
-                && type.Fields.Any(static field => field is { IsStatic: true, IsInitOnly: false, IsLiteral: false });
-            if (inherits && type.GetStaticConstructor() is null)
+                && (
+                    type.GetStaticConstructor() is not null
+                    || type.Fields.Any(static field => field is { IsStatic: true, IsInitOnly: false, IsLiteral: false })
+                );
+            if (tracks && type.GetStaticConstructor() is null)
             {
                 const MethodAttributes Kind =
                     MethodAttributes.Private | MethodAttributes.Static | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName;
@@ -36,18 +39,25 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
 
             foreach (var method in type.Methods.Where(static method => method.HasBody))
             {
-                new MethodWeaver(method, _hooks, register).Weave(inherits);
+                new MethodWeaver(method, _hooks, register).Weave(tracks);
             }
         }
 
         foreach (
             var type in module
                 .GetTypeReferences()
-                .Where(static type => type.FullName is "System.HashCode" or "System.Runtime.CompilerServices.YieldAwaitable")
+                .Where(static type =>
+                    type.FullName is "System.HashCode" or "System.Runtime.CompilerServices.YieldAwaitable" or "System.Timers.Timer"
+                )
         )
         {
+            type.Name = type.Name == "Timer" ? nameof(ComponentTimer) : type.Name;
             type.Namespace = typeof(Probes).Namespace;
             type.Scope = access.AttributeType.Scope;
         }
     }
+
+    /// <summary>Whether a coverage collector has added the type. Its counters are no steps, and must not start anew.</summary>
+    private static bool CountsCoverage(TypeDefinition type) =>
+        HookTable.NamespaceOf(type).Split('.') is ["Coverlet", ..] or ["Microsoft", "CodeCoverage", ..] or ["AltCover", ..];
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Values;
 
@@ -12,8 +13,6 @@ namespace Wetware.Linearizability.Weaving;
 /// </summary>
 internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 {
-    private const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-
     private static readonly string[] s_shared =
     [
         "FsCheck",
@@ -25,7 +24,9 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
         "MSTest",
         "Microsoft.Testing",
         "Microsoft.TestPlatform",
-        "Microsoft.VisualStudio",
+        "Microsoft.VisualStudio.TestPlatform",
+        "Microsoft.VisualStudio.CodeCoverage",
+        "Microsoft.CodeCoverage",
     ];
 
     /// <summary>These only forward types, and must do so to the rewritten ones.</summary>
@@ -33,6 +34,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     private readonly ConcurrentDictionary<Assembly, (Assembly Original, WovenImage Image)> _woven = [];
     private readonly Dictionary<string, Assembly> _loaded = [];
+    private readonly ConcurrentDictionary<Assembly, bool> _notRewritten = [];
     private readonly Assembly _entry;
     private readonly string[] _libraries;
     private readonly Assembly[] _shared;
@@ -57,23 +59,53 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public TypeMap Outward { get; }
 
-    /// <summary>
-    /// Ends each rewritten static constructor. A test may have set a static field, and would otherwise test other code than it thinks. Of
-    /// other assemblies than the test's, only plain values are taken, because their objects may be in use.
-    /// </summary>
-    public static void InheritStatics(RuntimeTypeHandle handle)
+    /// <summary>Null if static fields keep their values. Set it before any rewritten code runs.</summary>
+    public StaticFields? Statics { get; set; }
+
+    /// <summary>The shared assemblies that rewritten code has asked for, apart from the base library and this one.</summary>
+    public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
+
+    public static void BeginStaticConstructor(RuntimeTypeHandle handle)
     {
         var type = Type.GetTypeFromHandle(handle)!;
         var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
+        if (sandbox.IsUsers(type.Assembly))
+        {
+            sandbox.Statics?.BeginConstructor(type);
+        }
+    }
+
+    /// <summary>The static fields of a package stay: they are mostly caches, such as of generated code, that each run would fill again.</summary>
+    public static void EndStaticConstructor(RuntimeTypeHandle handle)
+    {
+        var type = Type.GetTypeFromHandle(handle)!;
+        var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
+        InheritStatics(sandbox, type);
+        if (sandbox.IsUsers(type.Assembly))
+        {
+            sandbox.Statics?.EndConstructor(type);
+        }
+        else
+        {
+            sandbox.Statics?.Keep(type.Assembly.GetName().Name!);
+        }
+    }
+
+    /// <summary>
+    /// A test may have set a static field, and would otherwise test other code than it thinks. Of other assemblies than the test's, only
+    /// plain values are taken, because their objects may be in use.
+    /// </summary>
+    private static void InheritStatics(Sandbox sandbox, Type type)
+    {
         var original = sandbox.Outward.Of(type);
         foreach (
             var field in original
-                .GetFields(Statics)
+                .GetFields(StaticSnapshot.Statics)
                 .Where(static field => !field.IsInitOnly && !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute)))
         )
         {
             // An object of the base library, such as a lock or a random generator, would be shared instead of copied.
-            var own = type.GetField(field.Name, Statics)!;
+            var own = type.GetField(field.Name, StaticSnapshot.Statics)!;
             var isCopied =
                 original.Assembly == sandbox._entry
                 && (own.GetValue(null) is null or Delegate || !Shape.IsIn(own.GetValue(null)!.GetType(), "System"));
@@ -92,6 +124,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     {
         // The runtime holds an unloading context until nothing refers to its types, and that includes these tables.
         _woven.Clear();
+        Statics = null;
         Inward.Clear();
         Outward.Clear();
         lock (_loaded)
@@ -105,12 +138,12 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     protected override Assembly? Load(AssemblyName assemblyName) =>
         string.IsNullOrEmpty(assemblyName.CultureName) ? Copy(GetLoadContext(_entry)!.LoadFromAssemblyName(assemblyName)) : null;
 
+    private bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
+
     private Assembly Copy(Assembly original)
     {
         var name = original.GetName().Name!;
-        var isLibrary =
-            Path.GetDirectoryName(original.Location) == Path.GetDirectoryName(typeof(object).Assembly.Location)
-            && name.Split('.') is ["System", ..] or ["Microsoft", "Win32" or "CSharp" or "VisualBasic", ..];
+        var isLibrary = ThreadSafety.IsBaseLibrary(original);
         var isShared =
             original.Location.Length == 0
             || _shared.Contains(original)
@@ -126,6 +159,11 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
         if (isShared)
         {
+            if (!isLibrary && !_shared.Contains(original))
+            {
+                _notRewritten[original] = true;
+            }
+
             return original;
         }
 

@@ -7,6 +7,9 @@ namespace Wetware.Linearizability.Weaving;
 /// <param name="Line">The line there.</param>
 internal sealed record Site(string Action, string Method, string? File, int Line)
 {
+    /// <summary>See <see cref="FunctionName"/>.</summary>
+    public string? Function { get; init; }
+
     /// <summary>Whether an asynchronous method is suspended here.</summary>
     public bool IsAwait { get; init; }
 
@@ -21,6 +24,16 @@ internal sealed record Site(string Action, string Method, string? File, int Line
         var nesting = type.Split('[')[0].Split('/', '+');
         var written = Array.FindLast(nesting, static name => !name.StartsWith('<')) ?? type;
         return $"{Plain(written.Split('.')[^1])}.{Plain(method == "MoveNext" && nesting[^1].StartsWith('<') ? nesting[^1] : method)}";
+    }
+
+    /// <summary>A name that a method shares with its state machine, but not with the lambdas in it.</summary>
+    public static string FunctionName(string type, string method)
+    {
+        var nesting = type.Split('[')[0].Split('/', '+');
+        var end = nesting[^1].LastIndexOf(">d", StringComparison.Ordinal);
+        return method == "MoveNext" && nesting.Length > 1 && end > 0
+            ? $"{string.Join('+', nesting[..^1])}.{nesting[^1][1..end]}"
+            : $"{string.Join('+', nesting)}.{method}";
     }
 
     /// <summary>The name in the source of a backing field, a lambda's method or a state machine's, without the arity of a generic.</summary>

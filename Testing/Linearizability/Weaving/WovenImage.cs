@@ -33,6 +33,17 @@ internal sealed class WovenImage
             }
         );
 
+        IsUsers =
+            File.Exists(Path.ChangeExtension(original.Location, ".pdb"))
+            || File.Exists(
+                module
+                    .GetTypes()
+                    .SelectMany(static type => type.Methods)
+                    .SelectMany(static method => method.DebugInformation.SequencePoints)
+                    .FirstOrDefault()
+                    ?.Document.Url
+            );
+
         // This drops code that was compiled ahead of time.
         module.Attributes = ModuleAttributes.ILOnly;
         module.Architecture = TargetArchitecture.I386;
@@ -52,6 +63,9 @@ internal sealed class WovenImage
             return new(s_sites++, isLibrary ? traits | SiteTraits.InLibrary : traits);
         }
     }
+
+    /// <summary>Whether it was built here, and is no package: its symbols or its sources are files.</summary>
+    public bool IsUsers { get; }
 
     public static WovenImage Of(Assembly original, bool isLibrary)
     {

@@ -1,0 +1,22 @@
+namespace Wetware.Linearizability;
+
+/// <summary>Something that a passing test has not checked.</summary>
+/// <param name="Kind">Its kind.</param>
+/// <param name="Name">The place, type, assembly or host.</param>
+public sealed record Gap(GapKinds Kind, string Name)
+{
+    /// <inheritdoc/>
+    public override string ToString() =>
+        Kind switch
+        {
+            GapKinds.Timer => $"the timer or timeout at {Name} never fired",
+            GapKinds.EarlyTimeout => $"runs in which a stalled thread made the test throw {Name} were not judged",
+            GapKinds.Assembly => $"the assembly {Name} was not rewritten",
+            GapKinds.SharedObject => $"several threads passed one {Name} to code that is not rewritten",
+            GapKinds.ExternalCall => $"{Name} leaves the process, and ran as one step",
+            GapKinds.StaticFields => $"static fields of {Name} kept their values between runs",
+            GapKinds.SingleThread => $"{Name} had no second thread",
+            GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
+            _ => $"{Kind}: {Name}",
+        };
+}

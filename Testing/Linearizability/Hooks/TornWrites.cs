@@ -1,0 +1,68 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Hooks;
+
+/// <summary>
+/// Stores a struct that is wider than a word in parts, with a possible switch between them. So a reader can see a torn value, and a reader
+/// that checks a version afterwards, as with a seqlock, raises no alarm.
+/// </summary>
+internal static class TornWrites
+{
+    /// <summary>The parts of one store. A wider struct has several words in each.</summary>
+    private const int PartsMax = 4;
+
+    public static void Store<T>(ref T target, T value, int site)
+        where T : allows ref struct
+    {
+        var words = (Unsafe.SizeOf<T>() + IntPtr.Size - 1) / IntPtr.Size;
+        if (words < 2 || typeof(T).IsByRefLike || ControlledThread.Current is not { } thread)
+        {
+            target = value;
+            return;
+        }
+
+        var parts = Math.Min(words, PartsMax);
+        for (var part = 0; part < parts; part++)
+        {
+            if (part > 0)
+            {
+                thread.Scheduler.Point(thread, new(site));
+            }
+
+            var start = words * part / parts * IntPtr.Size;
+            Copy(ref value, ref target, start, Math.Min(words * (part + 1) / parts * IntPtr.Size, Unsafe.SizeOf<T>()) - start);
+        }
+    }
+
+    public static void StoreElement<T>(T[] array, nint index, T value, int site)
+    {
+        if (typeof(T).IsValueType)
+        {
+            Store(ref array[index], value, site);
+        }
+        else
+        {
+            array[index] = value;
+        }
+    }
+
+    /// <summary>The runtime copies references with one routine that the collector cannot interrupt, and which also takes any other words.</summary>
+    private static void Copy<T>(ref T from, ref T to, int start, int bytes)
+        where T : allows ref struct
+    {
+        ref var source = ref Unsafe.Add(ref Unsafe.As<T, byte>(ref from), start);
+        ref var target = ref Unsafe.Add(ref Unsafe.As<T, byte>(ref to), start);
+        if (RuntimeHelpers.IsReferenceOrContainsReferences<T>())
+        {
+            MemoryMarshal
+                .CreateSpan(ref Unsafe.As<byte, object>(ref source), bytes / IntPtr.Size)
+                .CopyTo(MemoryMarshal.CreateSpan(ref Unsafe.As<byte, object>(ref target), bytes / IntPtr.Size));
+        }
+        else
+        {
+            Unsafe.CopyBlockUnaligned(ref target, ref source, (uint)bytes);
+        }
+    }
+}

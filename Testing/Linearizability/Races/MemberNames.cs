@@ -1,0 +1,57 @@
+namespace Wetware.Linearizability.Races;
+
+/// <summary>
+/// Says by its name whether a member of the base library changes its object. One that is not known to read is a write. An argument is
+/// described by one of the constants here.
+/// </summary>
+internal static class MemberNames
+{
+    /// <summary>Precedes a member that is called without virtual dispatch, so that no override takes its place.</summary>
+    public const string OfBase = "base.";
+
+    public const string Enumerated = "GetEnumerator";
+    public const string Written = "Write";
+
+    /// <summary>A collection is only asked for its count, but a query is run.</summary>
+    public const string Counted = "get_Count";
+
+    /// <summary>It is read with the values of its properties.</summary>
+    public const string Serialized = "ToJson";
+
+    /// <summary>It is a delegate, whose method may be one of the base library.</summary>
+    public const string Invoked = "Invoke";
+
+    /// <summary>They look at one word or at nothing that changes, or are thread-safe.</summary>
+    private static readonly string[] s_harmless = Words(
+        "get_Count get_Length get_Capacity get_Comparer get_Keys get_Values get_Current get_SyncRoot get_IsReadOnly get_IsSynchronized "
+            + "get_IsFixedSize get_Can get_Encoding get_NewLine get_FormatProvider get_HashSize get_Options get_UnorderedItems add_ remove_ "
+            + "GetType GetHashCode Equals AsReadOnly GetAlternateLookup TryGetAlternateLookup Finalize"
+    );
+
+    /// <summary>They begin like a read.</summary>
+    private static readonly string[] s_writes = Words(
+        "GetHashAndReset TryGetHashAndReset GetOrAdd GetOrCreate GetValueRefOrAddDefault GetSpan GetMemory GetBytes GetChars GetItems "
+            + "GetHexString"
+    );
+
+    private static readonly string[] s_reads = Words(
+        "get_ Get TryGet Contains Is Has Find IndexOf LastIndexOf BinarySearch Exists TrueForAll ForEach ConvertAll To Peek TryPeek "
+            + "Compare Clone DeepClone DeepEquals CopyTo TryCopyTo As Slice Overlaps SetEquals Create Element Elements Attribute Attributes "
+            + "Descendant Descendants Ancestors Annotation Annotations Nodes Select WriteTo WriteContentTo Save Match Matches Format "
+            + "TryFormat Can Evaluate Validate Verify Lookup Deconstruct EnsureSuccessStatusCode Encrypt Decrypt TryEncrypt TryDecrypt"
+    );
+
+    public static Use UseOf(string member) =>
+        Has(s_harmless, member) ? Use.None
+        : Has(s_reads, member) && !Has(s_writes, member) ? Use.Read
+        : Use.Write;
+
+    private static string[] Words(string text) => text.Split(' ');
+
+    /// <summary>Whether the member starts with one of these words: <c>To</c> fits <c>ToList</c>, but not <c>Touch</c>.</summary>
+    private static bool Has(string[] starts, string member) =>
+        Array.Exists(starts, start =>
+            member.StartsWith(start, StringComparison.Ordinal)
+            && (member.Length == start.Length || start[^1] == '_' || !char.IsLower(member[start.Length]))
+        );
+}

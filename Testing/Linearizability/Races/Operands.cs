@@ -1,0 +1,176 @@
+using System.Collections;
+using System.Reflection;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Races;
+
+/// <summary>Finds the objects that a call uses through one operand: itself, or what is behind a view, an enumerator or a lazy query.</summary>
+/// <param name="isRewritten">Whether an assembly has probes of its own.</param>
+internal sealed class Operands(Predicate<Assembly> isRewritten)
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>The objects that are visited for one operand. Further ones are not watched.</summary>
+    private const int VisitsMax = 64;
+
+    private readonly Dictionary<Type, Dictionary<string, Effect>> _effects = [];
+    private int _visits;
+
+    public void Collect(ControlledThread thread, object operand, string member, List<Access> accesses)
+    {
+        _visits = 0;
+        Visit(thread, operand, member, accesses);
+    }
+
+    /// <summary>Whether the type shows the items of another object, and has none of its own.</summary>
+    private static bool IsView(Type type) =>
+        type.Name.StartsWith("AlternateLookup", StringComparison.Ordinal)
+        || (
+            IsSequence(type)
+            && (
+                type is { IsNested: true, Name: not "Builder" }
+                || type.Name.StartsWith("ReadOnly", StringComparison.Ordinal)
+                || Shape.IsIn(type, "System.Linq")
+                || typeof(IEnumerator).IsAssignableFrom(type)
+            )
+        );
+
+    private static bool IsSequence(Type type) => typeof(IEnumerable).IsAssignableFrom(type) || typeof(IEnumerator).IsAssignableFrom(type);
+
+    /// <summary>The fields of a view that lead to what it shows. A field for an item does not, even if the items are collections.</summary>
+    private static FieldInfo[] SourcesOf(Type view) =>
+        Array.FindAll(Shape.FieldsOf(view), field =>
+            field.FieldType is { IsValueType: false, IsArray: false } type
+            && type != typeof(string)
+            && (IsSequence(type) || field.Name == "<>4__this")
+            && !field.Module.ResolveField(field.MetadataToken)!.FieldType.IsGenericParameter
+        );
+
+    /// <summary>The fields whose values a serializer reads without running code that could take a lock.</summary>
+    private static FieldInfo[] PropertiesOf(Type type) =>
+        [
+            .. from field in Shape.FieldsOf(type)
+            where field.Name.StartsWith('<') && !Shape.IsScalar(field.FieldType)
+            let property = field.DeclaringType!.GetProperty(field.Name[1..].Split('>')[0], Declared)
+            where property is { GetMethod.IsPublic: true }
+            where !property.CustomAttributes.Any(static one => one.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal))
+            where field.Name.EndsWith("Field", StringComparison.Ordinal)
+            select field,
+        ];
+
+    private void Visit(ControlledThread thread, object? operand, string member, List<Access> accesses)
+    {
+        if (operand is null || ++_visits > VisitsMax || thread.Scheduler.Host.IsShared(operand))
+        {
+            return;
+        }
+
+        if (operand is Delegate function)
+        {
+            if (member == MemberNames.Invoked && function.Target is { } target && EffectOf(target.GetType(), "Add").Use != Use.None)
+            {
+                var method = function.Method;
+                Visit(thread, IsOwn(method.Module.Assembly) ? null : target, string.Intern(MemberNames.OfBase + method.Name), accesses);
+            }
+
+            return;
+        }
+
+        var effect = EffectOf(operand.GetType(), member);
+        if (effect.Use != Use.None)
+        {
+            accesses.Add(new(thread, operand, effect.Use));
+        }
+
+        foreach (var source in effect.Sources)
+        {
+            Visit(thread, source.GetValue(operand), effect.OnSources, accesses);
+        }
+    }
+
+    private bool IsOwn(Assembly assembly) => isRewritten(assembly) || assembly == typeof(Operands).Assembly;
+
+    private Effect EffectOf(Type type, string member)
+    {
+        // The names are literals.
+        var members = _effects.GetValueOrDefault(type) ?? (_effects[type] = new(ReferenceEqualityComparer.Instance));
+        return members.GetValueOrDefault(member) ?? (members[member] = Describe(type, member));
+    }
+
+    private Effect Describe(Type type, string member)
+    {
+        var isOfBase = member.StartsWith(MemberNames.OfBase, StringComparison.Ordinal);
+        var name = isOfBase ? member[MemberNames.OfBase.Length..] : member;
+        if (ThreadSafety.Synchronizes(type))
+        {
+            return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
+        }
+
+        if (type.IsArray)
+        {
+            return new(MemberNames.UseOf(name) == Use.Write ? Use.Unwatched : Use.None, [], "");
+        }
+
+        // An object of the user has state that no probe sees only if it derives from a concrete class, such as a dictionary.
+        var library = type;
+        for (; IsOwn(library.Assembly); library = library.BaseType!)
+        {
+            if (!isOfBase && Overrides(library, name))
+            {
+                return Effect.Nothing;
+            }
+        }
+
+        while (library != type && library.IsAbstract)
+        {
+            library = library.BaseType!;
+        }
+
+        if (library == typeof(object) || library == typeof(MarshalByRefObject))
+        {
+            return name == MemberNames.Serialized ? new(Use.None, PropertiesOf(type), MemberNames.Serialized) : Effect.Nothing;
+        }
+
+        return !ThreadSafety.IsBaseLibrary(library.Assembly) ? new(Use.Unwatched, [], "")
+            : ThreadSafety.Synchronizes(library) ? new(Use.Synchronize, [], "")
+            : ThreadSafety.IsSafe(library) ? Effect.Nothing
+            : IsView(library) ? DescribeView(library, name, isCopy: isOfBase && library.IsValueType)
+            : new(library.IsValueType ? Use.None : ThreadSafety.UseOf(library, name), [], "");
+    }
+
+    /// <summary>A collection whose hooks take a lock, such as <c>InsertItem</c>, is judged by their calls of the base class.</summary>
+    private static bool Overrides(Type level, string member) =>
+        Array.Exists(level.GetMethods(Declared), method =>
+            method.IsVirtual
+            && (
+                method.Name.Split('.')[^1] == member
+                || (method.Name == "InsertItem" && member is "Add" or "Insert" or "Remove" or "RemoveAt" or "Clear" or "Move" or "set_Item")
+            )
+        );
+
+    private static Effect DescribeView(Type view, string member, bool isCopy)
+    {
+        // Threads may share a query, because each gets an enumerator of its own. They may not share that enumerator.
+        if (member is "MoveNext" or "Reset")
+        {
+            return new(isCopy ? Use.None : Use.Write, SourcesOf(view), MemberNames.Enumerated);
+        }
+
+        var runsQuery = member == MemberNames.Counted && Shape.IsIn(view, "System.Linq");
+        return (runsQuery ? Use.Read : ThreadSafety.UseOf(view, member)) switch
+        {
+            Use.None => Effect.Nothing,
+            Use.Write => new(Use.None, SourcesOf(view), "Add"),
+            _ => new(Use.None, SourcesOf(view), MemberNames.Enumerated),
+        };
+    }
+
+    /// <param name="Use">What happens to the object itself.</param>
+    /// <param name="Sources">The fields that lead to other objects.</param>
+    /// <param name="OnSources">The member that stands for what happens to those.</param>
+    private sealed record Effect(Use Use, FieldInfo[] Sources, string OnSources)
+    {
+        public static Effect Nothing { get; } = new(Use.None, [], "");
+    }
+}

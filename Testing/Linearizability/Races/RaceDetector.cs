@@ -1,0 +1,172 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Races;
+
+/// <summary>
+/// Finds data races on the objects of code that is not rewritten, whose calls are single steps. It tracks happens-before with vector clocks
+/// (Flanagan and Freund, FastTrack, PLDI 2009), so two accesses need not be near each other in a run. But it cannot see each way in which
+/// the core library orders threads. So an unordered pair is only a <see cref="Suspect"/>, and the next run holds its first access back. A
+/// race is reported when two threads stand before conflicting accesses at once, which correct code never does.
+/// </summary>
+/// <param name="isRewritten">Whether an assembly has probes of its own.</param>
+internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
+{
+    /// <summary>The entries of a vector clock. Further threads share them, which only hides suspects.</summary>
+    private const int Slots = 64;
+
+    /// <summary>A pair of sites is suspected this often, and from then on once in <see cref="SuspicionPeriod"/> runs.</summary>
+    private const int SuspicionsMin = 4;
+    private const int SuspicionPeriod = 32;
+
+    private readonly Operands _operands = new(isRewritten);
+    private readonly Dictionary<(SiteId, SiteId), (int Count, int Run)> _suspicions = [];
+    private readonly Dictionary<object, History> _histories = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, VectorClock> _released = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The accesses before which threads are stopped, and those that the running one is collecting.</summary>
+    private readonly List<Access> _pending = [];
+    private int _run;
+    private int _time;
+    private int _threads;
+
+    /// <summary>The first access of an unordered pair in this run.</summary>
+    public Access? Suspect { get; private set; }
+
+    /// <summary>The objects that several threads have used unwatched in any run, each with a place of that.</summary>
+    public HashSet<(Type Type, SiteId Site)> Unwatched { get; } = [];
+
+    /// <summary>The detector of the thread's test; null while its steps do not count.</summary>
+    public static RaceDetector? Of(ControlledThread? thread) =>
+        thread is { AtomicDepth: 0, Scheduler.IsAborting: false } ? thread.Scheduler.Detector as RaceDetector : null;
+
+    public void Reset()
+    {
+        _run++;
+        _time = 0;
+        _threads = 0;
+        Suspect = null;
+        _histories.Clear();
+        _released.Clear();
+        _pending.Clear();
+    }
+
+    public void Acquire(ControlledThread thread, object gate) => thread.Clock = thread.Clock.Join(_released.GetValueOrDefault(gate));
+
+    public void Release(ControlledThread thread, object gate)
+    {
+        ref var clock = ref CollectionsMarshal.GetValueRefOrAddDefault(_released, gate, out _);
+        clock = clock.Join(thread.Clock);
+    }
+
+    /// <summary>Notes an operand of the thread's next call.</summary>
+    /// <param name="thread">The running thread.</param>
+    /// <param name="operand">The receiver or an argument.</param>
+    /// <param name="member">What is done with it. See <see cref="MemberNames"/>.</param>
+    public void Prepare(ControlledThread thread, object operand, string member) => _operands.Collect(thread, operand, member, _pending);
+
+    /// <summary>The thread is about to make that call.</summary>
+    /// <param name="thread">The running thread.</param>
+    /// <param name="site">The call.</param>
+    /// <param name="isPoint">Whether threads can switch here even if no operand is watched.</param>
+    public void Call(ControlledThread thread, SiteId site, bool isPoint)
+    {
+        // Those of the running thread are the last.
+        for (var at = _pending.Count - 1; at >= 0 && _pending[at].Thread == thread; at--)
+        {
+            var access = _pending[at] = _pending[at] with { Site = site };
+            isPoint |= access.Use is Use.Read or Use.Write;
+            foreach (var other in _pending)
+            {
+                if (other.ConflictsWith(access))
+                {
+                    thread.Scheduler.Fail(new DataRaceException(other, access));
+                }
+            }
+        }
+
+        var step = thread.Steps + 1;
+        if (isPoint)
+        {
+            thread.Scheduler.Point(thread, site);
+        }
+
+        for (var at = _pending.Count - 1; at >= 0; at--)
+        {
+            if (_pending[at].Thread == thread)
+            {
+                Record(_pending[at] with { Activity = thread.Activity, Step = step, Time = ++_time });
+                _pending.RemoveAt(at);
+            }
+        }
+    }
+
+    private static bool IsUnordered(Access earlier, Access later) =>
+        earlier.Thread is not null && earlier.Thread != later.Thread && later.Thread.Clock[earlier.Thread.Slot] < earlier.Time;
+
+    private void Record(Access access)
+    {
+        var thread = access.Thread;
+        if (access.Use is Use.Synchronize or Use.Acquire)
+        {
+            Acquire(thread, access.Target);
+            if (access.Use == Use.Synchronize)
+            {
+                Release(thread, access.Target);
+            }
+
+            return;
+        }
+
+        ref var history = ref CollectionsMarshal.GetValueRefOrAddDefault(_histories, access.Target, out _);
+        thread.Slot = thread.Slot < 0 ? _threads++ % Slots : thread.Slot;
+        if (access.Use == Use.Unwatched)
+        {
+            if (IsUnordered(history.Read, access))
+            {
+                Unwatched.Add((access.Target.GetType(), access.Site));
+            }
+
+            history.Read = access;
+        }
+        else if (access.Use == Use.Write)
+        {
+            Compare(history.Write, access);
+            Compare(history.Read, access);
+            Compare(history.OtherRead, access);
+            history = new() { Write = access };
+        }
+        else
+        {
+            Compare(history.Write, access);
+            history.OtherRead = history.Read.Thread == thread ? history.OtherRead : history.Read;
+            history.Read = access;
+        }
+
+        thread.Clock = thread.Clock.With(thread.Slot, access.Time);
+    }
+
+    private void Compare(Access earlier, Access later)
+    {
+        if (Suspect is not null || !IsUnordered(earlier, later))
+        {
+            return;
+        }
+
+        ref var suspicions = ref CollectionsMarshal.GetValueRefOrAddDefault(_suspicions, (earlier.Site, later.Site), out _);
+        if (suspicions.Run != _run)
+        {
+            suspicions = (suspicions.Count + 1, _run);
+            Suspect = suspicions.Count <= SuspicionsMin || suspicions.Count % SuspicionPeriod == 0 ? earlier : null;
+        }
+    }
+
+    /// <summary>The last write of an object, and the last reads since then by two threads.</summary>
+    private struct History
+    {
+        public Access Write;
+        public Access Read;
+        public Access OtherRead;
+    }
+}

@@ -1,0 +1,21 @@
+namespace Wetware.Linearizability.Races;
+
+/// <summary>What a call of code that is not rewritten does with an object.</summary>
+internal enum Use
+{
+    /// <summary>Nothing that could race.</summary>
+    None,
+
+    Read,
+
+    Write,
+
+    /// <summary>The object is thread-safe, and orders this call after earlier ones.</summary>
+    Synchronize,
+
+    /// <summary>As <see cref="Synchronize"/>, but later calls are not ordered after this one: readers share a lock.</summary>
+    Acquire,
+
+    /// <summary>It cannot be known.</summary>
+    Unwatched,
+}

@@ -1,0 +1,79 @@
+using System.Diagnostics;
+using System.Reflection;
+
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>
+/// The assertions that have failed in one run, whoever has caught them. A test expects one if it is thrown, or thrown again by an await,
+/// below a method such as <c>Assert.Throws</c> or below a <c>catch</c> that names its type.
+/// </summary>
+internal sealed class FailedAssertions
+{
+    private readonly List<Exception> _failed = [];
+    private readonly List<Exception> _ofThrows = [];
+    private readonly HashSet<Exception> _expected = new(ReferenceEqualityComparer.Instance);
+
+    public Exception? FirstUnexpected => _failed.Find(failure => !_expected.Contains(failure));
+
+    /// <summary>Call it from the first chance of an exception, while its stack is still there.</summary>
+    public void Note(Exception thrown)
+    {
+        if (!IsAssertion(thrown.GetType()))
+        {
+            return;
+        }
+
+        var stack = new StackTrace()
+            .GetFrames()
+            .Select(static frame => frame.GetMethod())
+            .Where(static one => one?.DeclaringType is not null)
+            .Cast<MethodBase>()
+            .ToList();
+        if (!_failed.Contains(thrown))
+        {
+            _failed.Add(thrown);
+
+            // Assert.ThrowsAsync does not expect its own failure.
+            var thrower = stack.SkipWhile(static one =>
+                SpaceOf(one) == "System" || one.Module == typeof(FailedAssertions).Module || one.Module.Name == "Wetware.Testing.dll"
+            );
+            if (thrower.TakeWhile(IsOfFramework).Any(CatchesAll))
+            {
+                _ofThrows.Add(thrown);
+            }
+        }
+
+        if (stack.Exists(method => IsOfFramework(method) ? CatchesAll(method) && !_ofThrows.Contains(thrown) : Catches(method, thrown)))
+        {
+            _expected.Add(thrown);
+        }
+    }
+
+    private static bool IsAssertion(Type type) =>
+        type.FullName is { } name
+        && (name.StartsWith("Xunit.Sdk.", StringComparison.Ordinal) || type.Name.Contains("Assert", StringComparison.Ordinal))
+        && !name.Contains("Skip", StringComparison.Ordinal)
+        && !name.Contains("Inconclusive", StringComparison.Ordinal);
+
+    private static string? SpaceOf(MethodBase method) => method.DeclaringType!.Namespace?.Split('.')[0];
+
+    private static bool IsOfFramework(MethodBase method) =>
+        SpaceOf(method) is "Xunit" or "NUnit" or "Shouldly" or "FluentAssertions" or "AwesomeAssertions" or "TUnit"
+        || method.DeclaringType!.Namespace == "Microsoft.VisualStudio.TestTools.UnitTesting";
+
+    /// <summary>Whether a method of a framework is one that expects an exception. The name of an async one is in that of its type.</summary>
+    private static bool CatchesAll(MethodBase method) =>
+        $"{method.DeclaringType!.Name}.{method.Name}" is var name
+        && (name.Contains("Throw", StringComparison.Ordinal) || name.Contains("Record", StringComparison.Ordinal))
+        && HandlersOf(method).Any(static handler => handler.Flags != ExceptionHandlingClauseOptions.Finally);
+
+    private static bool Catches(MethodBase method, Exception thrown) =>
+        HandlersOf(method)
+            .Any(handler =>
+                handler is { Flags: ExceptionHandlingClauseOptions.Clause, CatchType: { } type }
+                && IsAssertion(type)
+                && type.IsInstanceOfType(thrown)
+            );
+
+    private static IList<ExceptionHandlingClause> HandlersOf(MethodBase method) => method.GetMethodBody()?.ExceptionHandlingClauses ?? [];
+}

@@ -1,0 +1,40 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>
+/// Repeats a schedule up to one step, and holds that thread back there while any other can run (Sen, RaceFuzzer, PLDI 2008). If nothing
+/// orders the step with a later access of another thread, that thread arrives at its access meanwhile.
+/// </summary>
+/// <param name="switches">The schedule.</param>
+/// <param name="activity">The activity of the step.</param>
+/// <param name="step">Its number there.</param>
+internal sealed class PostponingStrategy(Switch[] switches, int activity, int step) : IStrategy
+{
+    /// <summary>The timers to which time may jump for the other access.</summary>
+    private const int JumpsMax = 4;
+
+    private readonly ReplayStrategy _replay = new(switches);
+    private ControlledThread? _held;
+    private int _jumps;
+
+    public bool Preempts(ControlledThread thread)
+    {
+        if (_held is not null)
+        {
+            return false;
+        }
+
+        _held = thread.Activity == activity && thread.Steps == step ? thread : null;
+        return _held is not null || _replay.Preempts(thread);
+    }
+
+    public bool Jumps(ControlledThread previous, List<ControlledThread> candidates) =>
+        _held is not null && _held.Activity == activity && _held.Steps == step
+            ? candidates.TrueForAll(one => one == _held) && _jumps++ < JumpsMax
+            : _replay.Jumps(previous, candidates);
+
+    public int Choose(ControlledThread previous, List<ControlledThread> candidates)
+    {
+        var chosen = _replay.Choose(previous, candidates);
+        return candidates[chosen] == _held && _held.Steps == step ? (chosen + 1) % candidates.Count : chosen;
+    }
+}

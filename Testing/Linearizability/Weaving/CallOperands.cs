@@ -1,0 +1,110 @@
+using Mono.Cecil;
+using Wetware.Linearizability.Races;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Says which operands a call of the base library uses, as opposed to storing them or passing them on.</summary>
+internal static class CallOperands
+{
+    /// <summary>The position of <c>this</c>.</summary>
+    public const int Receiver = -1;
+
+    /// <summary>Each with the member that stands for what happens to it. See <see cref="MemberNames"/>.</summary>
+    public static IEnumerable<(int Position, string Member)> Of(MethodReference callee, bool isVirtual)
+    {
+        var type = callee.DeclaringType;
+        if (callee is { HasThis: true, Name: "Invoke" })
+        {
+            yield return (Receiver, MemberNames.Invoked);
+            yield break;
+        }
+
+        if (callee is { HasThis: true, Name: not ".ctor" } && !IsNeverWatched(type))
+        {
+            yield return (Receiver, isVirtual ? callee.Name : MemberNames.OfBase + callee.Name);
+        }
+
+        foreach (var parameter in callee.Parameters)
+        {
+            if (MemberFor(callee, parameter) is { } member)
+            {
+                yield return (parameter.Index, member);
+            }
+        }
+    }
+
+    /// <summary>Whether the call reaches the file system, another process or native code.</summary>
+    public static bool IsExternal(MethodReference callee) =>
+        callee is MethodDefinition { IsPInvokeImpl: true }
+        || (callee.DeclaringType.Namespace, callee.DeclaringType.Name, callee.Name)
+            is
+                ("System.IO", "File" or "Directory" or "RandomAccess", _)
+                or
+                ("System.IO", "FileStream", ".ctor")
+                or
+                ("System.Diagnostics", "Process", "Start");
+
+    private static string? MemberFor(MethodReference callee, ParameterDefinition parameter)
+    {
+        var (type, owner) = (parameter.ParameterType, callee.DeclaringType.Name);
+        if (owner.EndsWith("Serializer", StringComparison.Ordinal) && (type.IsGenericParameter || type.MetadataType == MetadataType.Object))
+        {
+            return MemberNames.Serialized;
+        }
+
+        var isClass = type.MetadataType is MetadataType.Class or MetadataType.Array or MetadataType.GenericInstance && !type.IsValueType;
+        if (!isClass || IsNeverWatched(type) || KeepsArguments(callee))
+        {
+            return null;
+        }
+
+        if (parameter.Index == 0 && owner is "CollectionExtensions" or "CollectionsMarshal")
+        {
+            return callee.Name;
+        }
+
+        if (callee.Name == ".ctor")
+        {
+            return type.Name is "IEnumerable`1" or "IDictionary`2" or "ICollection" or "IDictionary" ? MemberNames.Enumerated : null;
+        }
+
+        return type.Name switch
+        {
+            "Stream" or "TextWriter" or "TextReader" or "Utf8JsonWriter" or "XmlWriter" or "XmlReader" or "IBufferWriter`1" =>
+                MemberNames.Written,
+            _ when type.IsArray => MemberNames.Written,
+            _ when owner == "Enumerable"
+                    && callee.Name is "Count" or "LongCount" or "Any" or "TryGetNonEnumeratedCount"
+                    && !callee.Parameters[^1].ParameterType.Name.StartsWith("Func", StringComparison.Ordinal) => MemberNames.Counted,
+            _ => MemberNames.Enumerated,
+        };
+    }
+
+    /// <summary>Whether it only makes a lazy query or a wrapper of its arguments, or stores them.</summary>
+    private static bool KeepsArguments(MethodReference callee) =>
+        callee.Name.StartsWith("set_", StringComparison.Ordinal)
+        || callee.Name is "Synchronized" or "SetOut" or "SetError" or "SetIn" or "AsQueryable" or "AsReadOnly" or "ReadOnly"
+        || callee.DeclaringType.Name is "Partitioner" or "ParallelEnumerable" or "Collection`1" or "BindingList`1"
+        || (callee.Name == ".ctor" && callee.DeclaringType.Name.StartsWith("ReadOnly", StringComparison.Ordinal))
+        || (callee.Name == "Create" && callee.DeclaringType.Name is "XmlWriter" or "XmlReader" or "PipeWriter" or "PipeReader")
+        || (
+            HookTable.NamespaceOf(callee.DeclaringType) is "System.Linq" or "System.Xml.Linq"
+            && callee.ReturnType.Name.Contains("Enumerable", StringComparison.Ordinal)
+        );
+
+    /// <summary>The frequent types that are safe. This only saves time: all others are judged when they are used.</summary>
+    private static bool IsNeverWatched(TypeReference type) =>
+        type.Name
+            is "String"
+                or "Type"
+                or "Exception"
+                or "Action"
+                or "IFormatProvider"
+                or "Encoding"
+                or "Object[]"
+                or "String[]"
+                or "Type[]"
+        || type.Name.Split('`')[0] is "Func" or "Action" or "Predicate"
+        || type.Name.Contains("Compar", StringComparison.Ordinal)
+        || HookTable.NamespaceOf(type) is "System.Reflection" or "System.Globalization" or "System.Runtime.CompilerServices";
+}

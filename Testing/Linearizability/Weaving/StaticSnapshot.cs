@@ -1,0 +1,125 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>The static fields of one type and the objects that they reach, at one moment.</summary>
+internal sealed class StaticSnapshot
+{
+    public const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>The objects of one snapshot. To restore more would take longer than a run, so such a type keeps its state.</summary>
+    private const int ObjectsMax = 5_000;
+
+    private readonly List<(object? Owner, FieldInfo Field, object? Value)> _fields = [];
+    private readonly List<(Array Array, Array Items)> _arrays = [];
+    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly Stack<object> _unvisited = new();
+
+    public StaticSnapshot(Type type, Predicate<Assembly> isRewritten)
+    {
+        Type = type;
+        Save(null, type.GetFields(Statics).Where(static field => !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute))));
+        while (IsComplete && _unvisited.TryPop(out var next))
+        {
+            if (next is Array array)
+            {
+                Save(array);
+            }
+            else if (next is Delegate function)
+            {
+                Array.ForEach(function.GetInvocationList(), one => Reach(one.Target));
+            }
+            else
+            {
+                Save(
+                    next,
+                    Shape.FieldsOf(next.GetType()).Where(field => isRewritten(field.Module.Assembly) || IsPlain(field.DeclaringType!))
+                );
+            }
+        }
+    }
+
+    public Type Type { get; }
+
+    /// <summary>Lower for a snapshot that was taken earlier.</summary>
+    public int Age { get; set; }
+
+    public bool IsComplete => _seen.Count <= ObjectsMax;
+
+    public bool IsEmpty => _fields.Count + _arrays.Count == 0;
+
+    public bool HasChanged =>
+        _fields.Exists(static one => !RuntimeHelpers.Equals(one.Field.GetValue(one.Owner), one.Value))
+        || _arrays.Exists(static one => !AreSame(one.Array, one.Items));
+
+    public void Restore()
+    {
+        foreach (var (owner, field, value) in _fields)
+        {
+            field.SetValue(owner, value);
+        }
+
+        foreach (var (array, items) in _arrays)
+        {
+            Array.Copy(items, array, items.Length);
+        }
+    }
+
+    /// <summary>Whether a type of the base library has all its state in its fields. Others, such as a stream or a task, are left alone.</summary>
+    private static bool IsPlain(Type type) =>
+        type.IsValueType
+        || Shape.IsIn(type, "System.Collections")
+        || (type.DeclaringType ?? type).Name is "Lazy`1" or "LazyHelper" or "StrongBox`1" or "StringBuilder" or "Random" or "SemaphoreSlim"
+        || typeof(ITuple).IsAssignableFrom(type);
+
+    private static bool AreSame(Array one, Array other) =>
+        one.GetType().GetElementType()!.IsPrimitive
+            ? BytesOf(one).SequenceEqual(BytesOf(other))
+            : one.Cast<object>().Zip(other.Cast<object>(), RuntimeHelpers.Equals).All(static isSame => isSame);
+
+    private static Span<byte> BytesOf(Array array) =>
+        MemoryMarshal.CreateSpan(ref MemoryMarshal.GetArrayDataReference(array), Buffer.ByteLength(array));
+
+    private void Save(object? owner, IEnumerable<FieldInfo> fields)
+    {
+        foreach (var field in fields.Where(static field => field.FieldType is { IsPointer: false, IsFunctionPointer: false }))
+        {
+            var value = field.GetValue(owner);
+            if (!field.IsInitOnly && owner is not ValueType)
+            {
+                _fields.Add((owner, field, value));
+            }
+
+            Reach(value);
+        }
+    }
+
+    private void Save(Array array)
+    {
+        var item = array.GetType().GetElementType()!;
+        if (array.Length == 0 || item.IsPointer || item.IsFunctionPointer)
+        {
+            return;
+        }
+
+        _arrays.Add((array, (Array)array.Clone()));
+        if (!Shape.IsScalar(item))
+        {
+            foreach (var one in array)
+            {
+                Reach(one);
+            }
+        }
+    }
+
+    private void Reach(object? value)
+    {
+        if (value is not null && !Shape.IsScalar(value.GetType()) && _seen.Add(value))
+        {
+            _unvisited.Push(value);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+using Wetware.Linearizability.Tests.Races;
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+public sealed class DataRaceTests
+{
+    private static object? s_instance;
+
+    [ThreadStatic]
+    private static int s_visits;
+
+    public static TheoryData<string> Unsafe() => [.. SharedObjects.Unsafe().Keys];
+
+    public static TheoryData<string> Safe() => [.. SharedObjects.Safe().Keys];
+
+    [Theory]
+    [MemberData(nameof(Unsafe))]
+    [Long]
+    public void An_unlocked_use_is_a_race_with_both_lines_and_a_locked_one_is_none(string name)
+    {
+        var report = Fails(UnlockedAsync);
+        Assert.Matches(@"^data race: .*(\n  task \d: .* at SharedObjects\.cs:\d+){2}\n", report);
+        Assert.Equal(report, Fails(UnlockedAsync));
+        Assert.Equal(120, Passes(() => UseAsync(name, isLocked: true)).Runs);
+
+        Task UnlockedAsync() => UseAsync(name, isLocked: false);
+    }
+
+    [Theory]
+    [MemberData(nameof(Safe))]
+    [Long]
+    public void Safe_sharing_raises_no_alarm(string name) =>
+        Assert.Equal(
+            120,
+            Passes(() =>
+            {
+                var (first, second) = SharedObjects.Safe()[name]();
+                return InParallelAsync(first, second);
+            }).Runs
+        );
+
+    [Fact]
+    public void Accesses_that_are_far_apart_are_brought_together_by_the_next_run()
+    {
+        var report = Fails(
+            () =>
+            {
+                var list = new List<int>();
+                return InParallelAsync(() => Amid(() => list.Add(1)), () => Amid(() => _ = list.Sum()));
+            },
+            Small with
+            {
+                Programs = 1,
+                Schedules = 2,
+            }
+        );
+        Assert.StartsWith("data race: two threads use one List", report, StringComparison.Ordinal);
+
+        static void Amid(Action access)
+        {
+            var own = new int[1];
+            for (var step = 0; step < 400; step++)
+            {
+                own[0]++;
+                (step == 200 ? access : null)?.Invoke();
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("field")]
+    [InlineData("element")]
+    [InlineData("reference")]
+    [InlineData("default")]
+    public void A_wide_struct_tears_unless_the_reader_checks_a_version(string place)
+    {
+        Assert.Contains("next part of the struct", Fails(() => TearAsync(place, checksVersion: false)), StringComparison.Ordinal);
+        Passes(() => TearAsync(place, checksVersion: true));
+    }
+
+    [Fact]
+    public void A_lazy_static_field_races_in_any_run() =>
+        Assert.Contains(
+            "is preempted before: write s_instance",
+            Fails(static async () =>
+            {
+                var both = await Task.WhenAll(Task.Run(static () => s_instance ??= new()), Task.Run(static () => s_instance ??= new()));
+                Assert.Same(both[0], both[1]);
+            }),
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public void Static_fields_and_their_objects_start_anew_unless_the_test_accepts_that_they_stay()
+    {
+        Assert.DoesNotContain(Passes(VisitAsync).Unchecked, gap => gap.Name == nameof(Visits));
+        Fails(VisitAsync, Small with { Accepts = GapKinds.StaticFields });
+
+        static Task VisitAsync() =>
+            Task.Run(static () =>
+            {
+                Assert.Equal((0, 1, false), (s_visits++, Visits.Seen.Count, Visits.Lazy.IsValueCreated));
+                Visits.Seen.Add(Visits.Lazy.Value, 1);
+            });
+    }
+
+    [Fact]
+    public void What_a_static_constructor_does_to_another_type_stays()
+    {
+        var summary = Passes(static () =>
+            Task.Run(static () =>
+            {
+                var first = Id<int>.Value;
+                Assert.NotEqual(first, Random.Shared.Next(20) == 0 ? Id<long>.Value : 0);
+            })
+        );
+        Assert.DoesNotContain(summary.Unchecked, gap => gap.Kind == GapKinds.StaticFields);
+    }
+
+    private static Task UseAsync(string name, bool isLocked)
+    {
+        var (first, second) = SharedObjects.Unsafe()[name]();
+        var gate = new object();
+        return InParallelAsync(() => Locked(gate, first), () => Locked(isLocked ? gate : new(), second));
+
+        static void Locked(object gate, Action use)
+        {
+            lock (gate)
+            {
+                use();
+            }
+        }
+    }
+
+    private static Task TearAsync(string place, bool checksVersion)
+    {
+        var pair = ("a", 1L);
+        (string, long)[] pairs = [pair];
+        var version = 0;
+        return InParallelAsync(Write, Read);
+
+        void Write()
+        {
+            Interlocked.Increment(ref version);
+            var next = ("b", 2L);
+            switch (place)
+            {
+                case "field":
+                    pair = next;
+                    break;
+                case "element":
+                    pairs[0] = next;
+                    break;
+                case "reference":
+                    Assign(ref pair, next);
+                    break;
+                default:
+                    pair = default;
+                    break;
+            }
+
+            Interlocked.Increment(ref version);
+        }
+
+        void Read()
+        {
+            var before = Volatile.Read(ref version);
+            var seen = place == "element" ? pairs[0] : pair;
+            var isStale = checksVersion && (before % 2 == 1 || Volatile.Read(ref version) != before);
+            Assert.True(isStale || seen is ("a", 1) or ("b", 2) or (null, 0));
+        }
+
+        static void Assign<T>(ref T target, T value) => target = value;
+    }
+
+    private static class Visits
+    {
+        public static readonly Dictionary<string, int> Seen = new() { ["first"] = 1 };
+        public static readonly Lazy<string> Lazy = new(static () => "second");
+    }
+
+    private static class Registry
+    {
+        public static int Last { get; set; }
+    }
+
+    private static class Id<T>
+    {
+        static Id() => Value = ++Registry.Last;
+
+        public static int Value { get; }
+    }
+}

@@ -1,0 +1,130 @@
+using System.IO.Pipelines;
+using System.Text.Json;
+using Xunit.Sdk;
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+public sealed class GapTests
+{
+    [Fact]
+    public void A_scenario_without_a_second_thread_fails_unless_that_is_accepted()
+    {
+        Assert.Contains("Accepts = GapKinds.SingleThread", Fails(static () => Task.CompletedTask), StringComparison.Ordinal);
+        var summary = Passes(static () => Task.CompletedTask, Small with { Accepts = GapKinds.SingleThread });
+        Assert.Equal([new(GapKinds.SingleThread, "the scenario")], summary.Unchecked.Where(gap => gap.Kind != GapKinds.Assembly));
+    }
+
+    [Fact]
+    public void A_pass_lists_what_ran_unwatched()
+    {
+        var summary = Passes(static () =>
+            {
+                var bytes = new byte[4];
+                return InParallelAsync(() => Array.Reverse(bytes), () => Assert.False(File.Exists(Convert.ToHexString(bytes))));
+            })
+            .ToString();
+        Assert.Matches(@"unchecked: several threads passed one Byte\[\] \(GapTests\.cs:\d+\)", summary);
+        Assert.Matches(@"unchecked: File\.Exists at GapTests\.cs:\d+ leaves the process", summary);
+        Assert.Matches(@"unchecked: the assembly xunit\S* was not rewritten", summary);
+    }
+
+    [Theory]
+    [InlineData("caught")]
+    [InlineData("not awaited")]
+    [InlineData("timer")]
+    [InlineData("of Throws")]
+    public void A_failed_assertion_fails_the_run_whoever_catches_it(string way)
+    {
+        Assert.Contains("Accepts = GapKinds.CaughtAssertion", Fails(() => SwallowAsync(way)), StringComparison.Ordinal);
+        var summary = Passes(() => SwallowAsync(way), Small with { Accepts = GapKinds.CaughtAssertion });
+        Assert.Contains(summary.Unchecked, gap => gap.Kind == GapKinds.CaughtAssertion);
+    }
+
+    [Fact]
+    public void A_test_may_expect_a_failed_assertion()
+    {
+        Passes(static () => Task.Run(static () => Assert.ThrowsAny<XunitException>(static () => Assert.Fail("expected"))));
+        Passes(static () => Assert.ThrowsAnyAsync<XunitException>(static () => Task.Run(static () => Assert.Fail("expected"))));
+        Passes(static async () =>
+        {
+            try
+            {
+                await Task.Run(static () => Assert.Fail("expected"));
+            }
+            catch (FailException failure)
+            {
+                Assert.Equal("expected", failure.Message);
+            }
+        });
+    }
+
+    [Fact]
+    public void Json_is_serialized_through_a_pipe() =>
+        Passes(static async () =>
+        {
+            var pipe = new Pipe();
+            var read = Task.Run(() => JsonSerializer.DeserializeAsync<int[]>(pipe.Reader).AsTask());
+            await JsonSerializer.SerializeAsync(pipe.Writer, Enumerable.Range(1, 2));
+            await pipe.Writer.CompleteAsync();
+            Assert.Equal(3, (await read)!.Sum());
+        });
+
+    [Fact]
+    public void The_handlers_of_a_progress_are_scheduled()
+    {
+        Passes(static () => ReportAsync(isAtomic: true));
+        Fails(static () => ReportAsync(isAtomic: false));
+
+        static async Task ReportAsync(bool isAtomic)
+        {
+            var (sum, done) = (0, new SemaphoreSlim(0));
+            IProgress<int> progress = new Progress<int>(step =>
+            {
+                _ = isAtomic ? Interlocked.Add(ref sum, step) : sum += step;
+                done.Release();
+            });
+            progress.Report(1);
+            new SynchronizationContext().Post(_ => progress.Report(2), null);
+            await Task.WhenAll(done.WaitAsync(), done.WaitAsync());
+            Assert.Equal(3, sum);
+        }
+    }
+
+    [Fact]
+    [Long]
+    public void A_parallel_query_is_scheduled()
+    {
+        Passes(static () =>
+            Task.Run(static () => Assert.Equal([0, 2, 4], Enumerable.Range(0, 3).AsParallel().AsOrdered().Select(one => 2 * one)))
+        );
+        Passes(static () => Task.Run(static () => Assert.Equal(6, Enumerable.Range(0, 4).AsParallel().Sum())));
+        Assert.StartsWith(
+            "data race",
+            Fails(static () => Task.Run(static () => ParallelEnumerable.Range(0, 4).ForAll(new List<int>().Add))),
+            StringComparison.Ordinal
+        );
+    }
+
+    private static async Task SwallowAsync(string way)
+    {
+        using var timer = new System.Timers.Timer(10) { AutoReset = false, Enabled = way == "timer" };
+        timer.Elapsed += static (_, _) => Assert.Fail("lost");
+        _ = way switch
+        {
+            "not awaited" => Task.Run(static () => Assert.Fail("lost")),
+            "of Throws" => Task.Run(static async () => await Assert.ThrowsAsync<IOException>(static () => Task.CompletedTask)),
+            _ => Task.CompletedTask,
+        };
+        try
+        {
+            Assert.NotEqual("caught", way);
+        }
+        catch (Exception failure) when (failure.Message.Length > 0)
+        {
+            await Task.Yield();
+        }
+
+        await Task.Delay(1_000);
+    }
+}

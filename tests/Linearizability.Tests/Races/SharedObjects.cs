@@ -1,0 +1,164 @@
+using System.Buffers;
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+
+namespace Wetware.Linearizability.Tests.Races;
+
+/// <summary>Pairs of things that two threads do with one object of the base library.</summary>
+internal static class SharedObjects
+{
+    /// <summary>Each pair needs a lock.</summary>
+    public static Dictionary<string, Func<(Action, Action)>> Unsafe() =>
+        new()
+        {
+            ["values"] = () => On(Map(), map => map[2] = 2, map => _ = map.Values.ToList()),
+            ["query"] = () =>
+                On(Map(), map => map.Remove(1), map => _ = map.Where(pair => pair.Value > 0).Select(pair => pair.Key).ToList()),
+            ["any"] = () => On(Map(), map => map.Remove(1), map => _ = map.Any(pair => pair.Value > 9)),
+            ["count of a query"] = () => On(List(), list => list.Add(1), list => _ = list.Where(one => one > 0).Distinct().Count()),
+            ["copy"] = () => On(List(), list => list.Add(1), list => _ = new List<int>(list)),
+            ["add range"] = () => On(List(), list => list.Add(1), list => List().AddRange(list)),
+            ["join"] = () => On(List(), list => list.Add(1), list => _ = string.Join(",", list)),
+            ["wrapper"] = () => Through(List(), list => list.AsReadOnly(), list => list.Add(1), view => _ = view[0]),
+            ["enumerator"] = () => Through(Map(), map => new[] { map.GetEnumerator() }, map => map.Remove(1), one => one[0].MoveNext()),
+            ["shared enumerator"] = () => Twice(((IEnumerable<int>)List()).GetEnumerator(), items => items.MoveNext()),
+            ["subclass"] = () => Twice(new Table(), table => table[1] = 1),
+            ["generic"] = () => Twice(List(), Append),
+            ["method group"] = () => Twice<Action<int>>(List().Add, add => add(1)),
+            ["marshal"] = () => Twice(Map(), map => CollectionsMarshal.GetValueRefOrAddDefault(map, 5, out _)),
+            ["observable"] = () => Twice(new ObservableCollection<int>(), items => items.Add(1)),
+            ["priority queue"] = () => Twice(new PriorityQueue<int, int>(), queue => queue.Enqueue(1, 1)),
+            ["sorted"] = () => On(new SortedDictionary<int, int>(), map => map[1] = 1, map => _ = map.Keys.FirstOrDefault()),
+            ["bits"] = () => On(new BitArray(8), bits => bits[0] = true, bits => bits[1] = true),
+            ["hashtable"] = () => Twice(new Hashtable(), table => table[1] = 1),
+            ["builder"] = () => Twice(ImmutableList.CreateBuilder<int>(), builder => builder.Add(1)),
+            ["json"] = () => Twice(new JsonObject(), json => json["a"] = 1),
+            ["serializer"] = () => On(List(), list => list.Add(1), list => JsonSerializer.Serialize(new Page(list))),
+            ["xml"] = () => On(new XElement("a"), xml => xml.Add(new XElement("b")), xml => _ = xml.Elements().Count()),
+            ["hash"] = () => Twice(SHA256.Create(), hash => hash.ComputeHash([1])),
+            ["writer"] = () => Twice(new StreamWriter(new MemoryStream()), writer => writer.WriteLine("a")),
+            ["stream argument"] = () => Twice(new MemoryStream(), stream => JsonSerializer.Serialize(stream, 1)),
+            ["buffer"] = () => Twice(new ArrayBufferWriter<byte>(), buffer => buffer.Write(new byte[1])),
+            ["text"] = () => On(new StringBuilder(), text => text.Append('a'), text => _ = text.ToString()),
+            ["random"] = () => Twice(new Random(1), random => random.Next()),
+            ["headers"] = () => Twice(new HttpClient(), client => client.DefaultRequestHeaders.Add("a", "b")),
+        };
+
+    /// <summary>No pair needs one.</summary>
+    public static Dictionary<string, Func<(Action, Action)>> Safe() =>
+        new()
+        {
+            ["reads"] = () => Twice(Map(), map => _ = (map.Values.Sum(), map.ContainsKey(1), map.ToList(), JsonSerializer.Serialize(map))),
+            ["shared query"] = () =>
+                Twice(List().Where(one => one > 0).OrderBy(one => one), query => _ = query.ToList().Count + query.First()),
+            ["empty"] = () => Twice(new List<int>().AsEnumerable(), items => items.GetEnumerator().MoveNext()),
+            ["count"] = () => On(List(), list => list.Add(1), list => _ = list.Count + list.AsEnumerable().Count()),
+            ["items"] = () => On(List(), list => list[0] = 1, list => list[1] = 1),
+            ["stored"] = () =>
+                On(List(), list => list.Add(1), list => _ = (Task.FromResult(list), list.Select(one => one), list.AsReadOnly())),
+            ["items of a view"] = () =>
+                Through(List(), list => new List<List<int>> { list }.Where(_ => true), list => list.Add(1), lists => _ = lists.ToList()),
+            ["hashtable"] = () => On(new Hashtable(), table => table[1] = 1, table => _ = table[1]),
+            ["synchronized"] = () =>
+                Twice(TextWriter.Synchronized(new StringWriter(CultureInfo.InvariantCulture)), text => text.Write('a')),
+            ["locked override"] = () => Twice(new LockedItems(), items => items.Add(1)),
+            ["locked stream"] = () => Twice<Stream>(new LockedStream(), stream => stream.WriteByte(1)),
+            ["concurrent"] = () => Twice(new ConcurrentQueue<int>(), queue => queue.Enqueue(queue.ToList().Count)),
+            ["subclass of a safe type"] = () => Twice(new Waiter(), waiter => waiter.TrySetResult()),
+            ["shared random"] = () => Twice(Random.Shared, random => random.Next()),
+            ["regex"] = () => Twice(new Regex("a+", RegexOptions.None, TimeSpan.FromHours(1)), regex => regex.Replace("aa", "b")),
+            ["encoding"] = () => Twice(Encoding.UTF8, encoding => encoding.GetBytes("a")),
+            ["uri"] = () => Twice(new Uri("http://a/b"), uri => _ = uri.MakeRelativeUri(uri)),
+            ["pool"] = () => Twice(ArrayPool<byte>.Shared, pool => pool.Return(pool.Rent(1))),
+            ["json reads"] = () => Twice(new JsonObject { ["a"] = 1 }, json => _ = json["a"]!.GetValue<int>() + json.ToJsonString().Length),
+            ["copy on write"] = () => On(new[] { Map() }, slot => slot[0] = new(slot[0]) { [2] = 2 }, slot => _ = slot[0].Values.Sum()),
+            ["handed over"] = () =>
+                On(
+                    new ConcurrentQueue<List<int>>(),
+                    queue => queue.Enqueue([1, 2]),
+                    queue => (queue.TryDequeue(out var list) ? list : []).Add(3)
+                ),
+            ["flag"] = () =>
+                Through(List(), list => (List: list, Done: new bool[1]), _ => { }, Publish, both => (both.Done[0] ? both.List : []).Add(1)),
+        };
+
+    private static Dictionary<int, int> Map() => new() { [1] = 1 };
+
+    private static List<int> List() => [1, 2];
+
+    private static void Append<T>(T items)
+        where T : ICollection<int> => items.Add(1);
+
+    private static void Publish((List<int> List, bool[] Done) both)
+    {
+        both.List.Add(1);
+        both.Done[0] = true;
+    }
+
+    private static (Action, Action) Twice<T>(T shared, Action<T> use) => On(shared, use, use);
+
+    private static (Action, Action) On<T>(T shared, Action<T> first, Action<T> second) => (() => first(shared), () => second(shared));
+
+    private static (Action, Action) Through<T, TView>(T shared, Func<T, TView> look, Action<T> first, Action<TView> second) =>
+        Through(shared, look, first, _ => { }, second);
+
+    private static (Action, Action) Through<T, TView>(
+        T shared,
+        Func<T, TView> look,
+        Action<T> first,
+        Action<TView> then,
+        Action<TView> second
+    )
+    {
+        var view = look(shared);
+        return (First, () => second(view));
+
+        void First()
+        {
+            first(shared);
+            then(view);
+        }
+    }
+
+    private sealed record Page(List<int> Items);
+
+    private sealed class Waiter : TaskCompletionSource;
+
+    private sealed class Table : Dictionary<int, int>;
+
+    private sealed class LockedItems : Collection<int>
+    {
+        private readonly Lock _gate = new();
+
+        protected override void InsertItem(int index, int item)
+        {
+            lock (_gate)
+            {
+                base.InsertItem(index, item);
+            }
+        }
+    }
+
+    private sealed class LockedStream : MemoryStream
+    {
+        private readonly Lock _gate = new();
+
+        public override void WriteByte(byte value)
+        {
+            lock (_gate)
+            {
+                base.WriteByte(value);
+            }
+        }
+    }
+}

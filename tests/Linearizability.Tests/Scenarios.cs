@@ -1,0 +1,23 @@
+namespace Wetware.Linearizability.Tests;
+
+/// <summary>Explores scenarios with a small budget.</summary>
+internal static class Scenarios
+{
+    public static ExploreOptions Small { get; } =
+        new()
+        {
+            Seed = 1,
+            Programs = 3,
+            ShrinkSchedules = 50,
+            ReportFolder = null,
+        };
+
+    public static FuzzSummary Passes(Func<Task> scenario, ExploreOptions? options = null) =>
+        Explorer.ExploreScenario(scenario, options ?? Small, TestContext.Current.CancellationToken);
+
+    /// <summary>Returns the report.</summary>
+    public static string Fails(Func<Task> scenario, ExploreOptions? options = null) =>
+        Assert.Throws<LinearizabilityException>(() => Passes(scenario, options)).Message;
+
+    public static Task InParallelAsync(params Action[] work) => Task.WhenAll(work.Select(one => Task.Run(one)));
+}

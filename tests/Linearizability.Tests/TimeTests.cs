@@ -1,0 +1,188 @@
+using System.Net;
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+public sealed class TimeTests
+{
+    [Theory]
+    [InlineData("threading", 1)]
+    [InlineData("threading", 86_400)]
+    [InlineData("timers", 1)]
+    [InlineData("periodic", 30)]
+    [InlineData("delay", 5)]
+    public void A_distant_timer_races_with_a_call(string kind, int seconds)
+    {
+        var period = TimeSpan.FromSeconds(seconds);
+        var report = Fails(() => FlushAsync(kind, period, isLocked: false), Small with { Programs = 50 });
+        Assert.Contains("lower TimeJumpMax", report, StringComparison.Ordinal);
+        Assert.DoesNotContain(Passes(() => FlushAsync(kind, period, isLocked: true)).Unchecked, gap => gap.Kind == GapKinds.Timer);
+    }
+
+    [Fact]
+    public void A_timer_that_never_fires_is_listed()
+    {
+        var options = Small with { TimeJumpMax = TimeSpan.Zero };
+        var summary = Passes(() => FlushAsync("timers", TimeSpan.FromSeconds(1), isLocked: false), options);
+        Assert.Matches(@"unchecked: the timer or timeout at TimeTests\.cs:\d+ never fired", summary.ToString());
+        Assert.Equal(summary, Passes(() => FlushAsync("timers", TimeSpan.FromSeconds(1), isLocked: false), options));
+    }
+
+    [Theory]
+    [InlineData("semaphore")]
+    [InlineData("monitor")]
+    [InlineData("token")]
+    public void A_timeout_of_seconds_expires_while_the_holder_could_run(string kind)
+    {
+        Fails(() => EnterAsync(kind, TimeSpan.FromSeconds(30)));
+        Passes(() => EnterAsync(kind, TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public void The_waits_of_the_test_itself_do_not_end_early() =>
+        Passes(static async () =>
+        {
+            var done = 0;
+            Assert.True(Task.Run(() => done++).Wait(TimeSpan.FromSeconds(5)));
+            _ = Task.Run(() => done++);
+            await Task.Delay(1_000);
+            Assert.Equal(2, done);
+        });
+
+    [Fact]
+    public void A_timeout_that_only_a_stall_causes_is_listed_and_one_that_time_causes_fails()
+    {
+        Assert.Contains(new Gap(GapKinds.EarlyTimeout, nameof(TimeoutException)), Passes(() => WithinAsync(Task.Run(() => { }))).Unchecked);
+        Assert.Contains(nameof(TimeoutException), Fails(() => WithinAsync(new TaskCompletionSource().Task)), StringComparison.Ordinal);
+
+        static Task WithinAsync(Task task) => task.WaitAsync(TimeSpan.FromSeconds(5));
+    }
+
+    [Theory]
+    [InlineData(10, 50)]
+    [InlineData(1_000, 5_000)]
+    public void Timers_fire_in_their_order(int early, int late)
+    {
+        Passes(() => Task.WhenAll(Task.Run(RaceAsync), Task.Run(RaceAsync)));
+
+        async Task RaceAsync()
+        {
+            var first = Task.Delay(early);
+            var second = Task.Delay(late);
+            await second;
+            Assert.True(first.IsCompleted);
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 5, "timeout")]
+    [InlineData(5, 1, "OK")]
+    public void The_timeout_of_an_http_client_is_in_virtual_time(int timeout, int reply, string outcome) =>
+        Passes(async () =>
+        {
+            using var client = new HttpClient(new SlowServer(TimeSpan.FromSeconds(reply))) { Timeout = TimeSpan.FromSeconds(timeout) };
+            var call = client.GetAsync(new Uri("http://fake/"));
+            var failure = await Record.ExceptionAsync(() => call);
+            Assert.Equal(
+                outcome,
+                failure is TaskCanceledException { InnerException: TimeoutException } ? "timeout" : $"{(await call).StatusCode}"
+            );
+            Assert.Equal(timeout, client.Timeout.TotalSeconds);
+        });
+
+    private static async Task FlushAsync(string kind, TimeSpan period, bool isLocked)
+    {
+        var (pending, flushed, gate) = (0, 0, new object());
+        using var stop = new CancellationTokenSource();
+        using var timer = Start(kind, period, Flush, stop.Token);
+        await InParallelAsync(Add, Add);
+        lock (gate)
+        {
+            Assert.Equal(2, pending + flushed);
+        }
+
+        await stop.CancelAsync();
+
+        void Add()
+        {
+            lock (gate)
+            {
+                pending++;
+            }
+        }
+
+        void Flush()
+        {
+            lock (isLocked ? gate : new())
+            {
+                flushed += pending;
+                pending = 0;
+            }
+        }
+    }
+
+    private static IDisposable? Start(string kind, TimeSpan period, Action tick, CancellationToken stop)
+    {
+        switch (kind)
+        {
+            case "threading":
+                return new Timer(_ => tick(), null, period, period);
+            case "timers":
+                var component = new System.Timers.Timer(period);
+                component.Elapsed += (_, _) => tick();
+                component.Start();
+                return component;
+            default:
+                var periodic = kind == "periodic" ? new PeriodicTimer(period) : null;
+                _ = RepeatAsync(() => periodic?.WaitForNextTickAsync(stop).AsTask() ?? Task.Delay(period, stop));
+                return periodic;
+        }
+
+        async Task RepeatAsync(Func<Task> wait)
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                await wait();
+                tick();
+            }
+        }
+    }
+
+    /// <summary>Each caller goes on after its timeout.</summary>
+    private static async Task EnterAsync(string kind, TimeSpan timeout)
+    {
+        using var semaphore = new SemaphoreSlim(1);
+        var (inside, gate) = (0, new object());
+        await Task.WhenAll(Task.Run(OneAsync), Task.Run(OneAsync));
+
+        async Task OneAsync()
+        {
+            using var expiry = new CancellationTokenSource(kind == "token" ? timeout : Timeout.InfiniteTimeSpan);
+            var isTaken = kind switch
+            {
+                "monitor" => Monitor.TryEnter(gate, timeout),
+                "token" => (await Task.WhenAny(semaphore.WaitAsync(expiry.Token))).IsCompletedSuccessfully,
+                _ => await semaphore.WaitAsync(timeout),
+            };
+            Assert.Equal(1, Interlocked.Increment(ref inside));
+            Interlocked.Decrement(ref inside);
+            if (isTaken && kind == "monitor")
+            {
+                Monitor.Exit(gate);
+            }
+            else if (isTaken)
+            {
+                semaphore.Release();
+            }
+        }
+    }
+
+    private sealed class SlowServer(TimeSpan delay) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await Task.Delay(delay, cancellationToken);
+            return new(HttpStatusCode.OK);
+        }
+    }
+}
