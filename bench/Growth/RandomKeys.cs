@@ -23,6 +23,14 @@ internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
         await Task.WhenAll(callers.Where(static one => one._count > 0).Select(static one => one.GetAsync())).WaitAsync(stop);
     }
 
+    /// <summary>A hash whose steps are invertible, so no two numbers have the same one.</summary>
+    public static ulong Scatter(ulong number)
+    {
+        const ulong Odd = 0x9e3779b97f4a7c15;
+        var hash = number * Odd;
+        return (hash ^ (hash >> 32)) * Odd;
+    }
+
     /// <summary>Puts a new key.</summary>
     public Task PutAsync() => client.PutAsync(Prepare(_count++), _value);
 
@@ -36,12 +44,10 @@ internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
         }
     }
 
-    /// <summary>Returns a key, and sets its value. Each step of the hash is invertible, so no two keys are equal.</summary>
+    /// <summary>Returns a key, and sets its value.</summary>
     private string Prepare(int number)
     {
-        const ulong Odd = 0x9e3779b97f4a7c15;
-        var hash = (((ulong)caller << 32) + (ulong)number) * Odd;
-        hash = (hash ^ (hash >> 32)) * Odd;
+        var hash = Scatter(((ulong)caller << 32) + (ulong)number);
         BitConverter.TryWriteBytes(_value, hash);
         return $"{Prefix}{hash:x16}";
     }

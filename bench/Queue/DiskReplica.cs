@@ -44,6 +44,15 @@ internal sealed class DiskReplica : IDisposable
         return reply;
     }
 
+    public QueueAnswer Ask(QueueQuery query)
+    {
+        _command.ResetWrittenCount();
+        _reply.ResetWrittenCount();
+        QueueCodec.Encode(query, _command);
+        Machine.Query(_command.WrittenSpan, _reply);
+        return QueueCodec.DecodeAnswer(_reply.WrittenMemory);
+    }
+
     public void Store()
     {
         var group = _log.Group(s_group);

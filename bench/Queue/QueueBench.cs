@@ -27,6 +27,7 @@ internal static class QueueBench
         command.Subcommands.Add(CaptureBench.Command());
         command.Subcommands.Add(DueBench.Command());
         command.Subcommands.Add(IndexBench.Command());
+        command.Subcommands.Add(PutBench.Command());
         return command;
     }
 
