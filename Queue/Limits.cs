@@ -51,11 +51,11 @@ internal static class Limits
     /// <summary>Dedupe keys for which a queue of clients caches its answers, because a command asks twice for each.</summary>
     internal const int RecentDedupeKeysMax = 1 << 10;
 
-    /// <summary>Bytes of a leaf of keys: few enough to search it in order and to read it for one key.</summary>
+    /// <summary>Bytes of a leaf of keys: few enough to read it for one key.</summary>
     internal const int LeafBytes = 8 << 10;
 
     /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
-    internal const int LeafOverheadBytes = 256;
+    internal const int LeafOverheadBytes = 240;
 
     /// <summary>Deltas of a leaf, each of which a read must apply. After that, the leaf is written again.</summary>
     internal const int LeafDeltasMax = 16;

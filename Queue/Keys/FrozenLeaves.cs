@@ -13,14 +13,14 @@ internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cel
     /// <summary>The leaves that have keys, in their order.</summary>
     public int[] Numbers => field ??= Sort();
 
-    /// <summary>The first key of a leaf. Valid until the next leaf or block is read.</summary>
+    /// <summary>The keys of a leaf. Valid until the next leaf or block is read.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public KeyEntry Read(int number, ColdStore.Frozen cold)
+    public LeafPage Read(int number, ColdStore.Frozen cold)
     {
         ref readonly var leaf = ref leaves[number];
         if (leaf.Bytes is not null)
         {
-            return new(leaf.Bytes.AsSpan(0, leaf.Used));
+            return new(leaf.Bytes);
         }
 
         if (leaf.Deltas.Count == 0)
@@ -29,8 +29,8 @@ internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cel
         }
 
         _content ??= new byte[Limits.LeafBytes];
-        Invariant.Check(leaf.Deltas.Apply(cold.Read(leaf.Block), _content, cells) == leaf.Used);
-        return new(_content.AsSpan(0, leaf.Used));
+        leaf.Deltas.Apply(cold.Read(leaf.Block), _content, cells);
+        return new(_content);
     }
 
     /// <summary>Follows the links from leaf 1, which stays the first: a split adds the right leaf, and a join removes it.</summary>

@@ -7,6 +7,9 @@ namespace Wetware.Queue.Keys;
 /// <param name="bytes">The rest of the leaf from this key's record on; empty for none.</param>
 internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
 {
+    /// <summary>What a key costs besides its name and its value. Quotas count it, so it does not follow the layout of leaves.</summary>
+    public const int OverheadBytes = 42;
+
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
     public static int RecordBytes => Unsafe.SizeOf<KeyRecord>();
@@ -26,9 +29,9 @@ internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
     /// <summary>Its bytes in the leaf.</summary>
     public int Length => RecordBytes + Record.KeyLength + Record.SmallLength;
 
-    /// <summary>Its bytes in the leaf and among the large values, which count towards quotas; 0 if there is no key.</summary>
-    public int Cost => Exists ? Length + Record.Large.Length : 0;
+    /// <summary>The bytes that count towards quotas; 0 if there is no key.</summary>
+    public int Cost => Exists ? OverheadBytes + Record.KeyLength + Record.ValueLength : 0;
 
-    /// <summary>The next key of the same leaf.</summary>
-    public KeyEntry Next => new(_bytes[Length..]);
+    /// <summary>Its record, key and small value.</summary>
+    public ReadOnlySpan<byte> Bytes => _bytes[..Length];
 }

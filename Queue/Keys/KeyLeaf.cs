@@ -3,7 +3,7 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The keys from <see cref="First"/> up to that of the next leaf, one <see cref="KeyEntry"/> after another. Invariant: a leaf with keys
+/// The keys from <see cref="First"/> up to that of the next leaf, as a <see cref="LeafPage"/>. Invariant: a leaf with keys
 /// has <see cref="Bytes"/>, a <see cref="Block"/> whose <see cref="Deltas"/> give the same content, or both.
 /// </summary>
 internal struct KeyLeaf
@@ -29,8 +29,14 @@ internal struct KeyLeaf
     /// <summary>Invariant: it passes each key of a leaf that has a block.</summary>
     public LeafFilter Filter;
 
-    /// <summary>Bytes of the content.</summary>
+    /// <summary>The sum of <see cref="LeafPage.SizeOf"/> for its entries.</summary>
     public int Used;
+
+    /// <summary>The sum of their <see cref="KeyEntry.Cost"/>.</summary>
+    public int Cost;
+
+    /// <summary>Its node in the <see cref="LeafIndex"/>.</summary>
+    public IndexNode Parent;
 
     /// <summary>The numbers of its neighbours; 0 at the ends.</summary>
     public int Previous;

@@ -145,7 +145,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     {
         for (entry = Listed(entry, query); entry.Exists && entry.Record.End <= state.Clock; )
         {
-            skipped += entry.Length;
+            skipped += entry.Cost - entry.Record.Large.Length;
             entry = Listed(state.Keys.Skip(state.Clock, query.Prefix.Span), query);
         }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Core;
 using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Keys;
@@ -7,6 +8,9 @@ namespace Wetware.Queue.Keys;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct KeyRecord
 {
+    /// <summary>The longest key needs so many bits, and the longest value the others of 32.</summary>
+    private const int KeyLengthBits = 11;
+
     /// <summary>Where the value is among the <see cref="LargeValues"/>; empty if it is not there.</summary>
     public PayloadLocation Large;
 
@@ -21,10 +25,12 @@ internal struct KeyRecord
     /// <summary>Who created the key; 0 for the cluster itself.</summary>
     public uint Account;
 
-    /// <summary>Bytes of the value, unless it is <see cref="Large"/>.</summary>
-    public int SmallLength;
+    private uint _lengths;
 
-    public ushort KeyLength;
+    /// <summary>Bytes of the value, unless it is <see cref="Large"/>.</summary>
+    public readonly int SmallLength => (int)(_lengths >> KeyLengthBits);
+
+    public readonly int KeyLength => (int)_lengths & ((1 << KeyLengthBits) - 1);
 
     public readonly int ValueLength => SmallLength + Large.Length;
 
@@ -33,4 +39,10 @@ internal struct KeyRecord
 
     /// <summary>What the store of payloads needs to find and verify a large value.</summary>
     public readonly Message AsMessage => new() { Payload = Large, PayloadHash = (uint)ValueHash };
+
+    public void SetLengths(int key, int small)
+    {
+        _lengths = ((uint)small << KeyLengthBits) | (uint)key;
+        Invariant.Check(KeyLength == key && SmallLength == small);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Storage;
@@ -24,6 +25,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     public ChangeLog Changes { get; } = changes;
 
     public TicketIndex Tickets => field ??= new(this);
+
+    public BatchWarmer Warmer => _tree.Warmer;
 
     public LeafCache Leaves => leaves;
 
@@ -95,7 +98,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         var (record, key) = (entry.Record, entry.Key.ToArray());
         var place = large.Add(record.Revision, value);
         large.Free(record);
-        Invariant.Check(_tree.Put(key, record with { Large = place }, []));
+        Invariant.Check(Find(key).Exists && _tree.Put(key, record with { Large = place }, []));
     }
 
     /// <summary>Replaces a value by a large one that is marked as lost, so that reads fail. The key keeps its revision.</summary>
@@ -106,7 +109,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         var record = entry.Record;
         var zeros = new byte[QueueLimits.SmallValueBytesMax + 1];
         Forget(entry);
-        record = record with { Large = large.Add(record.Revision, zeros), SmallLength = 0, ValueHash = ~StateHash.Of(zeros) };
+        record = record with { Large = large.Add(record.Revision, zeros), ValueHash = ~StateHash.Of(zeros) };
         Invariant.Check(Add(key, record, []));
         return record.Large;
     }
@@ -185,6 +188,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
                 HashSum += HashOf(key, shifted) - HashOf(key, record);
 
                 // A large value belongs to the key already.
+                _ = Find(key);
                 _ = _tree.Put(key, shifted, small);
                 _ = From(key);
             }
@@ -280,7 +284,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         Invariant.Check(Add(key, record, isLarge ? [] : value));
     }
 
-    /// <summary>Undoes <see cref="Forget"/> for a new value.</summary>
+    /// <summary>Undoes <see cref="Forget"/> for a new value of the key that was searched last.</summary>
     /// <returns>False if that belongs to another key.</returns>
     private bool Add(ReadOnlySpan<byte> key, in KeyRecord record, ReadOnlySpan<byte> small)
     {
@@ -312,12 +316,12 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     private void Charge(uint account, int count, int bytes)
     {
-        _byAccount.Remove(account, out var used);
+        ref var used = ref CollectionsMarshal.GetValueRefOrAddDefault(_byAccount, account, out _);
         (Count, Bytes, used) = (Count + count, Bytes + bytes, (used.Count + count, used.Bytes + bytes));
         Invariant.Check(used is (0, 0) or (> 0, > 0));
-        if (used.Count > 0)
+        if (used.Count == 0)
         {
-            _byAccount.Add(account, used);
+            _byAccount.Remove(account);
         }
     }
 }

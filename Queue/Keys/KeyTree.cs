@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Wetware.Core;
 
@@ -15,27 +16,51 @@ internal sealed class KeyTree
     private readonly LeafIndex _byKey;
     private readonly SortedSet<int> _byTime;
 
-    /// <summary>The leaf of the last search, the place that it found, and the place of an earlier key or 0.</summary>
-    private (int Leaf, int At, int Before) _cursor;
+    /// <summary>The leaf of the last search, and the rank that it found there.</summary>
+    private (int Leaf, int At) _cursor;
+
+    /// <summary>What <see cref="Find"/> has learnt, while the cursor stays there.</summary>
+    private Presence _presence;
 
     public KeyTree(LeafCache leaves, LargeValues large)
     {
         (_leaves, _large) = (leaves, large);
         _cursor.Leaf = leaves.Add([]);
-        _byKey = new(leaves);
-        _byKey.Add(_cursor.Leaf);
+        _byKey = new(leaves, _cursor.Leaf);
         _byTime = new(Comparer<int>.Create(CompareTimes));
     }
+
+    private enum Presence
+    {
+        Unknown,
+
+        /// <summary>The filter says so. The leaf was not read, so the cursor has no rank.</summary>
+        AbsentUnread,
+        Absent,
+        Present,
+    }
+
+    public BatchWarmer Warmer => field ??= new(_byKey, _leaves);
 
     /// <summary>When the next key expires; 0 for never.</summary>
     public ulong NextDue => _byTime.Count > 0 ? _leaves[_byTime.Min].Due : 0;
 
-    public KeyEntry Find(scoped ReadOnlySpan<byte> key) => !_leaves.Lacks(SeekLeaf(key), key) && SeekInLeaf(key) ? Current() : default;
+    /// <summary>Searches a key, and prepares a <see cref="Put"/> of it.</summary>
+    public KeyEntry Find(scoped ReadOnlySpan<byte> key)
+    {
+        if (_leaves.Lacks(SeekLeaf(key), key))
+        {
+            _presence = Presence.AbsentUnread;
+            return default;
+        }
+
+        return SeekInLeaf(key);
+    }
 
     /// <summary>Requests the leaf of a key, unless the key is new and can be added without a read.</summary>
     public void Prefetch(scoped ReadOnlySpan<byte> key, int valueLength)
     {
-        var leaf = _byKey.Find(key, likely: _cursor.Leaf);
+        var leaf = _byKey.Find(key);
         var bytes = KeyEntry.RecordBytes + key.Length + (LargeValues.Takes(key, valueLength) ? 0 : valueLength);
         if (!_leaves.Lacks(leaf, key) || !_leaves.TakesDelta(leaf, bytes))
         {
@@ -79,7 +104,7 @@ internal sealed class KeyTree
     /// <summary>The key after the one that was returned last. Nothing may have changed since.</summary>
     public KeyEntry Next()
     {
-        _cursor.At += Current().Length;
+        _cursor.At += Current().Exists ? 1 : 0;
         return Current();
     }
 
@@ -110,59 +135,68 @@ internal sealed class KeyTree
     public KeyEntry FirstDue()
     {
         Invariant.Check(_byTime.Count > 0);
-        var entry = Enter(_byTime.Min);
-        for (var due = NextDue; entry.Record.Expires != due; )
+        var due = NextDue;
+        foreach (var entry in Enter(_byTime.Min))
         {
-            entry = entry.Next;
+            if (entry.Record.Expires == due)
+            {
+                return entry;
+            }
         }
 
-        return entry;
+        throw new InvariantException("a leaf has no key with its time");
     }
 
     /// <summary>A key whose time is over, from the leaf of the last change if that has one. There must be one.</summary>
     public KeyEntry NearDue(ulong clock)
     {
-        var entry = Enter(_leaves[_cursor.Leaf].Due is > 0 and var due && due <= clock ? _cursor.Leaf : _byTime.Min);
-        while (entry.Record.Expires == 0 || entry.Record.Expires > clock)
+        foreach (var entry in Enter(_leaves[_cursor.Leaf].Due is > 0 and var due && due <= clock ? _cursor.Leaf : _byTime.Min))
         {
-            entry = entry.Next;
+            if (entry.Record.End <= clock)
+            {
+                return entry;
+            }
         }
 
-        return entry;
+        throw new InvariantException("a leaf that is due has no expired key");
     }
 
     /// <summary>The key whose large value is in a record; none if that was freed.</summary>
     public KeyEntry OwnerOf(int chunk, int start)
     {
-        var entry = _large.OwnerOf(chunk, start) is > 0 and var leaf ? Enter(leaf) : default;
-        while (entry.Exists && !entry.Record.Large.IsAt(chunk, start))
+        foreach (var entry in _large.OwnerOf(chunk, start) is > 0 and var leaf ? Enter(leaf) : default)
         {
-            entry = entry.Next;
+            if (entry.Record.Large.IsAt(chunk, start))
+            {
+                return entry;
+            }
         }
 
-        return entry;
+        return default;
     }
 
-    /// <summary>Adds or replaces a key.</summary>
+    /// <summary>Adds or replaces the key of the <see cref="Find"/> just before, without another search.</summary>
     /// <returns>False if its large value belongs to another key.</returns>
+    [SkipLocalsInit]
     public bool Put(ReadOnlySpan<byte> key, KeyRecord record, ReadOnlySpan<byte> small)
     {
-        (record.KeyLength, record.SmallLength) = ((ushort)key.Length, small.Length);
-        Invariant.Check(!key.IsEmpty && (small.IsEmpty || record.Large.Length == 0));
+        record.SetLengths(key.Length, small.Length);
+        Invariant.Check(_presence != Presence.Unknown && !key.IsEmpty && (small.IsEmpty || record.Large.Length == 0));
         var length = KeyEntry.RecordBytes + key.Length + small.Length;
         var entry = length <= Limits.LeafBytes ? stackalloc byte[length] : new byte[length];
         MemoryMarshal.Write(entry, record);
         key.CopyTo(entry[KeyEntry.RecordBytes..]);
         small.CopyTo(entry[^small.Length..]);
 
-        var isInserted = _leaves.TryInsert(SeekLeaf(key), entry);
+        var isInserted = _presence == Presence.AbsentUnread && _leaves.TryInsert(_cursor.Leaf, entry);
         var old = isInserted ? default : MakeRoom(key, length);
         var (leaf, oldDue) = (_cursor.Leaf, old.Exists ? old.Record.Expires : 0);
         var wasLatest = old.Exists && old.Record.End == _leaves[leaf].End;
-        _byKey.Charge(leaf, length + record.Large.Length - old.Cost);
+        _presence = Presence.Unknown;
+        _byKey.Charge(leaf, new KeyEntry(entry).Cost - old.Cost);
         if (!isInserted)
         {
-            _leaves.Replace(leaf, _cursor.At, old.Exists ? old.Length : 0, entry);
+            _leaves.Put(leaf, _cursor.At, isNew: !old.Exists, entry);
         }
 
         SetDue(leaf, oldDue > 0 && oldDue == _leaves[leaf].Due ? DueOf(leaf) : Times.Earliest(_leaves[leaf].Due, record.Expires));
@@ -181,7 +215,8 @@ internal sealed class KeyTree
         Invariant.Check(old.Exists);
         var (leaf, oldDue, oldEnd) = (_cursor.Leaf, old.Record.Expires, old.Record.End);
         _byKey.Charge(leaf, -old.Cost);
-        _leaves.Replace(leaf, _cursor.At, old.Length, []);
+        _leaves.Delete(leaf, _cursor.At);
+        _presence = Presence.Unknown;
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
         {
             SetDue(leaf, DueOf(leaf, oldDue));
@@ -195,8 +230,8 @@ internal sealed class KeyTree
         _ = TryJoin(_leaves[leaf].Previous, leaf) || TryJoin(leaf, _leaves[leaf].Next);
     }
 
-    /// <summary>Moves the cursor to the first key of a leaf that is not less than a key. Returns whether it is this key.</summary>
-    private bool Seek(scoped ReadOnlySpan<byte> key)
+    /// <summary>Moves the cursor to the first key of a leaf that is not less than a key. Returns the key if it is there.</summary>
+    private KeyEntry Seek(scoped ReadOnlySpan<byte> key)
     {
         SeekLeaf(key);
         return SeekInLeaf(key);
@@ -206,42 +241,27 @@ internal sealed class KeyTree
     private int SeekLeaf(scoped ReadOnlySpan<byte> key)
     {
         _leaves.Shrink();
-        var leaf = _byKey.Find(key, likely: _cursor.Leaf);
-
-        // An insert that does not read the leaf can move its entries.
-        if (leaf != _cursor.Leaf || _leaves[leaf].Bytes is null)
-        {
-            _cursor = (leaf, 0, 0);
-        }
-
-        return leaf;
+        _cursor = (_byKey.Find(key), 0);
+        _presence = Presence.Unknown;
+        return _cursor.Leaf;
     }
 
     /// <summary>The rest of <see cref="Seek"/> after <see cref="SeekLeaf"/>.</summary>
-    private bool SeekInLeaf(scoped ReadOnlySpan<byte> key)
+    private KeyEntry SeekInLeaf(scoped ReadOnlySpan<byte> key)
     {
-        var (leaf, _, at) = _cursor;
-
-        // Commands search a key twice, and a snapshot has its keys in order.
-        var bytes = _leaves.Read(leaf);
-        var before = at = at < bytes.Length && new KeyEntry(bytes[at..]).Key.SequenceCompareTo(key) <= 0 ? at : 0;
-        var order = 1;
-        while (at < bytes.Length && new KeyEntry(bytes[at..]) is var entry && (order = entry.Key.SequenceCompareTo(key)) < 0)
-        {
-            (before, at) = (at, at + entry.Length);
-        }
-
-        _cursor = (leaf, at, before);
-        return order == 0;
+        var page = _leaves.Read(_cursor.Leaf);
+        _presence = page.Search(key, out _cursor.At) ? Presence.Present : Presence.Absent;
+        return _presence == Presence.Present ? page[_cursor.At] : default;
     }
 
     private long CostBefore(scoped ReadOnlySpan<byte> key)
     {
         Seek(key);
         var cost = _byKey.Before(_cursor.Leaf);
-        for (var entry = new KeyEntry(_leaves.Read(_cursor.Leaf)[.._cursor.At]); entry.Exists; entry = entry.Next)
+        var page = _leaves.Read(_cursor.Leaf);
+        for (var i = 0; i < _cursor.At; i++)
         {
-            cost += entry.Cost;
+            cost += page[i].Cost;
         }
 
         return cost;
@@ -249,29 +269,41 @@ internal sealed class KeyTree
 
     private KeyEntry Current()
     {
-        while (_cursor.At == _leaves[_cursor.Leaf].Used && _leaves[_cursor.Leaf].Next != 0)
+        _presence = Presence.Unknown;
+        var page = _leaves.Read(_cursor.Leaf);
+        while (_cursor.At == page.Count && _leaves[_cursor.Leaf].Next != 0)
         {
-            Enter(_leaves[_cursor.Leaf].Next);
+            page = Enter(_leaves[_cursor.Leaf].Next);
         }
 
-        return new(_leaves.Read(_cursor.Leaf)[_cursor.At..]);
+        return page[_cursor.At];
     }
 
-    private KeyEntry Enter(int leaf)
+    private LeafPage Enter(int leaf)
     {
         _leaves.Shrink();
-        _cursor = (leaf, 0, 0);
-        return new(_leaves.Read(leaf));
+        _cursor = (leaf, 0);
+        _presence = Presence.Unknown;
+        return _leaves.Read(leaf);
     }
 
     /// <summary>Splits the leaf of the cursor until an entry fits, and moves the cursor to its place. Returns the entry that it replaces.</summary>
     private KeyEntry MakeRoom(scoped ReadOnlySpan<byte> key, int length)
     {
-        var old = SeekInLeaf(key) ? Current() : default;
-        while (_leaves[_cursor.Leaf].Used - (old.Exists ? old.Length : 0) is > 0 and var others && others + length > _leaves.LeafBytes)
+        var old = _presence switch
+        {
+            Presence.AbsentUnread => SeekInLeaf(key),
+            Presence.Present => _leaves.Read(_cursor.Leaf)[_cursor.At],
+            _ => default,
+        };
+        Invariant.Check(!old.Exists || old.Key.SequenceEqual(key));
+        while (
+            _leaves[_cursor.Leaf].Used - (old.Exists ? LeafPage.SizeOf(old.Length) : 0) is > 0 and var others
+            && others + LeafPage.SizeOf(length) > _leaves.Room
+        )
         {
             Split(key);
-            old = Seek(key) ? Current() : default;
+            old = Seek(key);
         }
 
         return old;
@@ -280,23 +312,29 @@ internal sealed class KeyTree
     /// <summary>Divides the leaf of the cursor, to make room for a key. Keys that come in order leave full leaves behind.</summary>
     private void Split(ReadOnlySpan<byte> key)
     {
-        var (left, at, _) = _cursor;
-        var bytes = _leaves.Read(left);
-        var isAtKey = new KeyEntry(bytes).Length == bytes.Length || (at == bytes.Length && _leaves[left].Next == 0);
-        var (cut, last) = (0, 0);
-        while (isAtKey ? cut < at : cut == 0 || cut + new KeyEntry(bytes[cut..]).Length <= bytes.Length / 2)
-        {
-            (last, cut) = (cut, cut + new KeyEntry(bytes[cut..]).Length);
-        }
-
-        var below = cut == 0 ? key : new KeyEntry(bytes[last..]).Key;
-        var above = cut == bytes.Length ? key : new KeyEntry(bytes[cut..]).Key;
+        var (left, at) = _cursor;
+        var page = _leaves.Read(left);
+        var cut = page.Count == 1 || (at == page.Count && _leaves[left].Next == 0) ? at : MiddleOf(page, _leaves[left].Used);
+        var below = cut == 0 ? key : page[cut - 1].Key;
+        var above = cut == page.Count ? key : page[cut].Key;
         Invariant.Check(below.SequenceCompareTo(above) < 0);
         var right = _leaves.Add(above[..(above.CommonPrefixLength(below) + 1)].ToArray());
         Link(right, _leaves[left].Next);
         Link(left, right);
-        _byKey.Add(right);
+        _byKey.Add(left, right);
         Move(left, cut, right);
+    }
+
+    /// <summary>The number of keys in the first half of the bytes of a page, but at least one.</summary>
+    private static int MiddleOf(LeafPage page, int used)
+    {
+        var count = 1;
+        for (var bytes = LeafPage.SizeOf(page[0].Length); (bytes += LeafPage.SizeOf(page[count].Length)) <= used / 2; )
+        {
+            count++;
+        }
+
+        return count;
     }
 
     private bool TryJoin(int left, int right)
@@ -307,7 +345,7 @@ internal sealed class KeyTree
         }
 
         var (one, other) = (_leaves[left].Used, _leaves[right].Used);
-        if (one > 0 && other > 0 && one + other > _leaves.LeafBytes * 3 / 4)
+        if (one > 0 && other > 0 && one + other > _leaves.Room * 3 / 4)
         {
             return false;
         }
@@ -317,30 +355,35 @@ internal sealed class KeyTree
         Link(left, _leaves[right].Next);
         _byKey.Remove(right);
         _leaves.Remove(right);
-        _cursor = (left, 0, 0);
+        _cursor = (left, 0);
         return true;
     }
 
-    /// <summary>Moves the end of a leaf to the end of another one.</summary>
-    private void Move(int from, int at, int to)
+    /// <summary>Moves the keys of a leaf from a rank on to the end of another one.</summary>
+    private void Move(int from, int start, int to)
     {
-        var moved = _leaves.Read(from)[at..];
-        _leaves.Replace(to, _leaves[to].Used, 0, moved);
-        var cost = 0;
-        for (var entry = new KeyEntry(moved); entry.Exists; entry = entry.Next)
+        var page = _leaves.Read(from);
+        if (start == page.Count)
         {
-            _large.Pass(entry.Record, to);
-            cost += entry.Cost;
+            return;
+        }
+
+        // If the other leaf cannot be read, nothing has changed yet.
+        _ = _leaves.Read(to);
+        var cost = 0;
+        for (var i = start; i < page.Count; i++)
+        {
+            _large.Pass(page[i].Record, to);
+            cost += page[i].Cost;
         }
 
         _byKey.Charge(from, -cost);
         _byKey.Charge(to, cost);
-        _leaves.Replace(from, at, moved.Length, []);
+        _leaves.Move(from, start, to);
         SetDue(from, DueOf(from));
         SetDue(to, DueOf(to));
         _leaves.Own(from).End = EndOf(from, ulong.MaxValue);
         _leaves.Own(to).End = EndOf(to, ulong.MaxValue);
-        _cursor = (from, 0, 0);
     }
 
     private void Link(int left, int right)
@@ -356,9 +399,10 @@ internal sealed class KeyTree
     private ulong DueOf(int leaf, ulong limit = 1)
     {
         var due = 0UL;
-        for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists && due != limit; entry = entry.Next)
+        var page = _leaves.Read(leaf);
+        for (var i = 0; i < page.Count && due != limit; i++)
         {
-            due = Times.Earliest(due, entry.Record.Expires);
+            due = Times.Earliest(due, page[i].Record.Expires);
         }
 
         return due;
@@ -368,9 +412,10 @@ internal sealed class KeyTree
     private ulong EndOf(int leaf, ulong limit)
     {
         var end = 0UL;
-        for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists && end < limit; entry = entry.Next)
+        var page = _leaves.Read(leaf);
+        for (var i = 0; i < page.Count && end < limit; i++)
         {
-            end = Math.Max(end, entry.Record.End);
+            end = Math.Max(end, page[i].Record.End);
         }
 
         return end;

@@ -8,7 +8,7 @@ namespace Wetware.Queue.Keys;
 /// changes as deltas, so that one write serves several. Invariant: a leaf is listed if and only if its content is in memory.
 /// </summary>
 /// <param name="cold">Stores the evicted leaves.</param>
-/// <param name="leafBytes">The usual room of a leaf.</param>
+/// <param name="leafBytes">The usual size of a page.</param>
 /// <param name="bytesMax">Returns the memory beyond which leaves are moved out.</param>
 internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
 {
@@ -22,11 +22,13 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     /// <summary>The leaf that a flush has looked at last.</summary>
     private int _swept;
     private bool _hasNewDelta;
+    private bool _hasGrown;
 
     /// <summary>Whether a flush could not read its block. Then deltas are neither added nor flushed.</summary>
     private bool _isDamaged;
 
-    public int LeafBytes => leafBytes;
+    /// <summary>The most <see cref="KeyLeaf.Used"/> of a leaf with several keys.</summary>
+    public int Room => leafBytes - LeafPage.HeaderBytes;
 
     /// <summary>Bytes of the contents and deltas in memory.</summary>
     public long BytesHeld => _pages.Bytes + _buffer.BytesHeld;
@@ -61,7 +63,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
 
     /// <summary>The content of a leaf. Valid until it is written, or until <see cref="Shrink"/>.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public ReadOnlySpan<byte> Read(int number)
+    public LeafPage Read(int number)
     {
         if (_leaves[number] is { Bytes: null, Used: > 0 })
         {
@@ -71,7 +73,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
 
         ref readonly var leaf = ref _leaves[number];
         _pages.Touch(leaf.LruHandle);
-        return leaf.Bytes.AsSpan(0, leaf.Used);
+        return new(leaf.Bytes);
     }
 
     /// <summary>Requests a leaf for the next command, or keeps it in memory for that.</summary>
@@ -96,9 +98,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
     }
 
-    /// <summary>Whether a leaf on disk has room for so many more bytes, as a delta.</summary>
-    public bool TakesDelta(int number, int bytes) =>
-        _leaves[number].Used + bytes <= leafBytes && _buffer.Accepts(_leaves[number].Deltas, bytes);
+    /// <summary>Whether a leaf on disk has room for another entry, as a delta.</summary>
+    public bool TakesDelta(int number, int entryLength) =>
+        _leaves[number].Used + LeafPage.SizeOf(entryLength) <= Room && _buffer.Accepts(_leaves[number].Deltas, entryLength);
 
     /// <summary>Whether a leaf is only on disk, and is known not to have a key.</summary>
     public bool Lacks(int number, ReadOnlySpan<byte> key)
@@ -107,65 +109,83 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return leaf.Bytes is null && leaf.Block != 0 && !leaf.Filter.Passes(key);
     }
 
-    /// <summary>Adds an entry without reading the leaf, if that <see cref="Lacks"/> its key and has room.</summary>
+    /// <summary>Adds an entry to a leaf that <see cref="Lacks"/> its key, without reading it. Returns false if it takes no delta.</summary>
     public bool TryInsert(int number, ReadOnlySpan<byte> entry)
     {
-        if (!Lacks(number, new KeyEntry(entry).Key) || !TryAddDelta(ref Own(number), LeafDeltas.ByKey, 0, entry))
+        ref var leaf = ref Own(number);
+        var used = leaf.Used + LeafPage.SizeOf(entry.Length);
+        if (!TryAddDelta(ref leaf, used, entry, isRemoval: false))
         {
             return false;
         }
 
         _buffer.CountChange();
-        Own(number).Used += entry.Length;
+        leaf.Used = used;
         return true;
     }
 
-    /// <summary>Replaces a range of a leaf's content by whole entries, which must not lie in this leaf.</summary>
+    /// <summary>Adds an entry at the rank of its key, or replaces the one there. It must not lie in this leaf.</summary>
     /// <exception cref="IOException">The leaf cannot be read from the disk.</exception>
-    public void Replace(int number, int at, int removed, ReadOnlySpan<byte> added)
+    public void Put(int number, int index, bool isNew, ReadOnlySpan<byte> entry)
     {
-        var before = Read(number);
-        ref var leaf = ref Own(number);
-        var used = before.Length - removed + added.Length;
-        Invariant.Check(at + removed <= before.Length);
-        if (leaf.Bytes is null || _owner.IsShared(leaf.Epoch) || leaf.Bytes.Length != Math.Max(leafBytes, used))
+        var page = Read(number);
+        var used = _leaves[number].Used + (isNew ? LeafPage.SizeOf(entry.Length) : entry.Length - page[index].Length);
+        if (page.Count == (isNew ? 0 : 1) && page.Bytes.Length != PageBytes(used))
         {
-            Hold(number, _pages.Rent(used));
-            before[..at].CopyTo(leaf.Bytes);
+            Hold(number, _pages.Rent(PageBytes(used)));
+            LeafWriter.Clear(_leaves[number].Bytes).Insert(0, entry);
+        }
+        else if (isNew)
+        {
+            Write(number).Insert(index, entry);
+        }
+        else
+        {
+            Write(number).Replace(index, entry);
         }
 
-        before[(at + removed)..].CopyTo(leaf.Bytes.AsSpan(at + added.Length));
-        added.CopyTo(leaf.Bytes.AsSpan(at));
-        if (leaf.Block != 0)
-        {
-            _buffer.CountChange();
-            if (!TryAddDelta(ref leaf, at, removed, added))
-            {
-                FreeBlock(ref leaf);
-            }
-        }
-
-        leaf.Used = used;
+        NoteChange(ref Own(number), used, entry, isRemoval: false);
     }
 
-    /// <summary>Moves leaves and deltas out of memory until the others fit.</summary>
-    public void Shrink()
+    /// <summary>Removes the key of a rank.</summary>
+    /// <exception cref="IOException">The leaf cannot be read from the disk.</exception>
+    public void Delete(int number, int index)
     {
-        if (_hasNewDelta && _buffer.NeedsFlush)
+        var entry = Read(number)[index];
+        ref var leaf = ref Own(number);
+        NoteChange(ref leaf, leaf.Used - LeafPage.SizeOf(entry.Length), entry.Key, isRemoval: true);
+        if (leaf.Used == 0)
         {
-            FlushNext();
+            Drop(ref leaf);
+        }
+        else
+        {
+            Write(number).Remove(index);
+        }
+    }
+
+    /// <summary>Moves the keys of a leaf from a rank on to the end of another one.</summary>
+    /// <exception cref="IOException">A leaf cannot be read from the disk.</exception>
+    public void Move(int from, int start, int to)
+    {
+        var source = Read(from);
+        var target = Read(to);
+        var moved = 0;
+        for (var i = start; i < source.Count; i++)
+        {
+            moved += LeafPage.SizeOf(source[i].Length);
         }
 
-        _hasNewDelta = false;
-        while (_pages.Bytes > leafBytes && cold.HasFiles && _pages.Bytes > _buffer.BytesLeft)
-        {
-            ref var leaf = ref Own(_pages.Oldest);
-            if (leaf is { Block: 0, Used: > 0 })
-            {
-                Write(ref leaf, leaf.Bytes.AsSpan(0, leaf.Used));
-            }
+        Rebuild(to, _leaves[to].Used + moved, target, target.Count).Append(source, start, source.Count);
+        _ = Rebuild(from, _leaves[from].Used - moved, source, start);
+    }
 
-            Drop(ref leaf);
+    /// <summary>Moves leaves and deltas out of memory until the others fit. That takes no time unless they have grown.</summary>
+    public void Shrink()
+    {
+        if (_hasGrown)
+        {
+            Evict();
         }
     }
 
@@ -173,6 +193,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
+        _buffer.Measure();
         var left = Limits.DrainedLeavesMax;
         for (; left > 0 && !_isDamaged && _buffer.NeedsDrain; left--)
         {
@@ -180,7 +201,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
             _buffer.Trim();
         }
 
-        Shrink();
+        Evict();
         return left == 0;
     }
 
@@ -206,18 +227,92 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
     }
 
-    private bool TryAddDelta(ref KeyLeaf leaf, int at, int removed, ReadOnlySpan<byte> added)
+    private int PageBytes(int used) => Math.Max(leafBytes, LeafPage.HeaderBytes + used);
+
+    /// <summary>Opens a leaf that is in memory for a change. A page that a frozen copy reads is copied first.</summary>
+    private LeafWriter Write(int number)
     {
-        var used = leaf.Used - removed + added.Length;
-        if (_isDamaged || used == 0 || Math.Max(leaf.Used, used) > leafBytes || !_buffer.Accepts(leaf.Deltas, added.Length))
+        if (_leaves[number] is { Bytes: { } shared } leaf && _owner.IsShared(leaf.Epoch))
+        {
+            Hold(number, _pages.Rent(shared.Length));
+            return LeafWriter.Copy(new(shared), _leaves[number].Bytes);
+        }
+
+        return new(_leaves[number].Bytes);
+    }
+
+    /// <summary>Gives a leaf a new page with the first keys of its old one, and with room for a size.</summary>
+    private LeafWriter Rebuild(int number, int used, LeafPage old, int count)
+    {
+        ref var leaf = ref Own(number);
+        FreeBlock(ref leaf);
+        leaf.Used = used;
+        if (used == 0)
+        {
+            Drop(ref leaf);
+            return default;
+        }
+
+        Hold(number, _pages.Rent(PageBytes(used)));
+        var writer = LeafWriter.Clear(leaf.Bytes);
+        writer.Append(old, 0, count);
+        return writer;
+    }
+
+    /// <summary>Sets the size of a leaf in memory, and keeps its block valid or frees it.</summary>
+    private void NoteChange(ref KeyLeaf leaf, int used, ReadOnlySpan<byte> change, bool isRemoval)
+    {
+        if (leaf.Block != 0)
+        {
+            _buffer.CountChange();
+            if (!TryAddDelta(ref leaf, used, change, isRemoval))
+            {
+                FreeBlock(ref leaf);
+            }
+        }
+
+        leaf.Used = used;
+    }
+
+    private bool TryAddDelta(ref KeyLeaf leaf, int used, ReadOnlySpan<byte> change, bool isRemoval)
+    {
+        Invariant.Check(leaf.Block != 0);
+        if (_isDamaged || used == 0 || Math.Max(leaf.Used, used) > Room || !_buffer.Accepts(leaf.Deltas, change.Length))
         {
             return false;
         }
 
-        leaf.Deltas.Add(at, removed, added, _buffer.Cells);
-        leaf.Filter.Add(added);
-        _hasNewDelta = true;
+        leaf.Deltas.Add(change, isRemoval, _buffer.Cells);
+        if (!isRemoval)
+        {
+            leaf.Filter.Add(new KeyEntry(change).Key);
+        }
+
+        _hasNewDelta = _hasGrown = true;
         return true;
+    }
+
+    private void Evict()
+    {
+        if (_hasNewDelta && _buffer.NeedsFlush)
+        {
+            FlushNext();
+        }
+
+        _hasNewDelta = _hasGrown = false;
+        while (_pages.Bytes > leafBytes && cold.HasFiles && _pages.Bytes > _buffer.BytesLeft)
+        {
+            var number = _pages.Oldest;
+            if (_leaves[number] is { Block: 0, Used: > 0 })
+            {
+                var writer = Write(number);
+                Store(ref Own(number), writer);
+            }
+            else
+            {
+                Drop(ref Own(number));
+            }
+        }
     }
 
     /// <summary>Flushes leaves round-robin. So blocks are freed in the order of their writes, and their files need little compaction.</summary>
@@ -256,24 +351,31 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
 
         FreeBlock(ref leaf);
-        Write(ref leaf, content.AsSpan(0, leaf.Used));
+        Store(ref leaf, new(content));
         _pages.Return(content);
     }
 
     private byte[] Load(in KeyLeaf leaf)
     {
         var block = cold.Read(leaf.Block);
-        var content = _pages.Rent(leaf.Used);
-        Invariant.Check(leaf.Deltas.Apply(block, content, _buffer.Cells) == leaf.Used);
+        var content = _pages.Rent(PageBytes(leaf.Used));
+        leaf.Deltas.Apply(block, content, _buffer.Cells);
         return content;
     }
 
-    private void Write(ref KeyLeaf leaf, ReadOnlySpan<byte> content)
+    /// <summary>Writes the block of a leaf. That uses up its page, so it leaves memory.</summary>
+    private void Store(ref KeyLeaf leaf, LeafWriter page)
     {
         Invariant.Check(leaf is { Block: 0, Deltas.Count: 0 });
-        leaf.Block = cold.Add(content);
+        var block = page.Pack(leaf.Used);
+        leaf.Block = cold.Add(block);
         leaf.Filter = default;
-        leaf.Filter.Add(content);
+        foreach (var entry in new LeafPage(block))
+        {
+            leaf.Filter.Add(entry.Key);
+        }
+
+        Drop(ref leaf);
 
         // At level 1, a command can expire millions of keys. It must not fill the disk with old leaves.
         cold.Compact();
@@ -286,6 +388,8 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         Drop(ref leaf);
         (leaf.Bytes, leaf.Epoch) = (bytes, _owner.Epoch);
         _pages.Add(ref leaf.LruHandle, number, bytes.Length);
+        _buffer.Measure();
+        _hasGrown = true;
     }
 
     private void Drop(ref KeyLeaf leaf)

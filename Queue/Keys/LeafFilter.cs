@@ -10,17 +10,13 @@ internal struct LeafFilter
 
     private byte _first;
 
-    /// <summary>Adds the keys of entries that follow each other.</summary>
-    public void Add(ReadOnlySpan<byte> entries)
+    public void Add(ReadOnlySpan<byte> key)
     {
-        for (var entry = new KeyEntry(entries); entry.Exists; entry = entry.Next)
+        var hash = StateHash.Of(key);
+        for (var i = 0; i < BitsPerKey; i++)
         {
-            var hash = StateHash.Of(entry.Key);
-            for (var i = 0; i < BitsPerKey; i++)
-            {
-                var bit = (byte)(hash >> (8 * i));
-                this[bit / 8] |= (byte)(1 << (bit % 8));
-            }
+            var bit = (byte)(hash >> (8 * i));
+            this[bit / 8] |= (byte)(1 << (bit % 8));
         }
     }
 

@@ -1,59 +1,73 @@
-using System.Buffers.Binary;
-using System.Runtime.CompilerServices;
 using Wetware.Core;
-using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The numbers of the leaves in the order of their keys, with the sums of their costs: an AVL tree, so that no order of keys makes it deep.
-/// Invariant: the sum of a node is its own cost and that of all below it.
+/// The numbers of the leaves in the order of their keys, with the sums of their costs: a B+ tree in memory. A full node is halved, and a
+/// node that loses a branch joins a sibling if they fit into three quarters of one.
+/// Invariant: no node is empty or full, and all leaves have the same depth.
 /// </summary>
-/// <param name="leaves">Has the first key of each leaf.</param>
-internal sealed class LeafIndex(LeafCache leaves)
+internal sealed class LeafIndex
 {
-    /// <summary>Several times the keys of a batch, and a power of two.</summary>
-    private const int RecentKeys = 2048;
+    private const int JoinedBranchesMax = IndexNode.BranchesMax * 3 / 4;
 
-    /// <summary>A lower tree is searched faster than a key is hashed.</summary>
-    private const int RecentHeightMin = 8;
+    private readonly LeafCache _leaves;
+    private IndexNode _root;
+    private int _height = 1;
 
-    /// <summary>By the number of the leaf. Node 0 stands for none, and has no height and no sum.</summary>
-    private readonly PagedArray<Node> _nodes = new(PagedArray<Node>.PageLength);
-    private int _root;
+    /// <summary>The result of the last search if the one before had it too, as with keys in order; else 0.</summary>
+    private int _likely;
+    private int _last;
 
-    /// <summary>The leaves that were found, by the hash of the key. Each pass of a transaction searches the same keys.</summary>
-    private int[]? _recent;
+    /// <param name="leaves">Has the first key, the cost and the parent of each leaf.</param>
+    /// <param name="first">The leaf that starts at the empty key. It is never removed.</param>
+    public LeafIndex(LeafCache leaves, int first)
+    {
+        _leaves = leaves;
+        _root = new(leaves, isBottom: true);
+        _root.Insert(0, first, child: null);
+    }
 
     /// <summary>The cost of all leaves.</summary>
-    public long Total => _nodes[_root].Sum;
+    public long Total => _root.Sum;
 
-    /// <summary>The leaf whose range has a key. A likely one is tried first.</summary>
-    public int Find(ReadOnlySpan<byte> key, int likely)
+    /// <summary>Whether it has more than a thousand leaves or so, which do not stay in the processor's cache.</summary>
+    public bool IsLarge => _height > 2;
+
+    /// <summary>The leaf whose range has a key.</summary>
+    public int Find(ReadOnlySpan<byte> key)
     {
-        var prefix = PrefixOf(key);
-        if (Covers(likely, key, prefix))
+        if (_likely != 0 && Covers(_likely, key))
         {
-            return likely;
+            return _likely;
         }
 
-        if (_nodes[_root].Height < RecentHeightMin)
+        var node = FindBottom(key);
+        var leaf = node.LeafAt(node.Search(key));
+        _likely = leaf == _last ? leaf : 0;
+        return _last = leaf;
+    }
+
+    /// <summary>The parent of the leaf of a key. That node itself is not read.</summary>
+    public IndexNode FindBottom(ReadOnlySpan<byte> key)
+    {
+        var node = _root;
+        for (var level = 1; level < _height; level++)
         {
-            return Search(key, prefix);
+            node = node.ChildAt(node.Search(key))!;
         }
 
-        ref var recent = ref (_recent ??= new int[RecentKeys])[Crc32C.Of(key) % RecentKeys];
-        var isKnown = recent != 0 && _nodes[recent].Height > 0 && Covers(recent, key, prefix);
-        return isKnown ? recent : recent = Search(key, prefix);
+        return node;
     }
 
     /// <summary>The cost of the leaves before one.</summary>
     public long Before(int leaf)
     {
-        var sum = _nodes[_nodes[leaf].Left].Sum;
-        for (var node = leaf; _nodes[node].Parent is not 0 and var parent; node = parent)
+        var node = _leaves[leaf].Parent;
+        var sum = SumBefore(node, node.BranchOf(leaf));
+        for (; node.Parent is { } parent; node = parent)
         {
-            sum += _nodes[parent].Right == node ? _nodes[parent].Sum - _nodes[node].Sum : 0;
+            sum += SumBefore(parent, parent.BranchOf(node));
         }
 
         return sum;
@@ -62,134 +76,104 @@ internal sealed class LeafIndex(LeafCache leaves)
     /// <summary>Changes the cost of a leaf.</summary>
     public void Charge(int leaf, int bytes)
     {
-        Invariant.Check((_nodes.Own(leaf).Cost += bytes) >= 0);
-        for (var node = bytes == 0 ? 0 : leaf; node != 0; node = _nodes[node].Parent)
+        ref var own = ref _leaves.Own(leaf);
+        Invariant.Check((own.Cost += bytes) >= 0);
+        for (var node = own.Parent; node is not null; node = node.Parent)
         {
-            _nodes.Own(node).Sum += bytes;
+            node.Sum += bytes;
         }
     }
 
-    /// <summary>Adds a leaf without a cost.</summary>
-    public void Add(int leaf)
+    /// <summary>Adds a leaf without a cost after another one.</summary>
+    public void Add(int previous, int leaf)
     {
-        _nodes.OwnOrGrow(leaf) = new() { Prefix = PrefixOf(leaves[leaf].First) };
-        SetRoot(Add(_root, leaf));
+        Invariant.Check(_leaves[leaf].Cost == 0);
+        var node = _leaves[previous].Parent;
+        node.Insert(node.BranchOf(previous) + 1, leaf, child: null);
+        while (node.Count == IndexNode.BranchesMax)
+        {
+            var parent = node.Parent ?? AddRoot();
+            var right = new IndexNode(_leaves, node.IsBottom);
+            node.MoveTo(right, node.Count / 2);
+            parent.Insert(parent.BranchOf(node) + 1, right.LeafAt(0), right);
+            node = parent;
+        }
     }
 
-    /// <summary>Removes a leaf without a cost.</summary>
+    /// <summary>Removes a leaf without a cost. The one before it gets its range.</summary>
     public void Remove(int leaf)
     {
-        Invariant.Check(_nodes[leaf].Cost == 0);
-        SetRoot(Remove(_root, leaf));
-        _nodes.Own(leaf) = default;
+        Invariant.Check(_leaves[leaf] is { Cost: 0, First.Length: > 0 });
+        _likely = 0;
+        var node = _leaves[leaf].Parent;
+        Remove(node, node.BranchOf(leaf));
+        while (_root.Count == 1 && _root.ChildAt(0) is { } only)
+        {
+            _root = only;
+            only.Parent = null;
+            _height--;
+        }
     }
 
-    /// <summary>The first bytes of a key, padded with zeros. Different prefixes have the order of their keys.</summary>
-    private static UInt128 PrefixOf(ReadOnlySpan<byte> key)
+    private static long SumBefore(IndexNode node, int branch)
     {
-        if (BinaryPrimitives.TryReadUInt128BigEndian(key, out var prefix))
+        var sum = 0L;
+        for (var i = 0; i < branch; i++)
         {
-            return prefix;
+            sum += node.CostAt(i);
         }
 
-        Span<byte> padded = stackalloc byte[16];
-        padded.Clear();
-        key.CopyTo(padded);
-        return BinaryPrimitives.ReadUInt128BigEndian(padded);
+        return sum;
     }
 
-    private bool Covers(int leaf, ReadOnlySpan<byte> key, UInt128 prefix) =>
-        !IsBefore(key, prefix, leaf) && (leaves[leaf].Next is not (> 0 and var next) || IsBefore(key, prefix, next));
-
-    private int Search(ReadOnlySpan<byte> key, UInt128 prefix)
+    private static void Remove(IndexNode node, int branch)
     {
-        var found = 0;
-        for (var node = _root; node != 0; )
+        node.Remove(branch);
+        if (node.Parent is not { } parent)
         {
-            (found, node) = IsBefore(key, prefix, node) ? (found, _nodes[node].Left) : (node, _nodes[node].Right);
+            return;
         }
 
-        Invariant.Check(found != 0);
-        return found;
-    }
-
-    private void SetRoot(int root) => _nodes.Own(_root = root).Parent = 0;
-
-    private int Add(int node, int leaf) =>
-        node == 0 ? Link(0, leaf, 0)
-        : IsBefore(leaf, node) ? Balance(Add(_nodes[node].Left, leaf), node, _nodes[node].Right)
-        : Balance(_nodes[node].Left, node, Add(_nodes[node].Right, leaf));
-
-    private int Remove(int node, int leaf)
-    {
-        Invariant.Check(node != 0);
-        var (left, right) = (_nodes[node].Left, _nodes[node].Right);
-        if (node != leaf)
+        var place = parent.BranchOf(node);
+        if (node.Count == 0)
         {
-            return IsBefore(leaf, node) ? Balance(Remove(left, leaf), node, right) : Balance(left, node, Remove(right, leaf));
+            Remove(parent, place);
+            return;
         }
 
-        var next = right;
-        while (_nodes[next].Left != 0)
+        // The removed leaf was the first one of some ancestors too.
+        for (var below = node; branch == 0 && below.Parent is { } above; below = above)
         {
-            next = _nodes[next].Left;
+            branch = above.BranchOf(below);
+            above.SetFirstLeaf(branch, node.LeafAt(0));
         }
 
-        return right == 0 ? left : Balance(left, next, Remove(right, next));
+        _ = TryJoin(parent, place) || TryJoin(parent, place + 1);
     }
 
-    /// <summary>Like <see cref="Link"/>, for trees whose heights differ by up to 2.</summary>
-    private int Balance(int left, int node, int right)
+    /// <summary>Joins a child with the one before it.</summary>
+    private static bool TryJoin(IndexNode parent, int place)
     {
-        var (low, high) = (_nodes[left], _nodes[right]);
-        if (low.Height > high.Height + 1)
+        if (place == 0 || place == parent.Count || parent.ChildAt(place - 1)!.Count + parent.ChildAt(place)!.Count > JoinedBranchesMax)
         {
-            var inner = _nodes[low.Right];
-            return _nodes[low.Left].Height >= inner.Height
-                ? Link(low.Left, left, Link(low.Right, node, right))
-                : Link(Link(low.Left, left, inner.Left), low.Right, Link(inner.Right, node, right));
+            return false;
         }
 
-        if (high.Height > low.Height + 1)
-        {
-            var inner = _nodes[high.Left];
-            return _nodes[high.Right].Height >= inner.Height
-                ? Link(Link(left, node, high.Left), right, high.Right)
-                : Link(Link(left, node, inner.Left), high.Left, Link(inner.Right, right, high.Right));
-        }
-
-        return Link(left, node, right);
+        parent.ChildAt(place)!.MoveTo(parent.ChildAt(place - 1)!, start: 0);
+        Remove(parent, place);
+        return true;
     }
 
-    /// <summary>Makes two trees the children of a node, and returns that node.</summary>
-    private int Link(int left, int node, int right)
+    private IndexNode AddRoot()
     {
-        var (low, high) = (_nodes[left], _nodes[right]);
-        Invariant.Check(Math.Abs(low.Height - high.Height) <= 1);
-        ref var own = ref _nodes.Own(node);
-        (own.Left, own.Right) = (left, right);
-        (own.Height, own.Sum) = (Math.Max(low.Height, high.Height) + 1, low.Sum + own.Cost + high.Sum);
-        return _nodes.Own(left).Parent = _nodes.Own(right).Parent = node;
+        var old = _root;
+        _height++;
+        _root = new(_leaves, isBottom: false) { Sum = old.Sum };
+        _root.Insert(0, old.LeafAt(0), old);
+        return _root;
     }
 
-    private bool IsBefore(int leaf, int other) => IsBefore(leaves[leaf].First, _nodes[leaf].Prefix, other);
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool IsBefore(ReadOnlySpan<byte> key, UInt128 prefix, int leaf)
-    {
-        var first = _nodes[leaf].Prefix;
-        return prefix == first ? key.SequenceCompareTo(leaves[leaf].First) < 0 : prefix < first;
-    }
-
-    private struct Node
-    {
-        /// <summary>The start of the leaf's first key, which saves a search two misses of the processor's cache at each level.</summary>
-        public UInt128 Prefix;
-        public long Sum;
-        public int Cost;
-        public int Left;
-        public int Right;
-        public int Parent;
-        public int Height;
-    }
+    private bool Covers(int leaf, ReadOnlySpan<byte> key) =>
+        key.SequenceCompareTo(_leaves[leaf].First) >= 0
+        && (_leaves[leaf].Next is not (> 0 and var next) || key.SequenceCompareTo(_leaves[next].First) < 0);
 }

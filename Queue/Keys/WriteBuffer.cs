@@ -16,6 +16,7 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
     /// <summary>Eighths beyond which deltas are refused. The difference is for snapshots, during which a flush would free nothing.</summary>
     private const int FullEighths = 7;
 
+    private long _cacheBytes;
     private bool _isFrozen;
     private bool _isMostlyRead;
 
@@ -27,14 +28,7 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
     public long BytesHeld => WithLinks(Cells.Bytes);
 
     /// <summary>The memory that is left for the contents of leaves.</summary>
-    public long BytesLeft
-    {
-        get
-        {
-            var bytes = cacheBytes();
-            return bytes - Math.Min(BytesHeld, bytes / 8 * FullEighths);
-        }
-    }
+    public long BytesLeft => _cacheBytes - Math.Min(BytesHeld, _cacheBytes / 8 * FullEighths);
 
     public bool NeedsFlush => !_isFrozen && WithLinks(Cells.BytesUsed) > FlushEighths * Eighth;
 
@@ -44,7 +38,10 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
 
     private bool IsClosed => _isMostlyRead || BytesHeld > 8 * Eighth;
 
-    private long Eighth => Math.Max(leafBytes, cacheBytes() / 8);
+    private long Eighth => Math.Max(leafBytes, _cacheBytes / 8);
+
+    /// <summary>Takes the current size of the cache, which costs too much for each key.</summary>
+    public void Measure() => _cacheBytes = cacheBytes();
 
     /// <summary>Counts a read from the disk. One list of all keys does not drain the buffer.</summary>
     /// <param name="leaves">The number of leaves.</param>

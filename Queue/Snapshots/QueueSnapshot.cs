@@ -121,7 +121,7 @@ internal static class QueueSnapshot
 
         foreach (var leaf in state.HasLargeValues ? state.Leaves.Numbers : [])
         {
-            for (var entry = state.Leaves.Read(leaf, state.Cold); entry.Exists; entry = entry.Next)
+            foreach (var entry in state.Leaves.Read(leaf, state.Cold))
             {
                 if (Locate(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
                 {
@@ -204,7 +204,7 @@ internal static class QueueSnapshot
         writer.UInt32((uint)state.KeyCount);
         foreach (var leaf in state.Leaves.Numbers)
         {
-            for (var entry = state.Leaves.Read(leaf, state.Cold); entry.Exists; entry = entry.Next)
+            foreach (var entry in state.Leaves.Read(leaf, state.Cold))
             {
                 ref readonly var record = ref entry.Record;
                 writer.Bytes(entry.Key);

@@ -125,7 +125,7 @@ public sealed class ColdIndexTests
             Assert.Equal(OperationOutcome.Duplicate, one.Outcome)
         );
         Assert.InRange(FileBytes(), Count * 60, Count * 70 * 5 / 2);
-        Assert.InRange(_cold.Machine.BytesNeeded, 0, Count * 17);
+        Assert.InRange(_cold.Machine.BytesNeeded, 0, Count * 18);
         _hot.Now = _cold.Now += 2000;
         Do(QueueCommand.Tick);
         Assert.Equal((0, 0), (_cold.Machine.BytesNeeded, FileBytes()));

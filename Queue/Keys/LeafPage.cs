@@ -1,0 +1,100 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The content of a leaf as a slotted page: a header, a slot for each key in the order of the keys, a gap, and the entries in any order.
+/// A search reads the slots, and an insert moves only slots. Places count from the end, so a page without its gap is a page too, and that
+/// is what goes to the disk. <see cref="LeafWriter"/> changes a page.
+/// </summary>
+/// <param name="bytes">The whole page; empty for one without keys.</param>
+internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
+{
+    public const int HeaderBytes = 8;
+    public const int SlotBytes = 4;
+
+    private readonly ReadOnlySpan<byte> _bytes = bytes;
+
+    public ReadOnlySpan<byte> Bytes => _bytes;
+
+    public int Count => _bytes.IsEmpty ? 0 : Fields.Count;
+
+    /// <summary>The bytes that all keys start with. They can have more in common.</summary>
+    public ReadOnlySpan<byte> Prefix => this[0].Key[..Fields.PrefixLength];
+
+    private ref readonly Header Fields => ref MemoryMarshal.AsRef<Header>(_bytes);
+
+    private ReadOnlySpan<Slot> Slots => MemoryMarshal.Cast<byte, Slot>(_bytes.Slice(HeaderBytes, Count * SlotBytes));
+
+    /// <summary>A key by its rank; none after the last one.</summary>
+    public KeyEntry this[int index] => index == Count ? default : new(_bytes[StartOf(index)..]);
+
+    /// <summary>The bytes that an entry of some length takes in a page.</summary>
+    public static int SizeOf(int entryLength) => entryLength + SlotBytes;
+
+    /// <summary>The two bytes of a key after a prefix, padded with zeros. Different ones have the order of their keys.</summary>
+    public static ushort HeadOf(ReadOnlySpan<byte> key, int prefixLength) =>
+        (ushort)((prefixLength < key.Length ? key[prefixLength] << 8 : 0) | (prefixLength + 1 < key.Length ? key[prefixLength + 1] : 0));
+
+    /// <summary>The position of an entry in the page.</summary>
+    public int StartOf(int index) => _bytes.Length - (Slots[index].Distance is > 0 and var distance ? distance : Fields.HeapBytes);
+
+    /// <summary>Returns whether it has a key, and the rank of the first key that is not less.</summary>
+    public bool Search(scoped ReadOnlySpan<byte> key, out int index)
+    {
+        index = 0;
+        if (Count == 0)
+        {
+            return false;
+        }
+
+        var prefix = Prefix;
+        if (!key.StartsWith(prefix))
+        {
+            index = key.SequenceCompareTo(prefix) < 0 ? 0 : Count;
+            return false;
+        }
+
+        var slots = Slots;
+        var head = HeadOf(key, prefix.Length);
+        for (var end = slots.Length; index < end; )
+        {
+            var middle = (index + end) / 2;
+            var order = slots[middle].Head == head ? this[middle].Key.SequenceCompareTo(key) : slots[middle].Head - head;
+            if (order == 0)
+            {
+                index = middle;
+                return true;
+            }
+
+            (index, end) = order < 0 ? (middle + 1, end) : (index, middle);
+        }
+
+        return false;
+    }
+
+    public Enumerator GetEnumerator() => new(this);
+
+    internal struct Header
+    {
+        public ushort Count;
+        public ushort PrefixLength;
+
+        /// <summary>The bytes after the gap. Replaced and removed entries leave holes in them.</summary>
+        public int HeapBytes;
+    }
+
+    /// <param name="Head">See <see cref="HeadOf"/>. It decides most comparisons without a look at the entry.</param>
+    /// <param name="Distance">From the start of the entry to the end of the page; 0 for an entry of 64 KiB or more, which is alone.</param>
+    internal readonly record struct Slot(ushort Head, ushort Distance);
+
+    internal ref struct Enumerator(LeafPage page)
+    {
+        private readonly LeafPage _page = page;
+        private int _index = -1;
+
+        public readonly KeyEntry Current => _page[_index];
+
+        public bool MoveNext() => ++_index < _page.Count;
+    }
+}
