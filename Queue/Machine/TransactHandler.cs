@@ -59,6 +59,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             return QueueStatus.Malformed;
         }
 
+        state.Keys.Warmer.Warm(operations);
         incoming.ResetBudget();
         _transaction.Begin();
         int? refused = null;
