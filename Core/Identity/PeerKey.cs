@@ -14,6 +14,8 @@ public sealed class PeerKey : IDisposable
 
     private PeerKey(P256Key key, byte[]? seed, Membership membership)
     {
+        // Nodes and clients up to 0.6.3 do not check their packages, but each of them loads a key when it starts.
+        PackageVersions.RequireSame();
         (_key, _seed, _membership) = (key, seed, membership);
         Public = seed is null ? PublicKey.FromEcdsa(key) : PublicKey.FromEd25519(Curves.PublicOfEd25519(seed));
     }

@@ -113,6 +113,7 @@ public sealed class WetwareClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(addresses);
         ArgumentNullException.ThrowIfNull(options);
+        PackageVersions.RequireSame();
         var parsed = addresses.Select(Endpoints.ParseDial).ToArray();
         var key = options.LoadKey();
         var dialer = new Dialer(key, options.Namespace, Dialer.NewSecurity(key, options.Namespace, options.Insecure), options.Timeout)

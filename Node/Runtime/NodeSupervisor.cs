@@ -73,6 +73,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
         ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _isBegun, 1) != 0, typeof(WetwareRuntime));
         try
         {
+            PackageVersions.RequireSame();
             WarmUp.Begin();
             options.Validate();
             Session.Owner.Log = SessionLog.For(logger);

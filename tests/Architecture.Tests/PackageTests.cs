@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
@@ -8,16 +9,58 @@ namespace Wetware.Architecture.Tests;
 /// <summary>What the packages tell their users.</summary>
 public class PackageTests
 {
+    private static string[] Packed =>
+        [
+            .. Regex
+                .Matches(File.ReadAllText(Path.Combine(Sources.Root, "Native.sln")), @"[^""]+\.csproj", default, TimeSpan.FromSeconds(10))
+                .Select(static path => Path.Combine(Sources.Root, path.Value.Replace('\\', '/')))
+                .Where(static project => XDocument.Load(project).Descendants("IsPackable").Any(static packs => packs.Value == "true")),
+        ];
+
+    [Fact]
+    public void The_check_of_versions_knows_each_library()
+    {
+        var libraries = Packed
+            .Select(static project => XDocument.Load(project))
+            .Where(static project => !project.Descendants("PackAsTool").Any())
+            .Select(static project => project.Descendants("AssemblyName").Single().Value);
+        var known = typeof(Core.PeerId).Assembly.GetType("Wetware.Core.PackageVersions")!.GetProperty("Names")!.GetValue(null);
+        Assert.Equal(libraries.Order(StringComparer.Ordinal), (IEnumerable<string>)known!, StringComparer.Ordinal);
+    }
+
+    /// <summary>The target relies on internal names of the SDK, and would have no effect if they changed.</summary>
+    [Fact]
+    public async Task A_package_depends_on_exactly_its_own_version_of_the_others()
+    {
+        string[] arguments =
+        [
+            "msbuild",
+            "Raft",
+            "-t:_GetProjectReferenceVersions",
+            "-getItem:_ProjectReferencesWithVersions",
+            "-nodeReuse:false",
+        ];
+        using var build = Process.Start(
+            new ProcessStartInfo("dotnet", arguments)
+            {
+                WorkingDirectory = Sources.Root,
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
+        )!;
+        using var result = await JsonDocument.ParseAsync(
+            build.StandardOutput.BaseStream,
+            cancellationToken: TestContext.Current.CancellationToken
+        );
+        var core = Assert.Single(result.RootElement.GetProperty("Items").GetProperty("_ProjectReferencesWithVersions").EnumerateArray());
+        Assert.Equal($"[{Host.RuntimeOptions.Version}]", core.GetProperty("ProjectVersion").GetString());
+    }
+
     [Fact]
     public void Each_package_has_a_readme_that_needs_no_checkout()
     {
-        var packed = Regex
-            .Matches(File.ReadAllText(Path.Combine(Sources.Root, "Native.sln")), @"[^""]+\.csproj", default, TimeSpan.FromSeconds(10))
-            .Select(static path => Path.Combine(Sources.Root, path.Value.Replace('\\', '/')))
-            .Where(static project => XDocument.Load(project).Descendants("IsPackable").Any(static packs => packs.Value == "true"))
-            .ToArray();
-        Assert.NotEmpty(packed);
-        Assert.All(packed, static project =>
+        Assert.NotEmpty(Packed);
+        Assert.All(Packed, static project =>
             Assert.DoesNotMatch(@"\]\((?!https://)", File.ReadAllText(Path.Combine(Path.GetDirectoryName(project)!, "PACKAGE.md")))
         );
     }
