@@ -25,6 +25,8 @@ internal static class PolicyCommand
 
     private static Argument<string> File() => new("file") { Description = "The policy, in TOML; see docs/operate/security.md." };
 
+    private static ClusterPolicy Read(string file) => PolicyReader.RequireContent(PolicyReader.ReadFile(file, ServiceNames.All));
+
     private static Command Check()
     {
         var file = File();
@@ -43,7 +45,7 @@ internal static class PolicyCommand
         var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
-            var policy = PolicyReader.ReadFile(parsed.GetValue(file)!, ServiceNames.All);
+            var policy = Read(parsed.GetValue(file)!);
             if (parsed.GetValue(who) is not { } key)
             {
                 if (parsed.GetResult(roles) is not null)
@@ -116,14 +118,21 @@ internal static class PolicyCommand
     {
         var file = File();
         var command = new Command("set", "Replace the policy of the cluster. All nodes without --policy apply it within seconds.") { file };
-        return Replacing(command, parsed => PolicyReader.ReadFile(parsed.GetValue(file)!, ServiceNames.All).Text);
+        return Replacing(command, parsed => Read(parsed.GetValue(file)!).Text);
     }
 
     private static Command Clear() =>
-        Replacing(new Command("clear", "Remove the policy of the cluster. Then clients have the default rights."), static _ => "");
+        Replacing(new Command("clear", "Remove the policy of the cluster, which needs --open. Then clients can use all data."), static _ =>
+            ""
+        );
 
     private static Command Replacing(Command command, Func<ParseResult, string> text)
     {
+        var open = new Option<bool>("--open")
+        {
+            Description = "Confirm a change that gives all data to every client, or all rights to a listed peer.",
+        };
+        command.Add(open);
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
         command.SetAction(
@@ -131,7 +140,7 @@ internal static class PolicyCommand
             {
                 var policy = text(parsed);
                 await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
-                await client.Session.Members.SetPolicyAsync(policy, cancellationToken).ConfigureAwait(false);
+                await client.Session.Members.SetPolicyAsync(policy, parsed.GetValue(open), cancellationToken).ConfigureAwait(false);
                 result.Print(parsed, new { policy });
                 return ExitCode.Success;
             }

@@ -96,14 +96,32 @@ public sealed class MemberClient
         );
 
     /// <summary>Replaces the policy of the cluster. Returns when that is replicated. Nodes apply it within seconds.</summary>
-    /// <param name="text">The policy in TOML; empty for none.</param>
+    /// <param name="text">The policy in TOML.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="WetwareException">
+    /// The policy is invalid. Or the change would open the cluster, as an empty text does: then the reason is
+    /// <see cref="FailureReason.Conflict"/>, and the message says who would gain which rights.
+    /// </exception>
     public Task SetPolicyAsync(string text, CancellationToken cancellationToken = default) =>
+        SetPolicyAsync(text, open: false, cancellationToken);
+
+    /// <summary>Replaces or removes the policy of the cluster. Returns when that is replicated. Nodes apply it within seconds.</summary>
+    /// <param name="text">The policy in TOML; empty for none.</param>
+    /// <param name="open">
+    /// Confirms a change that opens the cluster: it removes the policy, drops the section of a peer in the allow list, or gives every
+    /// client all queues and keys or the right to change the policy.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task SetPolicyAsync(string text, bool open, CancellationToken cancellationToken = default) =>
         AskAsync(
             async members =>
             {
-                using var answer = members.SetPolicy(text, cancellationToken);
-                await answer.ConfigureAwait(false);
+                if (!open || !await TryForcePolicyAsync(members, text, cancellationToken).ConfigureAwait(false))
+                {
+                    using var answer = members.SetPolicy(text, cancellationToken);
+                    await answer.ConfigureAwait(false);
+                }
+
                 return true;
             },
             cancellationToken
@@ -130,6 +148,21 @@ public sealed class MemberClient
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task TransferAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         OrderAsync(new MemberOrder(s_group, MemberOrderKind.Transfer, member), timeout, cancellationToken);
+
+    /// <returns>False if the node's release lacks the call. It then needs no confirmation.</returns>
+    private static async Task<bool> TryForcePolicyAsync(MemberAdmin.Client members, string text, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var answer = members.ForcePolicy(text, cancellationToken);
+            await answer.ConfigureAwait(false);
+            return true;
+        }
+        catch (Rpc.RpcException older) when (older.Type == Rpc.RpcErrorType.Unimplemented)
+        {
+            return false;
+        }
+    }
 
     private async Task OrderAsync(MemberOrder order, TimeSpan timeout, CancellationToken cancellationToken)
     {

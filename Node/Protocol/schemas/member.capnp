@@ -25,7 +25,7 @@ interface MemberAdmin {
   # What clients can do on the queried node, in TOML. Both are empty if there is no policy.
 
   setPolicy @6 (text :Text) -> ();
-  # Replaces the policy of the cluster. An empty text removes it.
+  # Replaces the policy of the cluster. Refuses a change that opens the cluster, such as an empty text, which means no policy.
 
   groups @7 () -> (groups :List(Group));
   # All groups of the cluster, as their members report them.
@@ -54,6 +54,9 @@ interface MemberAdmin {
 
   partialBackup @15 () -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64, warnings :List(Text));
   # Like `backup`, without the placement groups that do not answer. `warnings` name them.
+
+  forcePolicy @16 (text :Text) -> ();
+  # Like `setPolicy`, but the change may open the cluster. Releases up to 0.6.3 lack it, and their `setPolicy` accepts such a change.
 }
 
 struct Release {

@@ -39,6 +39,9 @@ internal sealed class ClusterPolicy
     /// <summary>The number of sections.</summary>
     public int Count => _sections.Count;
 
+    /// <summary>The rights that all accounts have.</summary>
+    public SessionGrant OfAnyone => _sections.GetValueOrDefault(Anyone, SessionGrant.None);
+
     /// <summary>Whether a peer has a section of its own.</summary>
     public bool Names(in PeerId peer) => _sections.ContainsKey($"{Peer}.{peer}");
 

@@ -13,14 +13,19 @@ namespace Wetware.Host.Admission;
 /// <param name="listed">The peers that need no certificate.</param>
 internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> listed)
 {
-    private static readonly SessionGrant s_client = SessionGrant.All.Within(ServiceNames.MemberAdmin, new NameScope([GrantText.Read], "*"));
-
     private readonly ISessionPolicy? _custom = ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
         ? null
         : options.SessionPolicy;
     private readonly bool _isOpen = options.Authority is null && listed.Count == 0;
     private readonly TaskCompletionSource _known = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterPolicy? _policy;
+
+    /// <summary>The rights of a client if there is no policy.</summary>
+    public static SessionGrant WithoutPolicy { get; } =
+        SessionGrant.All.Within(ServiceNames.MemberAdmin, new NameScope([GrantText.Read], "*"));
+
+    /// <summary>The peers that need no certificate.</summary>
+    public IReadOnlySet<PeerId> Listed => listed;
 
     /// <summary>Whether every peer belongs to the cluster.</summary>
     public bool IsOpen => _isOpen;
@@ -57,7 +62,7 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
         return _custom is not null ? _custom.Decide(peer, roles)
             : IsTrusted(peer, roles, policy) ? SessionGrant.All
             : policy is not null ? policy.Decide(peer, roles)
-            : s_client;
+            : WithoutPolicy;
     }
 
     /// <summary>Says what decided about the rights of an account, for people.</summary>

@@ -14,9 +14,10 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
 
     /// <summary>Replaces the policy of the cluster.</summary>
     /// <param name="text">The new policy; empty for none.</param>
+    /// <param name="open">Whether the change may open the cluster.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">It is invalid, or has no effect in this cluster.</exception>
-    public async Task SetAsync(string text, CancellationToken cancellationToken)
+    /// <exception cref="WetwareException">It is invalid, has no effect in this cluster, or would open it.</exception>
+    public async Task SetAsync(string text, bool open, CancellationToken cancellationToken)
     {
         if (rules.IsOpen || rules.IsCustom)
         {
@@ -29,7 +30,43 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         }
 
         // Checked here, so that the operator learns of an error, and not only the logs of the nodes.
-        watch.Check(text, level());
+        var policy = watch.Check(text, level());
+        if (!open)
+        {
+            var current = await ReadCurrentAsync(cancellationToken).ConfigureAwait(false);
+            if (PolicyOpening.Find(current, policy, rules.Listed) is { } opening)
+            {
+                throw new WetwareException(
+                    FailureReason.Conflict,
+                    $"this change would open the cluster: {opening}. If you intend that, confirm it with --open, or with open: true in C#"
+                );
+            }
+
+            if (policy is null)
+            {
+                // There is no policy to remove. Storing the removal could remove one that another operator sets at this moment.
+                return;
+            }
+        }
+
         await book.SetAsync(text, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the leader, because the policy of this node can be a second behind, or come from a file.</summary>
+    private async Task<ClusterPolicy?> ReadCurrentAsync(CancellationToken cancellationToken)
+    {
+        var (text, _) = await book.ReadAsync(0, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return watch.Read(text ?? "");
+        }
+        catch (WetwareOptionsException failure)
+        {
+            throw new WetwareException(
+                FailureReason.Conflict,
+                $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}. "
+                    + "Ask another node, or confirm it with --open, or with open: true in C#"
+            );
+        }
     }
 }

@@ -54,6 +54,15 @@ internal sealed class PolicyReader
     public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services, bool isStored = false) =>
         new(source, text, ReadGrants(text, source, services, isStored).ToDictionary(one => one.Key, one => SessionGrant.Parse(one.Value)));
 
+    /// <summary>Refuses a policy of only white space, which is what a failed template or download leaves.</summary>
+    /// <exception cref="WetwareOptionsException">It is empty.</exception>
+    public static ClusterPolicy RequireContent(ClusterPolicy policy) =>
+        string.IsNullOrWhiteSpace(policy.Text)
+            ? throw new WetwareOptionsException(
+                $"{policy.Source} is empty; a policy that grants nothing has the line [anyone], and 'ww policy clear --open' removes a policy"
+            )
+            : policy;
+
     /// <summary>Reads the grants of each section of a policy.</summary>
     /// <inheritdoc cref="Read"/>
     public static Dictionary<string, List<string>> ReadGrants(

@@ -42,7 +42,9 @@ internal sealed class PolicyWatch
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
-            rules.Adopt(PolicyReader.ReadFile(_file, _services));
+            // An empty file grants nothing to clients with certificates, but would leave all rights to each listed peer.
+            var policy = PolicyReader.ReadFile(_file, _services);
+            rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)
         {
@@ -118,14 +120,15 @@ internal sealed class PolicyWatch
     /// <summary>Checks a policy before it is stored.</summary>
     /// <param name="text">The policy.</param>
     /// <param name="level">The level of the cluster.</param>
+    /// <returns>Null if the text is empty: there is no policy.</returns>
     /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
-    public void Check(string text, int level)
+    public ClusterPolicy? Check(string text, int level)
     {
         var grants = PolicyReader
             .ReadGrants(text, Source, _services, isStored: false)
             .Values.SelectMany(static section => section)
             .ToList();
-        _ = Read(text);
+        var policy = Read(text);
         foreach (var (service, since) in new[] { (ServiceNames.Http, ClusterLevel.Third), (ServiceNames.Detach, ClusterLevel.Fifth) })
         {
             if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))
@@ -144,6 +147,8 @@ internal sealed class PolicyWatch
                 $"the spelling '{newer}' needs cluster level {LevelOf(newer)}; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
             );
         }
+
+        return policy is null ? null : PolicyReader.RequireContent(policy);
     }
 
     /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
@@ -155,7 +160,7 @@ internal sealed class PolicyWatch
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
-    private ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
+    public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
 
     private void AdoptLatest()
     {
@@ -178,14 +183,19 @@ internal sealed class PolicyWatch
         if (Interlocked.Exchange(ref _isReloadDue, false) || stamp != _stamp)
         {
             _stamp = stamp;
-
-            // A file is empty for a moment while it is written. Peers that it no longer names could get more rights.
-            Adopt(() =>
-                PolicyReader.ReadFile(file, _services) is { Text.Length: > 0 } policy
-                    ? policy
-                    : throw new WetwareOptionsException($"policy {file} is empty")
-            );
+            Adopt(() => ReadAgain(file));
         }
+    }
+
+    /// <summary>Reads a file that has changed. While it is written, it is empty or cut off for a moment.</summary>
+    private ClusterPolicy ReadAgain(string file)
+    {
+        var policy = PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services));
+        return PolicyOpening.FindLostSection(_rules.Policy, policy, _rules.Listed) is { } opening
+            ? throw new WetwareOptionsException(
+                $"{file} would open the cluster: {opening}. If you intend that, keep the section with 'all = true', or restart the node"
+            )
+            : policy;
     }
 
     private void Adopt(Func<ClusterPolicy?> read)

@@ -72,6 +72,9 @@ public sealed class AuthTests : IDisposable
         var peer = await IssueAsync(key, alice, "shop");
         await IssueAsync(key, admin, "admin");
         var policy = _folder.File("policy.toml");
+        await File.WriteAllTextAsync(policy, "\n");
+        (await Ww.RunAsync("policy", "check", policy)).Refused(2, "policy.toml is empty");
+        (await Ww.RunAsync("policy", "set", policy, "--open")).Refused(2, "policy.toml is empty");
         await File.WriteAllTextAsync(policy, "[role.shop]\nveiw = true");
         (await Ww.RunAsync("policy", "check", policy)).Refused(2, "policy.toml:2: unknown service 'veiw'; did you mean 'view'?");
         await File.WriteAllTextAsync(policy, "[role.shop]\nview = true\nqueues.publish = 'orders/*'");
@@ -86,6 +89,11 @@ public sealed class AuthTests : IDisposable
         Assert.Equal(told.Skip(4), (await Ww.RunAsync(["whoami", .. join])).Succeeded().OutputLines.Skip(7));
         (await Ww.RunAsync(["ps", .. join])).Refused(1, $"'processes' is not granted to peer {peer} by [role.shop] of ");
         (await Ww.RunAsync(["policy", "set", policy, .. join])).Refused(1, "'member-admin' is not granted");
+
+        join[^1] = admin;
+        (await Ww.RunAsync(["policy", "set", policy, .. join])).Succeeded();
+        (await Ww.RunAsync(["policy", "clear", .. join])).Refused(1, "every client could read and change all data", "--open");
+        (await Ww.RunAsync(["policy", "clear", "--open", .. join])).Succeeded();
     }
 
     [Fact]

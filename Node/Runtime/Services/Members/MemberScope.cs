@@ -109,11 +109,16 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
+    public ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
     {
         Require(GrantText.Change);
-        using var order = rights.Life.Limiter.ForOrder();
-        await policies.SetAsync(PeerText.Read(call.Params.Text), call.Cancellation).ConfigureAwait(false);
+        return AmongFewAsync(() => new(policies.SetAsync(PeerText.Read(call.Params.Text), open: false, call.Cancellation)));
+    }
+
+    public ValueTask ForcePolicyAsync(CallContext<MemberAdmin.ForcePolicyParams.Reader, MemberAdmin.ForcePolicyResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return AmongFewAsync(() => new(policies.SetAsync(PeerText.Read(call.Params.Text), open: true, call.Cancellation)));
     }
 
     private async ValueTask AmongFewAsync(Func<ValueTask> work)

@@ -1,0 +1,128 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Admission;
+
+namespace Wetware.Host.Tests.Admission;
+
+/// <summary>Changes of the policy that would open the cluster, and empty or cut-off policies.</summary>
+public sealed class PolicyOpeningTests : IDisposable
+{
+    private const string Tenants = "[role.shop]\nqueues = ['shop/*']\n";
+
+    private readonly ClosedCluster _cluster = new();
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(Tenants, null, "every client could read and change all data")]
+    [InlineData("[anyone]", null, "every client could read and change all data")]
+    [InlineData(Tenants, "[anyone]\nall = true", "member-admin.change, queues.read")]
+    [InlineData(Tenants, "[anyone]\nqueues.read = '*'", "every client queues.read without")]
+    [InlineData(null, "[anyone]\nall = true", "every client member-admin.change without")]
+    [InlineData(null, null, null)]
+    [InlineData(null, Tenants, null)]
+    [InlineData(null, "[anyone]\nqueues = true", null)]
+    [InlineData(Tenants, "# Nobody has rights.", null)]
+    [InlineData(Tenants, "[role.shop]\nall = true", null)]
+    [InlineData(Tenants, "[anyone]\nview = true\nmember-admin.read = true\nqueues = { publish = '*', read = 'public/*' }", null)]
+    [InlineData("[anyone]\nall = true", "[anyone]\nall = true\n[role.shop]", null)]
+    public void A_change_opens_the_cluster_if_every_client_gains_all_data(string? before, string? after, string? effect)
+    {
+        var opening = PolicyOpening.Find(Read(before), Read(after), []);
+        Assert.Equal(effect is null, opening is null);
+        Assert.Contains(effect ?? "", opening ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_policy_that_is_cut_off_anywhere_is_refused_or_grants_no_further_name()
+    {
+        using var listed = PeerKey.Create();
+        var text = $$"""
+            # Tenants
+            [anyone]
+            view = true
+            [role.shop]
+            queues = { publish = ["orders/*", 'bills/*'], consume = "shop/*" }
+            [role.shop.anchors]
+            read = [
+              "/jobs/*",
+            ]
+            [peer.{{listed.Peer}}]
+            queues.read = "reports/*"
+            """;
+        var whole = Read(text)!;
+        var granted = whole.Decide(listed.Peer, ["shop"]).Describe(ServiceNames.All).ToHashSet();
+        var accepted = 0;
+        for (var length = 0; length < text.Length; length++)
+        {
+            ClusterPolicy? cut = null;
+            var failure = Record.Exception(() => cut = Read(length == 0 ? null : text[..length]));
+            Assert.True(failure is null or WetwareOptionsException, $"{failure}");
+            if (failure is null && PolicyOpening.Find(whole, cut, [listed.Peer]) is null)
+            {
+                accepted++;
+                Assert.True(cut!.Names(listed.Peer));
+            }
+
+            Assert.Subset(granted, cut?.Decide(listed.Peer, ["shop"]).Describe(ServiceNames.All).ToHashSet() ?? []);
+        }
+
+        // The cuts before and after the line break that follows the last header.
+        Assert.Equal(2, accepted);
+    }
+
+    [Fact]
+    [Simulated]
+    public async Task A_node_removes_the_policy_only_when_that_is_confirmed()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        var members = node.Session.Members;
+        await members.SetPolicyAsync("", Limit);
+        await members.SetPolicyAsync(Tenants, Limit);
+
+        // The node has not applied the policy yet.
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("", Limit));
+        Assert.Equal(FailureReason.Conflict, refusal.Reason);
+        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync(" \n", open: true, Limit));
+        Assert.Equal(FailureReason.Invalid, refusal.Reason);
+
+        // This call is also a check that the second overload leaves no earlier source ambiguous.
+#pragma warning disable xUnit1051
+        await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("", default));
+#pragma warning restore xUnit1051
+        await PolicyTests.UntilPolicyAsync(node);
+        Assert.Equal(Tenants, (await members.GetPolicyAsync(Limit)).Text);
+
+        await members.SetPolicyAsync("", open: true, Limit);
+        await Eventually.TrueAsync(async () => (await members.GetPolicyAsync(Limit)).Source.Length == 0);
+    }
+
+    [Fact]
+    [Simulated]
+    public async Task A_listed_peer_does_not_get_all_rights_from_an_empty_or_cut_off_file()
+    {
+        var peer = _cluster.Identity("client").Peer;
+        var (file, text) = (Path.Combine(_cluster.Folder, "policy.toml"), $"[anyone]\nview = true\n[peer.{peer}]\n");
+        var options = WetwareOptions.Default with
+        {
+            Allow = [$"{peer}"],
+            DataFolder = Path.Combine(_cluster.Folder, "one"),
+            PolicyFile = file,
+        };
+        await File.WriteAllTextAsync(file, "", Limit);
+        var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
+        Assert.Contains("policy.toml is empty", refusal.Message, StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(file, text, Limit);
+        var log = new Warnings();
+        await using var node = await WetwareNode.StartAsync(options, log, Limit);
+        await File.WriteAllTextAsync(file, "[anyone]\nview = true\n", Limit);
+        await Eventually.TrueAsync(() => log.Lines.Any(line => line.Contains($"it lacks [peer.{peer}]", StringComparison.Ordinal)));
+        Assert.Equal(text, (await node.Session.Members.GetPolicyAsync(Limit)).Text);
+    }
+
+    private static ClusterPolicy? Read(string? text) => text is null ? null : PolicyReader.Read(text, "test.toml", ServiceNames.All);
+}
