@@ -77,7 +77,7 @@ internal static class ClusterFuzz
                     Replay = parsed.GetValue(replay),
                     LogLevel = parsed.GetValue(level),
                     Argument = chosen.Length > 0 ? string.Join(',', chosen) : string.Join(',', parsed.GetValue(faults) ?? []),
-                    OnRun = Print,
+                    OnRun = run => Print(run, chosen.Length > 0 ? $", {DefaultMix.InTurn(chosen, run.Seed)}" : ""),
                 };
                 Console.WriteLine($"fuzz {name} --seed {options.Seed} --runs {options.Runs}");
                 return parsed.GetValue(coverage)
@@ -157,8 +157,8 @@ internal static class ClusterFuzz
         return passed;
     }
 
-    private static void Print(ClusterRun run) =>
+    private static void Print(ClusterRun run, string suffix = "") =>
         Console.WriteLine(
-            $"seed {run.Seed}: schedule {run.Schedule:x16}, {run.Steps} steps, {run.Elapsed.TotalSeconds:F0} virtual seconds"
+            $"seed {run.Seed}: schedule {run.Schedule:x16}, {run.Steps} steps, {run.Elapsed.TotalSeconds:F0} virtual seconds{suffix}"
         );
 }

@@ -134,5 +134,5 @@ internal static class DefaultMix
         await FinalCheck.RunAsync(drill);
     }
 
-    private static string InTurn(string[] names, ulong turn) => names[turn % (ulong)names.Length];
+    public static string InTurn(string[] names, ulong turn) => names[turn % (ulong)names.Length];
 }
