@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Core.Threading;
 
 namespace Wetware.Core;
 
@@ -46,7 +47,9 @@ internal sealed class HeapRoom
     /// <summary>Garbage that revives itself. It soon is in the oldest generation, so that only full collections finalize it.</summary>
     private sealed class CollectionWatch(WeakGCHandle<HeapRoom> room)
     {
-        ~CollectionWatch()
+        ~CollectionWatch() => Guard.Unowned.Run(static watch => watch.OnCollected(), this);
+
+        private void OnCollected()
         {
             if (room.TryGetTarget(out var alive))
             {

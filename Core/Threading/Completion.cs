@@ -6,7 +6,7 @@ namespace Wetware.Core.Threading;
 /// A reusable source of a <see cref="ValueTask{T}"/>. Its owner first sets the result, and then chooses the thread on which the waiter
 /// continues. Each use has one waiter, which can also block for the result.
 /// </summary>
-internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoolWorkItem
+internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
 {
     private ManualResetValueTaskSourceCore<T> _core;
     private T _result = default!;
@@ -36,7 +36,7 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoo
     {
         if (_isAwaited)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Guard.Queue(this);
         }
         else
         {
@@ -77,7 +77,7 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoo
 
     void IValueTaskSource.GetResult(short token) => GetResult(token);
 
-    void IThreadPoolWorkItem.Execute() => Resume();
+    void IWorkItem.Run() => Resume();
 
     /// <summary>Called when the waiter has taken the result, so that the object can be used again.</summary>
     protected virtual void Consumed() { }

@@ -14,7 +14,7 @@ internal readonly struct Deadline : IDisposable
         // A source with the timer of another clock cannot be reset, and so never enters the pool.
         _source = time == TimeProvider.System ? Pool<CancellationTokenSource>.Rent() : new(Timeout.InfiniteTimeSpan, time);
         _source.CancelAfter(timeout);
-        _link = cancellationToken.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), _source);
+        _link = cancellationToken.Cancels(_source);
     }
 
     /// <summary>Valid until the disposal. Work that outlives it must have seen the token canceled, or must not use it any more.</summary>

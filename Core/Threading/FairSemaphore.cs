@@ -47,8 +47,9 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
             waiter = _waiting[key].AddLast(new Waiter(weight));
         }
 
-        using var registration = cancellationToken.Register(() =>
-            _ = Withdraw(key, waiter) && waiter.Value.TrySetCanceled(cancellationToken)
+        using var registration = Guard.Unowned.Register(
+            () => _ = Withdraw(key, waiter) && waiter.Value.TrySetCanceled(cancellationToken),
+            cancellationToken
         );
         await waiter.Value.Task.ConfigureAwait(false);
     }

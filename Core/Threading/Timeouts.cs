@@ -3,6 +3,12 @@ namespace Wetware.Core.Threading;
 /// <summary>Adds timeouts to tokens. On a hot path, <see cref="Deadline"/> does so without allocating.</summary>
 internal static class Timeouts
 {
+    private static readonly GuardedCancellation<CancellationTokenSource> s_cancel = new(Guard.Unowned, static source => source.Cancel());
+
+    /// <summary>Passes the cancellation of a token on to a source, until the result is disposed.</summary>
+    public static CancellationTokenRegistration Cancels(this CancellationToken token, CancellationTokenSource source) =>
+        s_cancel.Register(source, token);
+
     /// <summary>A new source that is canceled with the token, or after a time. The caller disposes it.</summary>
     public static CancellationTokenSource WithTimeout(this CancellationToken token, TimeSpan timeout)
     {
@@ -24,7 +30,7 @@ internal static class Timeouts
             : base(Timeout.InfiniteTimeSpan, time)
         {
             CancelAfter(timeout);
-            _link = token.UnsafeRegister(static source => ((Linked)source!).Cancel(), this);
+            _link = token.Cancels(this);
         }
 
         protected override void Dispose(bool disposing)

@@ -10,15 +10,15 @@ internal static class ValueTaskWaits
     public static ValueTask<T> WaitAsync<T>(this ValueTask<T> work, CancellationToken cancellationToken) =>
         !cancellationToken.CanBeCanceled || work.IsCompleted ? work : Pool<Race<T>>.Rent().Start(work, cancellationToken);
 
-    /// <summary>Lets pooled work run by itself, and frees its state at the end. It must not throw.</summary>
+    /// <summary>Lets pooled work run by itself, and frees its state at the end. Its exception is only reported.</summary>
     public static void Forget(this ValueTask work) => Pool<Forgotten>.Rent().Start(work);
 
     private sealed class Forgotten
     {
-        private readonly Action _onDone;
+        private readonly GuardedContinuation _onDone;
         private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _work;
 
-        public Forgotten() => _onDone = OnDone;
+        public Forgotten() => _onDone = new(Guard.Unowned, OnDone);
 
         public void Start(ValueTask work)
         {
@@ -29,7 +29,7 @@ internal static class ValueTaskWaits
             }
             else
             {
-                _work.UnsafeOnCompleted(_onDone);
+                _onDone.RunAfter(_work);
             }
         }
 
@@ -43,20 +43,24 @@ internal static class ValueTaskWaits
 
     private sealed class Race<T> : Completion<T>
     {
-        private readonly Action _onDone;
+        private static readonly GuardedCancellation<Race<T>> s_onCanceled = new(Guard.Unowned, static (race, token) =>
+            race.OnCanceled(token)
+        );
+
+        private readonly GuardedContinuation _onDone;
         private ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _work;
         private CancellationTokenRegistration _registration;
         private bool _isDecided;
         private bool _isReusable;
 
-        public Race() => _onDone = OnDone;
+        public Race() => _onDone = new(Guard.Unowned, OnDone);
 
         public ValueTask<T> Start(ValueTask<T> work, CancellationToken cancellationToken)
         {
             var task = Task;
             (_work, _isDecided, _isReusable) = (work.ConfigureAwait(false).GetAwaiter(), false, false);
-            _registration = cancellationToken.UnsafeRegister(static (race, token) => ((Race<T>)race!).OnCanceled(token), this);
-            _work.UnsafeOnCompleted(_onDone);
+            _registration = s_onCanceled.Register(this, cancellationToken);
+            _onDone.RunAfter(_work);
             return task;
         }
 

@@ -6,13 +6,13 @@ namespace Wetware.Core.Threading;
 /// Starts many short items in their order, on as few threads as possible. While items wait, one more thread of the pool is always on its
 /// way, so an item that blocks holds up no other. Safe for concurrent use.
 /// </summary>
-internal sealed class WorkQueue : IThreadPoolWorkItem
+internal sealed class WorkQueue : IWorkItem
 {
-    private readonly ConcurrentQueue<IThreadPoolWorkItem> _items = new();
+    private readonly ConcurrentQueue<IWorkItem> _items = new();
     private bool _isScheduled;
 
     /// <summary>Adds an item. <see cref="Run"/> or <see cref="Schedule"/> must follow.</summary>
-    public void Add(IThreadPoolWorkItem item) => _items.Enqueue(item);
+    public void Add(IWorkItem item) => _items.Enqueue(item);
 
     /// <summary>Runs the items on this thread.</summary>
     public void Run()
@@ -33,11 +33,11 @@ internal sealed class WorkQueue : IThreadPoolWorkItem
     {
         if (!Interlocked.Exchange(ref _isScheduled, true))
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Guard.Queue(this);
         }
     }
 
-    void IThreadPoolWorkItem.Execute()
+    void IWorkItem.Run()
     {
         Interlocked.Exchange(ref _isScheduled, false);
         Run();

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Crawler.Fetch;
 
@@ -14,7 +15,7 @@ internal sealed class FetchDeadline : IDisposable
     public FetchDeadline(TimeSpan limit, TimeProvider time, CancellationToken stop)
     {
         (_time, _left, _since, _end) = (time, limit, time.GetTimestamp(), new(limit, time));
-        _link = stop.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
+        _link = stop.Cancels(_end);
     }
 
     public CancellationToken Token => _end.Token;

@@ -106,7 +106,7 @@ internal sealed class FetchSlots : IDisposable
         _options.Budget.AddVisits(1);
         _visits.Add(visit);
         visit.Task = Task.Run(() => RunAsync(visit, run), CancellationToken.None);
-        visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(_changes.Raise);
+        Guard.Unowned.ContinueAfter(visit.Task, _changes.Raise);
     }
 
     /// <summary>Preempts the oldest first attempts. Those without any answer go first.</summary>

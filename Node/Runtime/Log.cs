@@ -91,6 +91,6 @@ internal static partial class Log
     [LoggerMessage(3102, LogLevel.Critical, "the node has failed and cannot restart, so the host stops")]
     public static partial void Failed(ILogger logger, Exception failure);
 
-    [LoggerMessage(1707, LogLevel.Error, "disposing an RPC server or canceling a call failed")]
+    [LoggerMessage(1707, LogLevel.Error, "disposing an RPC server, canceling a call or other work without a caller failed")]
     public static partial void CleanupFailed(ILogger logger, Exception failure);
 }

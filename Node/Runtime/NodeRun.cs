@@ -190,6 +190,7 @@ internal sealed class NodeRun : IAsyncDisposable
         Task[] ends =
         [
             WatchDiskAsync(Consensus.Loop.Ended),
+            Env.Jobs.Faulted,
             Consensus.Links.Refused,
             Layers.Access.Guard.Refused,
             .. _damage.WatchEnds(),

@@ -130,7 +130,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
     {
         var path = Path.Combine(Path.GetTempPath(), $"capnp-pipe-{Uri.EscapeDataString(address.LocalPath.TrimStart('/'))}.lock");
         var held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
-        _stop.Token.Register(held.Dispose);
+        Guard.Unowned.Register(held.Dispose, _stop.Token);
         Log.Listening(logger, address);
         return AcceptPipesAsync(address, RpcAddress.AcceptPipeAsync(address, _stop.Token));
     }

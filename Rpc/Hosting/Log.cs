@@ -23,6 +23,6 @@ internal static partial class Log
     [LoggerMessage(1705, LogLevel.Warning, "a capability was not disposed ({Count} so far): {Origin}")]
     public static partial void Leaked(ILogger logger, long count, string origin);
 
-    [LoggerMessage(1706, LogLevel.Error, "disposing an RPC server or canceling a call failed")]
+    [LoggerMessage(1706, LogLevel.Error, "disposing an RPC server, canceling a call or other work without a caller failed")]
     public static partial void CleanupFailed(ILogger logger, Exception failure);
 }

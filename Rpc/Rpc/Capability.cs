@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Capnp;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc;
@@ -19,14 +20,7 @@ public sealed class Capability : ICapability
     internal Capability(ClientHook hook) => _hook = hook;
 
     /// <summary>Releases a reference that was not disposed, and reports it to <see cref="LeakDetector"/>.</summary>
-    ~Capability()
-    {
-        // An error holds nothing, and neither does a reference whose connection has ended.
-        if (_hook?.Innermost() is not (null or BrokenHook or RemoteHook { Link.HasEnded: true }))
-        {
-            LeakDetector.Lost(this, Origin);
-        }
-    }
+    ~Capability() => Guard.Unowned.Run(static lost => lost.ReportLeak(), this);
 
     /// <summary>Whether this is the null capability, which represents a null pointer in a message.</summary>
     public bool IsNull => Hook.Innermost() is BrokenHook { IsNull: true };
@@ -165,6 +159,15 @@ public sealed class Capability : ICapability
             {
                 source.Reject(RpcException.From(error));
             }
+        }
+    }
+
+    private void ReportLeak()
+    {
+        // An error holds nothing, and neither does a reference whose connection has ended.
+        if (_hook?.Innermost() is not (null or BrokenHook or RemoteHook { Link.HasEnded: true }))
+        {
+            LeakDetector.Lost(this, Origin);
         }
     }
 }

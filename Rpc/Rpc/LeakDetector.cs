@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc;
 
@@ -24,8 +25,7 @@ public static class LeakDetector
     internal static StackTrace? Origin() => IsOn && Found is not null ? new StackTrace(skipFrames: 2, fNeedFileInfo: false) : null;
 
     /// <summary>A release can send a message and dispose a server, which the finalizer's thread must not wait for.</summary>
-    internal static void Lost(IDisposable reference, StackTrace? origin) =>
-        ThreadPool.UnsafeQueueUserWorkItem(_ => Release(reference, origin), null);
+    internal static void Lost(IDisposable reference, StackTrace? origin) => Guard.Unowned.Queue(lost => Release(lost, origin), reference);
 
     private static void Release(IDisposable reference, StackTrace? origin)
     {

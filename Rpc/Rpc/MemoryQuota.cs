@@ -1,3 +1,5 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Rpc;
 
 /// <summary>
@@ -75,11 +77,7 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
 
     // Another connection's thread must not run what ends with this one.
     private void EndElsewhere(string reason) =>
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static state => state.Quota.End(state.Reason),
-            (Quota: this, Reason: reason),
-            preferLocal: false
-        );
+        Guard.Unowned.Queue(static state => state.Quota.End(state.Reason), (Quota: this, Reason: reason));
 
     private void End(string reason) => _end!(new CloseReason(CloseKind.MemoryFull, reason));
 }

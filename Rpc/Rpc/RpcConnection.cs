@@ -22,7 +22,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
             ?? new BrokenHook(new RpcException(RpcErrorType.Unimplemented, "this peer offers no bootstrap capability"));
         _core = new LinkCore(this, transport, options.Validated(), _bootstrap);
         Silence = options.SilenceMax is { } silence
-            ? new SilenceWatch(silence, LookForSigns, () => Bootstrap().Dispose(), () => End(Silent(silence)))
+            ? new SilenceWatch(silence, _core.Guard, LookForSigns, () => Bootstrap().Dispose(), () => End(Silent(silence)))
             : null;
     }
 
@@ -121,7 +121,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>Like <see cref="DrainAsync"/>, with a clock for the quiet time.</summary>
     internal async Task DrainByAsync(TimeProvider time, CancellationToken cancellationToken)
     {
-        using var deadline = cancellationToken.Register(Dispose);
+        using var deadline = _core.Guard.Register(Dispose, cancellationToken);
         _core.Effects.Refuse(_bootstrap);
         do
         {
@@ -190,6 +190,27 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
 
         End(reason);
+    }
+
+    /// <summary>Ends the connection after an exception in its background work.</summary>
+    internal void Fail(Exception fault)
+    {
+        var reason = CloseReason.Fault(fault);
+        try
+        {
+            End(reason);
+        }
+        finally
+        {
+            // The thread that would report the stop may be the one that has failed.
+            _core.Transport.HasStopped();
+        }
+
+        if (!ReferenceEquals(CloseReason, reason))
+        {
+            // The connection keeps its first reason, so nothing else tells of this exception.
+            Guard.Report(fault);
+        }
     }
 
     private async Task WhenQuietAsync(TimeProvider time)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm;
@@ -28,7 +29,7 @@ public static unsafe class GuestThread
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(options);
         var size = options.StackBytes + HeadroomBytes + StartBytes + SignalStack.Bytes;
-        return new Thread(() => Run(body, size), size) { IsBackground = true, Name = "guest" };
+        return Guard.Unowned.CreateThread("guest", () => Run(body, size), size);
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm;
@@ -54,7 +55,7 @@ public sealed class GuestTurns(int count)
         }
 
         using var turn = place.Value.Turn;
-        using var stop = store.Stopping.UnsafeRegister(static state => ((ManualResetEventSlim)state!).Set(), turn);
+        using var stop = Guard.Unowned.Register(turn.Set, store.Stopping);
         turn.Wait(CancellationToken.None);
         lock (_lock)
         {

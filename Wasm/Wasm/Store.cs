@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Wetware.Core;
 using Wetware.Core.Text;
+using Wetware.Core.Threading;
 using Wetware.Wasm.Platform;
 using Wetware.Wasm.Runtime;
 
@@ -48,12 +49,8 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         Fuel = Options.Fuel is { } fuel ? new Fuel { Left = fuel } : new Fuel { Left = long.MaxValue };
         if (Options.WallTimeMax is { } wall)
         {
-            _timer = Options.Clock.CreateTimer(
-                static store => ((Store)store!).Stop(TrapKind.TimeExhausted),
-                this,
-                wall,
-                Timeout.InfiniteTimeSpan
-            );
+            _timer = Guard.Unowned.CreateTimer(Options.Clock, () => Stop(TrapKind.TimeExhausted));
+            _timer.Change(wall, Timeout.InfiniteTimeSpan);
         }
     }
 

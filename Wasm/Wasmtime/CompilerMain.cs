@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Wasm;
 using Wetware.Wasm.Platform;
 
@@ -15,14 +16,16 @@ internal static class CompilerMain
         HostThread.LowerPriority(Niceness);
         using var input = new BinaryReader(Console.OpenStandardInput());
         using var output = new BinaryWriter(Console.OpenStandardOutput());
+
+        // This process only compiles. Its parent reports a crash, but would wait for an answer that never comes.
+        var guard = new Guard(static failure => Environment.FailFast(failure.Message, failure));
         while (input.BaseStream.ReadByte() is var isComponent and >= 0)
         {
             var settings = EngineSettings.Read(input);
             var bytes = input.ReadBytes(input.ReadInt32());
-            new Thread(() => Answer(isComponent != 0 ? Compiler.Components : Compiler.Modules, output, bytes, settings))
-            {
-                IsBackground = true,
-            }.Start();
+            guard
+                .CreateThread("compiler", () => Answer(isComponent != 0 ? Compiler.Components : Compiler.Modules, output, bytes, settings))
+                .Start();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Wasm;
 
 namespace Wetware.Wasmtime;
@@ -18,7 +19,9 @@ internal sealed class CompilerProcess : IDisposable
     // A child that has become larger is not used again, because its memory would count against the next module.
     private const long IdleBytesMax = 128 << 20;
 
-    private static readonly Timer s_retirement = new(static _ => Interlocked.Exchange(ref s_idle, null)?.Dispose());
+    private static readonly ITimer s_retirement = Guard.Unowned.CreateTimer(TimeProvider.System, static () =>
+        Interlocked.Exchange(ref s_idle, null)?.Dispose()
+    );
     private static CompilerProcess? s_idle;
 
     private readonly Lock _lock = new();
@@ -53,7 +56,7 @@ internal sealed class CompilerProcess : IDisposable
         finally
         {
             (isSound ? Interlocked.Exchange(ref s_idle, compiler) : compiler)?.Dispose();
-            s_retirement.Change(IdleMilliseconds, Timeout.Infinite);
+            s_retirement.Change(TimeSpan.FromMilliseconds(IdleMilliseconds), Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -65,8 +68,9 @@ internal sealed class CompilerProcess : IDisposable
         Watch(options.Limits);
         try
         {
-            using var checks = new Timer(_ => Check(), null, CheckMilliseconds, CheckMilliseconds);
-            using var cancellation = options.Cancellation.Register(_child.Kill);
+            using var checks = Guard.Unowned.CreateTimer(TimeProvider.System, Check);
+            checks.Change(TimeSpan.FromMilliseconds(CheckMilliseconds), TimeSpan.FromMilliseconds(CheckMilliseconds));
+            using var cancellation = Guard.Unowned.Register(_child.Kill, options.Cancellation);
             var (request, answer) = (new BinaryWriter(_child.StandardInput.BaseStream), new BinaryReader(_child.StandardOutput.BaseStream));
             request.Write(Outline.IsComponent(bytes));
             settings.Write(request);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
 
@@ -36,7 +37,7 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
         try
         {
             store.ChildProcessId = child.Id;
-            using var stop = store.Stopping.Register(child.Kill);
+            using var stop = Guard.Unowned.Register(child.Kill, store.Stopping);
             job.Write(new BinaryWriter(child.StandardInput.BaseStream));
             _ = FeedAsync(child.StandardInput.BaseStream, over.Token);
             var code = Follow(child);

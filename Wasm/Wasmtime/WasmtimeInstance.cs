@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Wasm;
 using Wetware.Wasm.Platform;
 using Wetware.Wasm.Runtime;
@@ -15,6 +16,8 @@ namespace Wetware.Wasmtime;
 /// </summary>
 internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
 {
+    private static readonly GuardedCancellation<Interrupter> s_stop = new(Guard.Unowned, static interrupter => _ = interrupter.StopAsync());
+
     // The instance whose code this thread entered last, which is the one that calls the host.
     [ThreadStatic]
     private static WasmtimeInstance? s_running;
@@ -50,7 +53,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         StoreApi.SetDeadline(_context, 1);
         _interrupter = new Interrupter(engine);
         store.Preempting += _interrupter.Preempt;
-        store.Stopping.UnsafeRegister(static state => _ = ((Interrupter)state!).StopAsync(), _interrupter);
+        s_stop.Register(_interrupter, store.Stopping);
     }
 
     public Store Store { get; }

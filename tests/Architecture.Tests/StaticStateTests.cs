@@ -42,7 +42,7 @@ public class StaticStateTests
             "WetwareOptions",
             "WovenImage",
         ],
-        ["diagnostics of the process"] = ["CleanupFailures", "Gauges", "LeakDetector"],
+        ["diagnostics of the process"] = ["Gauges", "Guard", "LeakDetector"],
         ["what has no owner, because no node or client uses it"] = ["GuestStacks", "ReceiveThreads"],
         ["a limit that the system sets for the process"] = ["MappingBudget"],
     };

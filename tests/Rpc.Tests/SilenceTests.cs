@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Rpc.Link;
 using Wetware.Rpc.Transport;
 
@@ -79,11 +80,41 @@ public class SilenceTests
     }
 
     [Fact]
+    public async Task An_exception_on_the_timer_ends_only_its_connection_and_says_why()
+    {
+        await using var other = Pair.InMemory(new LateServer(), s_watched);
+        await using var connection = RpcConnection.Start(
+            new FaultyTransport(),
+            RpcOptions.Default with
+            {
+                SilenceMax = TimeSpan.FromMilliseconds(20),
+            }
+        );
+
+        var reason = await connection.Closed.WaitAsync(s_patience, TestContext.Current.CancellationToken);
+        Assert.Equal(CloseKind.Fault, reason.Kind);
+        Assert.Contains("a bug in the transport", reason.Text, StringComparison.Ordinal);
+        Assert.Null(other.Client.CloseReason);
+    }
+
+    [Fact]
     public void A_connection_can_end_before_its_checks_start()
     {
-        var watch = new SilenceWatch(TimeSpan.FromHours(1), static () => default, static () => { }, static () => { });
+        var watch = new SilenceWatch(TimeSpan.FromHours(1), Guard.Unowned, static () => default, static () => { }, static () => { });
         watch.Dispose();
         Assert.Null(Record.Exception(watch.Start));
+    }
+
+    /// <summary>It never reports its stop either.</summary>
+    private sealed class FaultyTransport : FrameTransport
+    {
+        public override string Peer => "a peer";
+
+        internal override void Start(ITransportSink sink) { }
+
+        internal override void Flush() => throw new InvalidOperationException("a bug in the transport");
+
+        internal override void Close() { }
     }
 
     private sealed class SlowTransport(Action starting) : FrameTransport

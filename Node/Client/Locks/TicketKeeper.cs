@@ -12,6 +12,9 @@ namespace Wetware.Client;
 [SuppressMessage("Design", "CA1001", Justification = "Users keep its token after the end, and it has no timer or wait handle.")]
 internal sealed class TicketKeeper
 {
+    private static readonly GuardedCancellation<TicketKeeper> s_close = new(Guard.Unowned, static keeper => keeper.Close());
+    private static readonly GuardedCancellation<TicketKeeper> s_keep = new(Guard.Unowned, static keeper => _ = keeper.KeepAsync());
+
     private readonly TicketStore _store;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _ended = new();
@@ -35,9 +38,9 @@ internal sealed class TicketKeeper
     {
         (_store, _ticket, _sent, _time) = (store, ticket, sent, time);
         store.Held?.Add(this);
-        _closing = (store.Owner?.Ended ?? default).UnsafeRegister(static self => ((TicketKeeper)self!).Close(), this);
+        _closing = s_close.Register(this, store.Owner?.Ended ?? default);
         _firstRenewal = new(Positive(UntilRenewal), time, CancellationToken.None);
-        _firstRenewal.Token.UnsafeRegister(static self => _ = ((TicketKeeper)self!).KeepAsync(), this);
+        s_keep.Register(this, _firstRenewal.Token);
     }
 
     public Ticket Ticket => _ticket;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -16,7 +17,7 @@ internal sealed class HeldLeases
     public void Add(TicketKeeper keeper)
     {
         _tickets[keeper] = true;
-        _ = keeper.Ended.Register(() => _tickets.TryRemove(keeper, out _));
+        _ = Guard.Unowned.Register(() => _tickets.TryRemove(keeper, out _), keeper.Ended);
     }
 
     public void Remove(LeaseRenewer renewer) => _renewers.TryRemove(renewer, out _);

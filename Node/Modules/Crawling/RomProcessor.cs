@@ -80,9 +80,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
             WallTimeMax = limits.WallTimeMax,
         };
         var process = table.Start(spec, _group);
-        await using var kill = cancellationToken
-            .UnsafeRegister(static (state, _) => ((GuestProcess)state!).Kill(), process)
-            .ConfigureAwait(false);
+        await using var kill = table.Jobs.Guard.Register(() => process.Kill(), cancellationToken).ConfigureAwait(false);
         if (await Task.WhenAny(process.Completion, output.Full).ConfigureAwait(false) == output.Full)
         {
             process.Kill();

@@ -54,7 +54,7 @@ internal sealed class NodePrograms : ModuleInstance
 
     public override IEnumerable<ISessionService> CreateServices() =>
         [
-            new ProcessesService(_table, () => Bytecode),
+            new ProcessesService(_table, () => Bytecode, _node.Jobs.Guard),
             new LazyService(ServiceNames.Names, session => new NamesServer(_names.Value, _keeper.Value, session.Rights)),
             new LazyService(ServiceNames.Detach, session => new ProgramServer(_node, _detached, new(session.Rights))),
         ];

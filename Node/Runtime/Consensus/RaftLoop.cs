@@ -297,6 +297,12 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _pace.Hear(arrived, Now);
         if (isTick)
         {
+            // The failed thread may be that of the log. Without this, whatever waits for a sync would wait for ever, also during a start.
+            if (Jobs.Faulted.Exception?.InnerException is { } fault)
+            {
+                throw fault;
+            }
+
             _clock.Look(Now);
             _clock.Compare(TimeAtZero - (_groups.All is [{ Clocks: { } clocks, TimeAtZero: not null }, ..] ? clocks.State.Offset : 0));
             _groups.ReportStarvation(_pool.Tick() * _tick);

@@ -39,7 +39,7 @@ internal sealed class BackgroundJob(string name, TimeSpan interval, Func<Cancell
     {
         // The rounds do not belong to the trace of the call that caused the first one.
         System.Diagnostics.Activity.Current = null;
-        using var timer = jobs.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using var timer = jobs.Guard.CreateTimer(jobs.Time, Wake);
         var failures = 0L;
         while (true)
         {

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Loops;
 
@@ -53,7 +54,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         _tickMs = (long)tick.TotalMilliseconds;
         _callerTurnsMax = callerTurnsMax;
         Invariant.Check(_tickMs > 0 && offersMax > 0 && callerTurnsMax >= 0);
-        _thread = new Thread(Run) { IsBackground = true, Name = "wetware-" + name };
+        _thread = new Guard(failure => _ended.TrySetException(failure)).CreateThread("wetware-" + name, Run);
     }
 
     /// <summary>Completes when the loop has ended. Fails if a turn has thrown.</summary>

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Loops;
 
@@ -37,14 +38,14 @@ internal sealed class Heap(bool isTrimmed)
     {
         if (isTrimmed && Interlocked.Exchange(ref _isCompacting, 1) == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(
-                _ =>
+            Guard.Unowned.Queue(
+                static heap =>
                 {
                     ByteArrays.Clear();
                     GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-                    Volatile.Write(ref _isCompacting, 0);
+                    Volatile.Write(ref heap._isCompacting, 0);
                 },
-                null
+                this
             );
         }
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Loops;
@@ -12,7 +13,17 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     private const int FailedRoundsMax = 10;
 
     private readonly ConcurrentDictionary<string, HealthCondition> _failed = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource _faulted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isStopping;
+
+    /// <summary>
+    /// Runs the threads, timers and callbacks of the node. Unlike a job, such code changes state that other parts rely on. So the node stops
+    /// after an exception in it.
+    /// </summary>
+    public Guard Guard => field ??= new(Fail);
+
+    /// <summary>Fails at the first exception under the <see cref="Guard"/>, and never completes otherwise.</summary>
+    public Task Faulted => _faulted.Task;
 
     /// <summary>The clock by which the jobs run.</summary>
     public TimeProvider Time => time;
@@ -68,4 +79,10 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
 
     /// <summary>Called when the node stops, which takes away what its jobs use.</summary>
     public void Stop() => _isStopping = true;
+
+    private void Fail(Exception failure)
+    {
+        _faulted.TrySetException(new WetwareException($"background work of the node has failed: {failure.Message}", failure));
+        Log.WorkFailed(logger, failure);
+    }
 }

@@ -8,6 +8,9 @@ internal static partial class Log
     [LoggerMessage(12, LogLevel.Critical, "the {Loop} loop has failed; the node stops")]
     public static partial void LoopFailed(ILogger logger, string loop, Exception failure);
 
+    [LoggerMessage(1761, LogLevel.Critical, "a thread, timer or callback of the node has failed; the node stops")]
+    public static partial void WorkFailed(ILogger logger, Exception failure);
+
     [LoggerMessage(1690, LogLevel.Error, "the upkeep of {Name} has ended; the node continues without it")]
     public static partial void JobDied(ILogger logger, string name, Exception failure);
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Machines;
 
@@ -25,11 +26,17 @@ internal sealed class MachineMailbox : IDisposable
     /// <param name="counters">Returns what shows progress within one item; null while the machine loads its state.</param>
     /// <param name="worsened">Called at each tick at which the liveness has become worse.</param>
     /// <param name="clock">The source of the ticks.</param>
-    public MachineMailbox(Func<(ulong Commands, long SavedBytes)?> counters, Action<MachineLiveness> worsened, TimeProvider clock)
+    /// <param name="guard">Runs the watchdog.</param>
+    public MachineMailbox(
+        Func<(ulong Commands, long SavedBytes)?> counters,
+        Action<MachineLiveness> worsened,
+        TimeProvider clock,
+        Guard guard
+    )
     {
         _counters = counters;
         _worsened = worsened;
-        _timer = clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = guard.CreateTimer(clock, Tick);
     }
 
     /// <summary>Why it takes no work; null if it does.</summary>

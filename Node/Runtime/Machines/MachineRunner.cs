@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
@@ -53,8 +54,9 @@ internal sealed class MachineRunner : IMachineState
         _bytes = stored?.PartBytes ?? 0;
         _savedBytes = stored?.SavedBytes ?? 0;
         Saver = new(registration, () => changed(this), logger, _ended.Token);
-        _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock);
-        _thread = new(() => Run(stored)) { IsBackground = true, Name = "wetware-machine" };
+        var guard = new Guard(Fail);
+        _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
+        _thread = guard.CreateThread("wetware-machine", () => Run(stored));
         // A counter that appears with the value 1 shows no increase.
         Metrics.Stops.Add(0, _tag);
     }

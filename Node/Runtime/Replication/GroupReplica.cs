@@ -87,14 +87,13 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
 
     /// <summary>Proposals end as unknown when the leader changes. Otherwise, those of a leader that lost the others would wait for them.</summary>
     private void EndProposalsWithLeadership() =>
-        Group.Leadership.UnsafeRegister(
-            static state =>
+        Loop.Jobs.Guard.Register(
+            () =>
             {
-                var self = (GroupReplica)state!;
-                self.EndProposalsWithLeadership();
-                self.Post(self.Group.AbandonProposals);
+                EndProposalsWithLeadership();
+                Post(Group.AbandonProposals);
             },
-            this
+            Group.Leadership
         );
 
     private async ValueTask<Outcome> SendAfterElectionAsync(ReadOnlyMemory<byte> command, Recipient recipient, CancellationToken stop)

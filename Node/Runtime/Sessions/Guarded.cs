@@ -14,6 +14,8 @@ namespace Wetware.Host.Sessions;
 /// <param name="life">How long it can be used.</param>
 internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IServerWrapper, IDisposable
 {
+    private static readonly GuardedCancellation<CallContext> s_cancel = new(Guard.Unowned, static call => call.Cancel());
+
     /// <summary>The object, for callers in this process. One that offers them methods checks the rights itself.</summary>
     public ICapabilityServer Inner => server is LazyServer lazy ? lazy.Value : server;
 
@@ -43,7 +45,7 @@ internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapa
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask EndAsync(ValueTask work, CallContext call)
     {
-        await using var end = life.Over.UnsafeRegister(static call => ((CallContext)call!).Cancel(), call).ConfigureAwait(false);
+        await using var end = s_cancel.Register(call, life.Over).ConfigureAwait(false);
         try
         {
             await work.ConfigureAwait(false);

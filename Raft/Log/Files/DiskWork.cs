@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Wetware.Core.Threading;
 
 namespace Wetware.Raft.Log.Files;
 
@@ -11,7 +12,7 @@ internal sealed class DiskWork : IBackgroundWork
 
     public DiskWork(Action work)
     {
-        _thread = new(() => Run(work)) { IsBackground = true, Name = "log segments" };
+        _thread = Guard.Unowned.CreateThread("log segments", () => Run(work));
         _thread.Start();
     }
 

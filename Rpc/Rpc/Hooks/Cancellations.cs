@@ -1,3 +1,5 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>Passes a cancellation down a chain of calls, which a peer can make longer than any stack.</summary>
@@ -13,11 +15,7 @@ internal static class Cancellations
 
         if (!Nesting.TryEnter())
         {
-            ThreadPool.UnsafeQueueUserWorkItem(
-                static rest => PassOn(rest.source, rest.tail, rest.tailVersion),
-                (source, tail, tailVersion),
-                preferLocal: false
-            );
+            Guard.Unowned.Queue(static rest => PassOn(rest.source, rest.tail, rest.tailVersion), (source, tail, tailVersion));
             return;
         }
 

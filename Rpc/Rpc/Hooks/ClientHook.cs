@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 
 namespace Wetware.Rpc.Hooks;
@@ -144,7 +145,7 @@ internal abstract class ClientHook
     {
         if (!Nesting.TryEnter())
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static hook => hook.End(), this, preferLocal: false);
+            Guard.Unowned.Queue(static hook => hook.End(), this);
             return;
         }
 

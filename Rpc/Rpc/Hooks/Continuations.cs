@@ -56,7 +56,7 @@ internal struct Continuations
     }
 
     /// <summary>Takes a continuation to the thread pool without an allocation.</summary>
-    private sealed class WorkItem : IThreadPoolWorkItem
+    private sealed class WorkItem : IWorkItem
     {
         private static readonly ObjectPool<WorkItem> s_pool = new(Limits.PooledObjectsMax);
         private Action? _next;
@@ -66,10 +66,10 @@ internal struct Continuations
             var item = s_pool.TryRent() ?? new WorkItem();
             Invariant.Check(item._next is null);
             item._next = next;
-            ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
+            Guard.Queue(item);
         }
 
-        public void Execute()
+        void IWorkItem.Run()
         {
             (var next, _next) = (_next, null);
             Invariant.Check(next is not null);

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Hooks;
 
@@ -78,7 +79,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         }
         catch (Exception failure)
         {
-            CleanupFailures.Report(failure);
+            Guard.Report(failure);
         }
     }
 
@@ -92,7 +93,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
             call.Run(this);
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(static calls => calls.LetGo(), calls, preferLocal: false);
+        Guard.Unowned.Queue(static calls => calls.LetGo(), calls);
     }
 
     private CallQueue MakeQueue()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Tracing;
 
 namespace Wetware.Rpc.Hooks;
@@ -12,7 +13,7 @@ namespace Wetware.Rpc.Hooks;
 internal sealed class LocalRun
 {
     private readonly CallContext _call;
-    private readonly Action _onHandled;
+    private readonly GuardedContinuation _onHandled;
     private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _handler;
     private LocalHook? _target;
     private CallQueue? _held;
@@ -25,7 +26,7 @@ internal sealed class LocalRun
     public LocalRun(CallContext call)
     {
         _call = call;
-        _onHandled = Handled;
+        _onHandled = new(Guard.Unowned, Handled);
     }
 
     /// <summary>Starts the handler.</summary>
@@ -153,7 +154,7 @@ internal sealed class LocalRun
         }
         else
         {
-            _handler.UnsafeOnCompleted(_onHandled);
+            _onHandled.RunAfter(_handler);
         }
     }
 

@@ -13,6 +13,7 @@ namespace Wetware.Rpc.Hooks;
 /// </summary>
 internal sealed class OutgoingCall : CallContext
 {
+    private static readonly GuardedCancellation<OutgoingCall> s_abort = new(Guard.Unowned, static call => call.AbortRegistered());
     private static readonly ObjectPool<OutgoingCall> s_pool = new(Limits.PooledObjectsMax);
 
     private ClientHook? _destination;
@@ -148,7 +149,7 @@ internal sealed class OutgoingCall : CallContext
     public void CancelWith(CancellationToken token)
     {
         (_token, _abortVersion) = (token, Version);
-        var abort = token.UnsafeRegister(static state => ((OutgoingCall)state!).AbortRegistered(), this);
+        var abort = s_abort.Register(this, token);
         lock (Gate)
         {
             _abort = _hasOutcome && abort.Unregister() ? default : abort;
@@ -357,7 +358,7 @@ internal sealed class OutgoingCall : CallContext
 
     // Apart from the caller, which would otherwise allocate the closure for every call.
     private void PassOnElsewhere(CallContext outer, RpcMessage? response, RpcException? error, uint version) =>
-        ThreadPool.QueueUserWorkItem(_ => PassOn(outer, response, error, version));
+        Guard.Unowned.Queue(call => call.PassOn(outer, response, error, version), this);
 
     /// <summary>Ends this tail call, whose outcome is that of <paramref name="outer"/>.</summary>
     private void PassOn(CallContext outer, RpcMessage? response, RpcException? error, uint version)

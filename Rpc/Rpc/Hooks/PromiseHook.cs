@@ -1,3 +1,5 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
@@ -125,14 +127,13 @@ internal sealed class PromiseHook : ClientHook
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(
+            Guard.Unowned.Queue(
                 static state =>
                 {
                     state.Promise.Announce(state.Target);
                     state.Held?.Release();
                 },
-                (Promise: this, Target: target, Held: TryAddReference() ? this : null),
-                preferLocal: false
+                (Promise: this, Target: target, Held: TryAddReference() ? this : null)
             );
         }
     }

@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Hooks;
 using Wetware.Rpc.Transport;
 using Wetware.Rpc.Vat;
@@ -9,6 +10,8 @@ namespace Wetware.Rpc.Link;
 internal sealed class FrameSink(LinkCore core) : ITransportSink
 {
     private readonly List<Effect> _effects = new(16);
+
+    public Guard Guard => core.Guard;
 
     public int FrameBytesMax => core.Options.FrameBytesMax;
 
@@ -104,7 +107,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         if (core.Budget.Sent())
         {
             // The sender continues. Calls that waited for room start on the thread pool.
-            ThreadPool.UnsafeQueueUserWorkItem(static effects => effects.StartWaiting(), core.Effects, preferLocal: false);
+            core.Guard.Queue(static effects => effects.StartWaiting(), core.Effects);
         }
     }
 }

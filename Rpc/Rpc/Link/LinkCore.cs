@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 using Wetware.Rpc.Hooks;
 using Wetware.Rpc.Tracing;
@@ -30,6 +31,7 @@ internal sealed class LinkCore : IVatLink
     public LinkCore(RpcConnection connection, FrameTransport transport, RpcOptions options, ClientHook bootstrap)
     {
         Connection = connection;
+        Guard = new(connection.Fail);
         Transport = transport;
         Options = options;
         Tables = new Tables(this) { PeerCallsMax = options.PeerCallsMax, CanAnswersWait = options.SilenceMax is not null };
@@ -46,6 +48,9 @@ internal sealed class LinkCore : IVatLink
 
     /// <summary>The connection itself.</summary>
     public RpcConnection Connection { get; }
+
+    /// <summary>Runs the background work of the connection, and ends it after an exception.</summary>
+    public Guard Guard { get; }
 
     /// <summary>Guards the tables. No foreign code runs under it.</summary>
     public Lock Gate { get; } = new();

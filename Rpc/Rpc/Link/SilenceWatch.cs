@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Link;
 
@@ -16,7 +17,7 @@ internal sealed class SilenceWatch : IDisposable
     private readonly Action _ask;
     private readonly Action _lose;
     private readonly TimeSpan _interval;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private Signs _last;
     private int _silent;
 
@@ -24,15 +25,16 @@ internal sealed class SilenceWatch : IDisposable
     private long _receivingSince;
 
     /// <param name="silence">How long the peer may be silent.</param>
+    /// <param name="guard">Runs the checks.</param>
     /// <param name="look">Returns the current signs of activity.</param>
     /// <param name="ask">Sends the question.</param>
     /// <param name="lose">Closes the connection.</param>
-    public SilenceWatch(TimeSpan silence, Func<Signs> look, Action ask, Action lose)
+    public SilenceWatch(TimeSpan silence, Guard guard, Func<Signs> look, Action ask, Action lose)
     {
         Invariant.Check(silence > TimeSpan.Zero);
         (_look, _ask, _lose) = (look, ask, lose);
         _interval = TimeSpan.FromTicks(Math.Max(silence.Ticks / LooksMax, TimeSpan.TicksPerMillisecond));
-        _timer = new Timer(static watch => ((SilenceWatch)watch!).OnTimer(), this, Timeout.Infinite, Timeout.Infinite);
+        _timer = guard.CreateTimer(TimeProvider.System, OnTimer);
     }
 
     /// <summary>Starts the checks. They send, so the transport must have started. After <see cref="Dispose"/>, it does nothing.</summary>

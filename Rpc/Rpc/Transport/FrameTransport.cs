@@ -25,5 +25,6 @@ public abstract class FrameTransport
     /// <summary>Sends what can be sent at once, and closes the transport.</summary>
     internal abstract void Close();
 
-    private protected void HasStopped() => _stopped.TrySetResult();
+    /// <summary>Completes <see cref="Stopped"/>.</summary>
+    internal void HasStopped() => _stopped.TrySetResult();
 }

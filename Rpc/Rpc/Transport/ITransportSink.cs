@@ -1,8 +1,13 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Rpc.Transport;
 
 /// <summary>The user of a transport: it receives frames and provides messages to send.</summary>
 internal interface ITransportSink
 {
+    /// <summary>Runs the threads and work items of the transport.</summary>
+    Guard Guard { get; }
+
     /// <summary>The largest accepted frame in bytes.</summary>
     int FrameBytesMax { get; }
 

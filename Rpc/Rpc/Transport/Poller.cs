@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 
@@ -27,7 +28,8 @@ internal sealed unsafe partial class Poller
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, Watch> _watches = [];
-    private readonly Timer _watchdog;
+    private readonly Guard _guard;
+    private readonly ITimer _watchdog;
 
     // Invariant: negative if there is no polling thread, and then there are no watches.
     private int _epoll = -1;
@@ -36,26 +38,29 @@ internal sealed unsafe partial class Poller
     private Watch? _running;
     private bool _isArmed;
     private bool _hasMoved;
+    private bool _hasFailed;
 
     public Poller()
     {
+        _guard = new(Fail);
         using (ExecutionContext.SuppressFlow())
         {
-            _watchdog = new Timer(_ => ReplaceIfBlocked());
+            _watchdog = _guard.CreateTimer(TimeProvider.System, ReplaceIfBlocked);
         }
     }
 
     /// <summary>Calls a receiver whenever its socket has bytes or has ended. The socket must stay open until it is removed.</summary>
     /// <param name="socket">The socket.</param>
+    /// <param name="guard">That of the socket's connection.</param>
     /// <param name="receive">Never runs twice at a time. It may find no bytes.</param>
     /// <param name="isDue">Whether to call it once without an event.</param>
-    /// <returns>False if the system's limit of descriptors or of watched sockets is reached.</returns>
-    public bool TryAdd(Socket socket, Action receive, bool isDue)
+    /// <returns>False if the system's limit of descriptors or of watched sockets is reached, or the poller has failed.</returns>
+    public bool TryAdd(Socket socket, Guard guard, Action receive, bool isDue)
     {
         // The reference keeps the number of the descriptor from being used again while it is watched.
         var isHeld = false;
         socket.SafeHandle.DangerousAddRef(ref isHeld);
-        var watch = new Watch(DescriptorOf(socket), receive);
+        var watch = new Watch(DescriptorOf(socket), guard, receive);
         lock (_gate)
         {
             if (_epoll < 0 && (_epoll = Create(CloseOnExec)) >= 0)
@@ -64,7 +69,7 @@ internal sealed unsafe partial class Poller
             }
 
             // A new socket is writable, which makes the event.
-            if (_epoll >= 0 && TryControl(Add, watch, isDue ? Readable | Writable : Readable))
+            if (_epoll >= 0 && !_hasFailed && TryControl(Add, watch, isDue ? Readable | Writable : Readable))
             {
                 _watches.Add(watch.Descriptor, watch);
                 return true;
@@ -89,7 +94,27 @@ internal sealed unsafe partial class Poller
 
     private static int DescriptorOf(Socket socket) => (int)socket.SafeHandle.DangerousGetHandle();
 
-    private void StartThread() => new Thread(Run) { IsBackground = true, Name = "rpc poller" }.UnsafeStart();
+    private void StartThread() => _guard.CreateThread("rpc poller", Run).UnsafeStart();
+
+    private bool TryArmWatchdog() =>
+        _watchdog.Change(TimeSpan.FromMilliseconds(Limits.PollerBlockedMilliseconds), Timeout.InfiniteTimeSpan);
+
+    /// <summary>Ends the connections, for which no thread may receive any more. Later ones use the thread pool.</summary>
+    private void Fail(Exception fault)
+    {
+        Watch[] watches;
+        lock (_gate)
+        {
+            _hasFailed = true;
+            watches = [.. _watches.Values];
+        }
+
+        Array.ForEach(watches, watch => watch.Guard.Fail(fault));
+        if (watches.Length == 0)
+        {
+            Guard.Report(fault);
+        }
+    }
 
     private void Run()
     {
@@ -149,10 +174,10 @@ internal sealed unsafe partial class Poller
             }
 
             (_running, _hasMoved) = (watch, true);
-            _isArmed = _isArmed || _watchdog.Change(Limits.PollerBlockedMilliseconds, Timeout.Infinite);
+            _isArmed = _isArmed || TryArmWatchdog();
         }
 
-        watch.Receive();
+        watch.Guard.Run(watch.Receive);
         lock (_gate)
         {
             if (watch.IsBlocked)
@@ -181,7 +206,7 @@ internal sealed unsafe partial class Poller
             }
 
             _hasMoved = false;
-            _isArmed = _running is not null && _watchdog.Change(Limits.PollerBlockedMilliseconds, Timeout.Infinite);
+            _isArmed = _running is not null && TryArmWatchdog();
         }
     }
 
@@ -212,9 +237,11 @@ internal sealed unsafe partial class Poller
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Wait(int epoll, int* events, int count, int milliseconds);
 
-    private sealed class Watch(int descriptor, Action receive)
+    private sealed class Watch(int descriptor, Guard guard, Action receive)
     {
         public int Descriptor => descriptor;
+
+        public Guard Guard => guard;
 
         public Action Receive => receive;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 
@@ -7,7 +8,7 @@ namespace Wetware.Rpc.Transport;
 /// The sending half of a <see cref="SocketTransport"/>. Each thread sends its own messages. If the socket is full, an extra thread sends
 /// the rest, so callers never wait for the peer to read. Safe for concurrent use.
 /// </summary>
-internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, string peer) : IThreadPoolWorkItem
+internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, string peer) : IWorkItem
 {
     private readonly SendBatch _batch = new();
     private readonly object _wake = new();
@@ -17,6 +18,8 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
     private bool _isSending;
     private bool _isQueued;
     private long _burstStarted;
+
+    Guard IWorkItem.Guard => sink.Guard;
 
     /// <summary>Sends the waiting messages, or leaves them to the thread that is sending.</summary>
     public void Flush()
@@ -44,7 +47,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         }
         else if (!Interlocked.Exchange(ref _isQueued, true))
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Guard.Queue(this);
         }
     }
 
@@ -64,7 +67,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         stopped();
     }
 
-    void IThreadPoolWorkItem.Execute()
+    void IWorkItem.Run()
     {
         Invariant.Check(Interlocked.Exchange(ref _isQueued, false));
         Flush();
@@ -112,11 +115,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
 
     // On a thread of the pool, because the sender may be inside a call that holds a lock that ending the connection needs.
     private void Report(Exception failure) =>
-        ThreadPool.UnsafeQueueUserWorkItem(
-            sink.Ended,
-            new CloseReason(CloseKind.SendFailed, $"sending to {peer} failed: {failure.Message}"),
-            preferLocal: false
-        );
+        sink.Guard.Queue(sink.Ended, new CloseReason(CloseKind.SendFailed, $"sending to {peer} failed: {failure.Message}"));
 
     private void WakeWriter()
     {
@@ -127,7 +126,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
             if (!_hasWriter)
             {
                 _hasWriter = true;
-                new Thread(WriteWhenRoom) { IsBackground = true, Name = "rpc send " + peer }.UnsafeStart();
+                sink.Guard.CreateThread("rpc send " + peer, WriteWhenRoom).UnsafeStart();
             }
         }
     }

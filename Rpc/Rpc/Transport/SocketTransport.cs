@@ -27,7 +27,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         var frames = new FrameAssembler(sink.FrameBytesMax, mayRest: !stream.Waits);
         if (stream.Waits)
         {
-            new Thread(() => ReceiveOnThread(frames)) { IsBackground = true, Name = "rpc " + Peer }.Start();
+            sink.Guard.CreateThread("rpc " + Peer, () => ReceiveOnThread(frames)).Start();
         }
         else
         {
@@ -56,7 +56,10 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 
     private void ReceiveShared(FrameAssembler frames)
     {
-        if (stream.NextPoller() is not { } poller || !poller.TryAdd(stream.Socket, () => ReceiveOnPoller(poller, frames), stream.HasMore))
+        if (
+            stream.NextPoller() is not { } poller
+            || !poller.TryAdd(stream.Socket, _sink!.Guard, () => ReceiveOnPoller(poller, frames), stream.HasMore)
+        )
         {
             _ = Task.Run(() => ReceiveOnPoolAsync(frames));
         }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 
@@ -35,7 +36,8 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     {
         var readable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var poller = NextPoller();
-        return poller is not null && poller.TryAdd(socket, Ready, isDue: false) ? readable.Task : ReceiveNothingAsync().AsTask();
+        var guard = new Guard(failure => readable.TrySetException(failure));
+        return poller is not null && poller.TryAdd(socket, guard, Ready, isDue: false) ? readable.Task : ReceiveNothingAsync().AsTask();
 
         void Ready()
         {

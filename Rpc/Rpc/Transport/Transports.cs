@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 
@@ -151,7 +152,7 @@ public static class Transports
         {
             Prepare(secured.Socket);
             var transport = new SocketTransport(secured);
-            await using (cancellationToken.Register(() => secured.TryShutDown()).ConfigureAwait(false))
+            await using (Guard.Unowned.Register(() => secured.TryShutDown(), cancellationToken).ConfigureAwait(false))
             {
                 await secured.AuthenticateAsync(authenticate).ConfigureAwait(false);
             }

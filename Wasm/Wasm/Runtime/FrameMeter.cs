@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Wasm.Runtime;
 
@@ -17,7 +18,7 @@ internal static unsafe class FrameMeter
     private static int Measure(nint entry, int estimate)
     {
         var bytes = estimate;
-        var thread = new Thread(() => bytes = Enter(entry) ?? estimate, (2 * estimate) + SpareBytes) { IsBackground = true };
+        var thread = Guard.Unowned.CreateThread("frame meter", () => bytes = Enter(entry) ?? estimate, (2 * estimate) + SpareBytes);
         thread.Start();
         thread.Join();
         Invariant.Check(bytes > 0);

@@ -1,5 +1,6 @@
 using System.Runtime.ConstrainedExecution;
 using System.Runtime.InteropServices;
+using Wetware.Core.Threading;
 using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Runtime;
@@ -52,7 +53,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         _base = (byte*)mapped;
     }
 
-    ~PageRange() => Release();
+    ~PageRange() => Guard.Unowned.Run(static range => range.Release(), this);
 
     /// <summary>The first byte; null if nothing is reserved.</summary>
     public byte* Base => _base;

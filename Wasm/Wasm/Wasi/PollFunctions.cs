@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Wetware.Core.Threading;
 
 namespace Wetware.Wasm.Wasi;
 
@@ -121,12 +122,8 @@ internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
 
         // The base library's timers use milliseconds, with this maximum. Waking too early only causes another check.
         var bounded = longest > TimeSpan.FromDays(1) ? TimeSpan.FromDays(1) : longest;
-        using var timer = clocks.Time.CreateTimer(
-            static state => ((SemaphoreSlim)state!).Release(),
-            changed,
-            RoundUp(bounded),
-            Timeout.InfiniteTimeSpan
-        );
+        using var timer = Guard.Unowned.CreateTimer(clocks.Time, () => changed.Release());
+        timer.Change(RoundUp(bounded), Timeout.InfiniteTimeSpan);
         changed.Wait(stopping);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Wetware.Core.Threading;
 using Wetware.Host.Machines;
 
 namespace Wetware.Host.Tests.Machines;
@@ -13,7 +14,7 @@ public sealed class WatchdogTests
     {
         var clock = new FakeTimeProvider();
         var ticks = 0U;
-        using var mailbox = new MachineMailbox(() => (++ticks * commands, ticks * savedBytes), static _ => { }, clock);
+        using var mailbox = new MachineMailbox(() => (++ticks * commands, ticks * savedBytes), static _ => { }, clock, Guard.Unowned);
         var query = QueryJob.Rent([], default);
         mailbox.Add(new(1), 1, []);
         mailbox.Add(query, 0);

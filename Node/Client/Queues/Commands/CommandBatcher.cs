@@ -12,9 +12,7 @@ namespace Wetware.Client;
 /// The batches in flight for all placement groups of the client. They share the limit, so that more groups do not make batches smaller.
 /// Each group can always have one, so none waits for another.
 /// </param>
-internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight)
-    : Batcher<TCommand>(isOrdered: true),
-        IThreadPoolWorkItem
+internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
     where TCommand : PendingCommand<TStatus>
 {
     /// <summary>Batches in flight. A single one would leave the leader idle while its answer is under way.</summary>
@@ -66,7 +64,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     }
 
     /// <summary>Runs after the callers of a batch, and gives its place to the commands that wait.</summary>
-    void IThreadPoolWorkItem.Execute()
+    void IWorkItem.Run()
     {
         Interlocked.Decrement(ref _resuming);
         Release();

@@ -1,3 +1,4 @@
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -74,16 +75,19 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 
     private async Task<Place> WaitAsync(LinkedListNode<TaskCompletionSource<Place>> waiter, CancellationToken cancellationToken)
     {
-        using var registration = cancellationToken.Register(() =>
-        {
-            lock (_gate)
+        using var registration = Guard.Unowned.Register(
+            () =>
             {
-                if (waiter.Value.TrySetCanceled(cancellationToken))
+                lock (_gate)
                 {
-                    _waiters.Remove(waiter);
+                    if (waiter.Value.TrySetCanceled(cancellationToken))
+                    {
+                        _waiters.Remove(waiter);
+                    }
                 }
-            }
-        });
+            },
+            cancellationToken
+        );
         return await waiter.Value.Task.ConfigureAwait(false);
     }
 

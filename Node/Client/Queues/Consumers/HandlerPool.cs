@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -37,7 +38,7 @@ internal sealed class HandlerPool : IDisposable
         (Handler, Options, _owner, _asked) = (handler, options, owner, stop);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);
         Stopping = _stop.Token;
-        Stopping.UnsafeRegister(static changed => ((AsyncAutoResetEvent)changed!).Set(), _changed);
+        Guard.Unowned.Register(_changed.Set, Stopping);
     }
 
     public Func<QueueMessage, CancellationToken, ValueTask> Handler { get; }
@@ -131,7 +132,7 @@ internal sealed class HandlerPool : IDisposable
     public async Task<bool> WaitIdleAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.Token.UnsafeRegister(static changed => ((AsyncAutoResetEvent)changed!).Set(), _changed);
+        Guard.Unowned.Register(_changed.Set, limit.Token);
         limit.CancelAfter(timeout);
         while (Held > 0 && !limit.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -117,9 +118,10 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     {
         // The context of the caller could refer to a lease, and its trace would get the extensions.
         using var flow = ExecutionContext.SuppressFlow();
-        _timer = time.CreateTimer(static self => _ = ((LeaseRenewer)self!).OnTimerAsync(), this, visibility / 3, Timeout.InfiniteTimeSpan);
+        _timer = Guard.Unowned.CreateTimer(time, () => _ = OnTimerAsync());
+        _timer.Change(visibility / 3, Timeout.InfiniteTimeSpan);
         held?.Add(this);
-        _closing = Closed.UnsafeRegister(static self => ((LeaseRenewer)self!).LoseAll(), this);
+        _closing = Guard.Unowned.Register(LoseAll, Closed);
     }
 
     private void LoseAll()

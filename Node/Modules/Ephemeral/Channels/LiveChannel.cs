@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Channels;
@@ -75,8 +76,8 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
         Step(static (state, send) => state.Send(send), send);
         if (!send.Ended.IsCompleted)
         {
-            await using var withdrawal = cancellationToken
-                .UnsafeRegister(_ => Step(static (state, send) => state.CallOff(send), send), null)
+            await using var withdrawal = Guard
+                .Unowned.Register(() => Step(static (state, send) => state.CallOff(send), send), cancellationToken)
                 .ConfigureAwait(false);
             await send.Ended.ConfigureAwait(false);
         }
@@ -96,8 +97,8 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
         Step(static (state, receive) => state.Receive(receive), receive);
         if (!receive.Ended.IsCompleted)
         {
-            await using var withdrawal = cancellationToken
-                .UnsafeRegister(_ => Step(static (state, receive) => state.CallOff(receive), receive), null)
+            await using var withdrawal = Guard
+                .Unowned.Register(() => Step(static (state, receive) => state.CallOff(receive), receive), cancellationToken)
                 .ConfigureAwait(false);
             await receive.Ended.ConfigureAwait(false);
         }

@@ -86,14 +86,11 @@ internal sealed class NameKeeper : IAsyncDisposable
             ?? throw new WetwareException(FailureReason.NotFound, $"there is no process {process.Process} on node {process.Node}");
         if (_watched.TryAdd(process.Process, true))
         {
-            ended
-                .ConfigureAwait(false)
-                .GetAwaiter()
-                .OnCompleted(() =>
-                {
-                    Invariant.Check(_watched.TryRemove(process.Process, out _));
-                    SweepSoon();
-                });
+            _processes.Jobs.Guard.ContinueAfter(ended, () =>
+            {
+                Invariant.Check(_watched.TryRemove(process.Process, out _));
+                SweepSoon();
+            });
         }
     }
 

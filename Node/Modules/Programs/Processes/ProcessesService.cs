@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core.Threading;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 
@@ -9,7 +10,8 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 /// <param name="table">The programs of the node.</param>
 /// <param name="bytecode">Returns the bytecode of the node.</param>
-internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeStore> bytecode) : ISessionService
+/// <param name="guard">That of the node.</param>
+internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeStore> bytecode, Guard guard) : ISessionService
 {
     public string Name => ServiceNames.Processes;
 
@@ -18,8 +20,8 @@ internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeSt
         var group = new ProcessGroup(ProcessTable.Root, new SessionBudget(session.Rights));
 
         // When the rights change, the programs end, because they hold capabilities that were granted by the old ones.
-        var change = session.Revoked.UnsafeRegister(_ => End(), null);
-        group.Ended.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => change.Unregister());
+        var change = guard.Register(End, session.Revoked);
+        guard.ContinueAfter(group.Ended, () => change.Unregister());
         return new(new LazyServer(NewServer, released: End)) { Borrowed = new LazyServer(NewServer), Ended = group.Ended };
 
         ICapabilityServer NewServer() => new ExecutorServer(table.Value, bytecode(), group);

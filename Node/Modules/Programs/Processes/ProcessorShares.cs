@@ -49,11 +49,7 @@ internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
             if (!_isSampling)
             {
                 _isSampling = true;
-                ThreadPool.UnsafeQueueUserWorkItem(
-                    shares => _ = jobs.WatchAsync("processor shares", shares.SampleAsync(), CancellationToken.None),
-                    this,
-                    preferLocal: false
-                );
+                jobs.Guard.Queue(shares => _ = jobs.WatchAsync("processor shares", shares.SampleAsync(), CancellationToken.None), this);
             }
         }
     }

@@ -37,13 +37,13 @@ internal sealed class ApiAccount
         };
         Session = new WetwareSession(_source);
         FormerGroups = new(run.Services.Router);
-        Ended.UnsafeRegister(
-            _ =>
+        run.Layers.Env.Jobs.Guard.Register(
+            () =>
             {
                 held.Dispose();
                 life.Dispose();
             },
-            null
+            Ended
         );
     }
 

@@ -1,10 +1,12 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
 /// Measures for how long the thread pool has run no new work, because the application blocks all its threads. It sends a probe only while
 /// other work waits, so an idle pool is not woken. Owned by the loop.
 /// </summary>
-internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
+internal sealed class ThreadPoolMonitor : IWorkItem
 {
     private volatile bool _isProbing;
     private int _ticks;
@@ -17,11 +19,11 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
         if (!_isProbing && ThreadPool.PendingWorkItemCount > 0)
         {
             _isProbing = true;
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Guard.Queue(this);
         }
 
         return _ticks;
     }
 
-    void IThreadPoolWorkItem.Execute() => _isProbing = false;
+    void IWorkItem.Run() => _isProbing = false;
 }

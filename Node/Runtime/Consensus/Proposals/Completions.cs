@@ -86,7 +86,7 @@ internal sealed class Completions
             _open = null;
             full.Of = this;
             Interlocked.Increment(ref _queued);
-            ThreadPool.UnsafeQueueUserWorkItem(full, preferLocal: false);
+            Guard.Queue(full);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class Completions
         public long Value;
     }
 
-    private sealed class Batch : IThreadPoolWorkItem
+    private sealed class Batch : IWorkItem
     {
         private readonly Proposal[] _proposals = new Proposal[BatchMax];
         private int _count;
@@ -114,7 +114,7 @@ internal sealed class Completions
             return _count == BatchMax;
         }
 
-        public void Execute()
+        public void Run()
         {
             Interlocked.Decrement(ref Of!._queued);
             Of = null;

@@ -13,7 +13,7 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     // A semaphore would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
     private readonly AutoResetEvent _start = new(false);
     private readonly Thread _thread;
-    private readonly PrefetchThreads _readers = new();
+    private readonly PrefetchThreads _readers;
 
     // Guards the number of snapshots that are being stored or read.
     private readonly object _gate = new();
@@ -24,7 +24,8 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     public LogThread(RaftLoop loop)
     {
         _loop = loop;
-        _thread = new Thread(Run) { IsBackground = true, Name = "wetware-log" };
+        _readers = new(loop.Jobs.Guard);
+        _thread = loop.Jobs.Guard.CreateThread("wetware-log", Run);
         _thread.Start();
     }
 
@@ -37,19 +38,19 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     public void Store(GroupId group, Func<Action> run)
     {
         Count(1);
-        ThreadPool.UnsafeQueueUserWorkItem(
-            _ =>
+        _loop.Jobs.Guard.Queue(
+            store =>
             {
                 try
                 {
-                    _ = _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = run() });
+                    _ = _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = store() });
                 }
                 finally
                 {
                     Count(-1);
                 }
             },
-            null
+            run
         );
     }
 

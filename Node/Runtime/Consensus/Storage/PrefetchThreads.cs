@@ -1,10 +1,12 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
 /// The threads that read ahead for all groups of a node, so that commands do not depend on the application's thread pool. They start on
 /// demand, and end when idle. Safe for concurrent use.
 /// </summary>
-internal sealed class PrefetchThreads
+internal sealed class PrefetchThreads(Guard guard)
 {
     public const int CountMax = 4;
 
@@ -24,7 +26,7 @@ internal sealed class PrefetchThreads
             if (_waiting.Count > _idle && _count < CountMax)
             {
                 _count++;
-                new Thread(Work) { IsBackground = true, Name = "wetware-fetch" }.UnsafeStart();
+                guard.CreateThread("wetware-fetch", Work).UnsafeStart();
             }
         }
     }

@@ -18,6 +18,9 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="others">Its other replicas.</param>
 internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others)
 {
+    private readonly GuardedCancellation<ReplyWaiter> _abandonReply = new(replica.Loop.Jobs.Guard, static waiter => waiter.Abandon());
+    private readonly GuardedCancellation<QueryJob> _abandonQuery = new(replica.Loop.Jobs.Guard, static job => job.Abandon());
+
     private string Subject => $"the replica on member {replica.Group.Topology.Node}";
 
     /// <summary>Whether a state can answer calls without delay.</summary>
@@ -137,7 +140,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         Outcome outcome;
         try
         {
-            using var giveUp = deadline.Token.UnsafeRegister(static waiter => ((ReplyWaiter)waiter!).Abandon(), waiter);
+            using var giveUp = _abandonReply.Register(waiter, deadline.Token);
             ProposeAsync(waiter, request, stop).Forget();
             outcome = await waiter.Task.ConfigureAwait(false);
         }
@@ -183,7 +186,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         {
             // The wait ends before that of a member which has passed the query on.
             using var deadline = new Deadline(0.9 * replica.Timeout, replica.Loop.Time, stop);
-            using var giveUp = deadline.Token.UnsafeRegister(static job => ((QueryJob)job!).Abandon(), job);
+            using var giveUp = _abandonQuery.Register(job, deadline.Token);
             PostAsync(runner, job, isLinear: request.Kind == RequestKind.Query).Forget();
             if (await job.Task.ConfigureAwait(false) is { } outcome)
             {

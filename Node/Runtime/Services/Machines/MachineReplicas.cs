@@ -22,7 +22,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         var id = replica.Group.Id;
         var served = new Lazy<Served>(() => Serve(replica, slot));
         var hosted = _groups[id] = new(slot, served, new MachineConditions(replica.Group, slot));
-        replica.Ended.Register(() => _groups.TryRemove(new(id, hosted)));
+        replica.Loop.Jobs.Guard.Register(() => _groups.TryRemove(new(id, hosted)), replica.Ended);
         slot.Watch(new MachineHistory(replica.Loop, log, id, logger, replica.Ended), state => served.Value.Observe(state));
         return hosted;
     }
@@ -42,8 +42,8 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         var others = new OtherReplicas(replica.Loop, replica.Group, peers);
         var upkeep = new MachineUpkeep(replica.Loop, replica, slot, publisher, others);
         var checks = new MachineChecks(replica.Loop, replica, slot, others, logger);
-        replica.Ended.Register(upkeep.Dispose);
-        replica.Ended.Register(checks.Dispose);
+        replica.Loop.Jobs.Guard.Register(upkeep.Dispose, replica.Ended);
+        replica.Loop.Jobs.Guard.Register(checks.Dispose, replica.Ended);
         return new(new(replica, slot, checks, others), upkeep, checks);
     }
 

@@ -45,7 +45,7 @@ internal sealed class MachineUpkeep : IDisposable
         _others = others;
         _timing = new BackgroundJob($"the timers of the machine in group {replica.Group.Id}", s_interval, TimeAsync, loop.Jobs);
         _publishing = new BackgroundJob($"the messages of the machine in group {replica.Group.Id}", s_interval, PublishAsync, loop.Jobs);
-        _alarm = _loop.Time.CreateTimer(_ => _timing.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _alarm = loop.Jobs.Guard.CreateTimer(loop.Time, _timing.Wake);
     }
 
     private RaftGroup Group => _replica.Group;

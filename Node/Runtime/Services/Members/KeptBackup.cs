@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Members;
 
@@ -10,8 +11,7 @@ internal sealed class KeptBackup : IDisposable
     private BackupCopy? _kept;
     private bool _isDisposed;
 
-    public KeptBackup(TimeProvider time) =>
-        _expiry = time.CreateTimer(_ => Keep(null), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    public KeptBackup(TimeProvider time) => _expiry = Guard.Unowned.CreateTimer(time, () => Keep(null));
 
     /// <summary>Takes a reference to a backup, and releases the one before.</summary>
     public void Keep(BackupCopy? backup)

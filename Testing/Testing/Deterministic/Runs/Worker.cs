@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Linearizability;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Testing.Deterministic.Hooks;
@@ -39,6 +40,8 @@ internal static class Worker
             // The parent is gone. An orderly exit would wait for the finalizer thread.
             self.Kill();
         }).Start();
+        // In production, only a node or connection would fail, and the cluster would hide the bug.
+        Guard.Caught += System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw;
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
         var debuggerTimeout = TimeSpan.FromSeconds(DebuggerSecondsMax);

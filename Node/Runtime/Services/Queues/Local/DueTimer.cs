@@ -55,11 +55,8 @@ internal sealed class DueTimer : IDisposable
         var tick = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(QueueCommand.Tick, session: 0, sequence: 0, tick);
         _tick = tick.WrittenSpan.ToArray();
-        _timer = _loop.Time.CreateTimer(
-            _ => _ = loop.Jobs.WatchAsync("leases and delays", TickAsync(), CancellationToken.None),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
+        _timer = loop.Jobs.Guard.CreateTimer(loop.Time, () =>
+            _ = loop.Jobs.WatchAsync("leases and delays", TickAsync(), CancellationToken.None)
         );
     }
 

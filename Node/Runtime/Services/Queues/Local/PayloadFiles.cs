@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Budget;
 using Wetware.Queue;
 using Wetware.Raft.Log;
@@ -94,7 +95,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
             if (!_isRunning)
             {
                 _isRunning = true;
-                new Thread(Run) { IsBackground = true, Name = "wetware-payloads" }.UnsafeStart();
+                Guard.Unowned.CreateThread("wetware-payloads", Run).UnsafeStart();
             }
         }
     }
@@ -141,7 +142,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     {
         if (Interlocked.Exchange(ref _isReadingAhead, 1) == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(ReadAhead, file, preferLocal: false);
+            Guard.Unowned.Queue(ReadAhead, file);
         }
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Queues.Local;
 
@@ -21,7 +22,7 @@ internal sealed class PayloadReader
     public PayloadReader(IStoredBytes file, long position, Memory<byte> destination)
     {
         Invariant.Check(TryBegin(file, position, destination));
-        new Thread(Run) { IsBackground = true, Name = "wetware-reader" }.UnsafeStart();
+        Guard.Unowned.CreateThread("wetware-reader", Run).UnsafeStart();
     }
 
     /// <summary>Why the last read has failed; null if it has not.</summary>

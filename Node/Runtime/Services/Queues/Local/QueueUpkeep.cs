@@ -44,7 +44,7 @@ internal sealed class QueueUpkeep : IDisposable
     /// <summary>Runs on the loop after each change of the leader.</summary>
     private void ResumeDeliveries()
     {
-        _queues.Group.Leadership.UnsafeRegister(_ => _queues.Replica.Post(ResumeDeliveries), null);
+        _queues.Replica.Loop.Jobs.Guard.Register(() => _queues.Replica.Post(ResumeDeliveries), _queues.Group.Leadership);
         if (_queues.Group.Status.IsLeader)
         {
             _relay.Observe(_queues.State.Current, [.. _queues.State.Ask(QueueQuery.Queues).Queues.Select(static queue => queue.Id)]);

@@ -53,11 +53,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
         {
             if (!_running.ContainsKey(outbox.Id))
             {
-                ThreadPool.UnsafeQueueUserWorkItem(
-                    one => _ = jobs.WatchAsync("outboxes", RunAsync(one), ended),
-                    outbox,
-                    preferLocal: false
-                );
+                jobs.Guard.Queue(one => _ = jobs.WatchAsync("outboxes", RunAsync(one), ended), outbox);
             }
 
             _running[outbox.Id] = true;
