@@ -17,6 +17,7 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.StaticFields => $"static fields of {Name} kept their values between runs",
             GapKinds.SingleThread => $"{Name} had no second thread",
             GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
+            GapKinds.HostWithoutFault => $"no fault hit {Name}",
             _ => $"{Kind}: {Name}",
         };
 }

@@ -30,4 +30,7 @@ public enum GapKinds
 
     /// <summary>An assertion failed, and its exception was caught or lost. It fails the test.</summary>
     CaughtAssertion = 1 << 7,
+
+    /// <summary>A run of the cluster simulator had faults, and none of them hit this host.</summary>
+    HostWithoutFault = 1 << 8,
 }

@@ -1,3 +1,5 @@
+using Wetware.Linearizability;
+
 namespace Wetware.Testing;
 
 /// <summary>A run of <see cref="ClusterSimulator"/>.</summary>
@@ -5,4 +7,19 @@ namespace Wetware.Testing;
 /// <param name="Schedule">A hash of which thread ran at which time. Equal runs have equal hashes.</param>
 /// <param name="Steps">How often the scheduler chose a thread.</param>
 /// <param name="Elapsed">Its virtual time.</param>
-public sealed record ClusterRun(ulong Seed, ulong Schedule, long Steps, TimeSpan Elapsed);
+public sealed record ClusterRun(ulong Seed, ulong Schedule, long Steps, TimeSpan Elapsed)
+{
+    /// <summary>The generated faults that its hosts have received.</summary>
+    public IReadOnlyList<InjectedFault> Faults
+    {
+        get;
+        init => field = new ValueList<InjectedFault>(value);
+    } = ValueList<InjectedFault>.None;
+
+    /// <summary>What it has not checked, such as a host that no fault has hit.</summary>
+    public IReadOnlyList<Gap> Unchecked
+    {
+        get;
+        init => field = new ValueList<Gap>(value);
+    } = ValueList<Gap>.None;
+}

@@ -44,6 +44,9 @@ public sealed record ClusterSimulatorOptions
     /// <summary>Whether the child process, <c>Wetware.Testing.Worker</c>, waits up to five minutes for a debugger to attach.</summary>
     public bool WaitsForDebugger { get; init; }
 
+    /// <summary>The gaps that would fail a run, and are only listed in <see cref="ClusterRun.Unchecked"/> instead.</summary>
+    public GapKinds Accepts { get; init; }
+
     /// <summary>Called in this process after each run that has passed.</summary>
     [JsonIgnore]
     public Action<ClusterRun>? OnRun { get; init; }

@@ -23,7 +23,7 @@ public sealed class SimulatedCluster
         _items = items;
         _options = options;
         _deployment = new(this);
-        _nemesis = new(this, _deployment, kernel);
+        _nemesis = new(this, _deployment, kernel, options.TimeLimit);
         _hosts.Add(new(kernel, "test", options.LogLevel, null));
         Seed = seed;
     }
@@ -58,8 +58,13 @@ public sealed class SimulatedCluster
 
     internal IReadOnlyList<SimulatedHost> Hosts => _hosts;
 
+    internal IReadOnlyList<InjectedFault> Faults => _nemesis.Injected;
+
+    internal IEnumerable<SimulatedHost> HostsWithoutFault =>
+        _hosts.Skip(1).Where(host => _nemesis.HasRun && !_nemesis.Injected.Exists(fault => fault.Host == host.Name));
+
     /// <summary>Adds a line to the merged log.</summary>
-    public void Log(string text) => _kernel.Write(OsProcess.Current.Computer.Name, text ?? "");
+    public void Log(string text) => _kernel.Write(OsProcess.Current.Computer.Name, text ?? "", isOfApplication: true);
 
     /// <summary>Generates calls or other inputs. While a failure shrinks, the list has fewer and simpler items, or none.</summary>
     public IReadOnlyList<T> Generate<T>(Arbitrary<T> items, int count)
@@ -87,6 +92,32 @@ public sealed class SimulatedCluster
         _hosts.Add(host);
         host.Start();
         return host;
+    }
+
+    /// <summary>
+    /// Runs the <c>Main</c> of an application on a new host, with its name, settings and content files. A web application without an address
+    /// of its own listens at <c>http://NAME/</c>.
+    /// </summary>
+    /// <typeparam name="TProgram">Any type of the application, usually <c>Program</c>.</typeparam>
+    /// <param name="name">The name of the host.</param>
+    /// <param name="configure">Replaces services or settings at each start, when the application builds its host.</param>
+    public SimulatedHost StartProgram<TProgram>(string name, Action<IHostBuilder>? configure = null)
+    {
+        var program = new EntryPoint(typeof(TProgram).Assembly, configure);
+        return StartHost(name, (host, stop) => program.RunAsync(host, place: null, stop));
+    }
+
+    /// <summary>
+    /// Runs copies of an application that calls <c>AddWetware</c>, as <see cref="StartProgram"/> does, and waits until all are ready. The
+    /// simulator sets the address, the peers and the data folder of each node.
+    /// </summary>
+    /// <typeparam name="TProgram">Any type of the application, usually <c>Program</c>.</typeparam>
+    /// <param name="count">The number of copies.</param>
+    /// <param name="configure">Replaces services or settings at each start, when the application builds its host.</param>
+    public Task StartCopiesOfAsync<TProgram>(int count, Action<IHostBuilder>? configure = null)
+    {
+        var program = new EntryPoint(typeof(TProgram).Assembly, configure);
+        return _deployment.StartAsync(count, (host, stop) => program.RunAsync(host, Configure, stop));
     }
 
     /// <summary>Starts a cluster of nodes, each on its own host, and waits until all are ready.</summary>
@@ -168,7 +199,10 @@ public sealed class SimulatedCluster
         _nemesis.OwnSteps.Add((name, step));
     }
 
-    /// <summary>Generates faults, about one in three seconds, and applies them. Returns when all have ended and the nodes are ready.</summary>
+    /// <summary>
+    /// Generates faults, about one in three seconds, and applies them to all hosts that are not <see cref="SimulatedHost.IsSpared"/>. Returns
+    /// when all have ended and the nodes are ready.
+    /// </summary>
     /// <param name="duration">The time in which faults begin.</param>
     /// <param name="kinds">What to draw from.</param>
     public Task InjectFaultsAsync(TimeSpan duration, SimulatedFaults kinds = SimulatedFaults.Infrastructure)

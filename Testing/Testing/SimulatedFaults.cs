@@ -7,28 +7,28 @@ public enum SimulatedFaults
     /// <summary>Only the steps of <see cref="SimulatedCluster.AddStep"/>.</summary>
     None = 0,
 
-    /// <summary>A node is killed, and starts again later.</summary>
+    /// <summary>A host is killed, and starts again later.</summary>
     Kill = 1 << 0,
 
-    /// <summary>A node, or sometimes all, loses power.</summary>
+    /// <summary>A host, and sometimes all nodes, lose power.</summary>
     PowerLoss = 1 << 1,
 
-    /// <summary>A node freezes.</summary>
+    /// <summary>A host freezes.</summary>
     Pause = 1 << 2,
 
-    /// <summary>A node cannot reach the other nodes, or one other host.</summary>
+    /// <summary>A host cannot reach the other nodes, or one other host.</summary>
     Partition = 1 << 3,
 
-    /// <summary>A node can only send, or only receive.</summary>
+    /// <summary>A host can only send, or only receive.</summary>
     OneWayPartition = 1 << 4,
 
-    /// <summary>The connections of a node are reset.</summary>
+    /// <summary>The connections of a host are reset.</summary>
     ConnectionReset = 1 << 5,
 
     /// <summary>Packets take up to 100 ms.</summary>
     Delay = 1 << 6,
 
-    /// <summary>The date of a node is wrong by up to an hour.</summary>
+    /// <summary>The date of a host is wrong by up to an hour.</summary>
     ClockStep = 1 << 7,
 
     /// <summary>A disk is full.</summary>

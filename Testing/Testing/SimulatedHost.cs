@@ -46,6 +46,9 @@ public sealed class SimulatedHost
     /// <summary>Whether its program has started and not ended. It may be paused.</summary>
     public bool IsRunning => Computer.Process is { HasEnded: false };
 
+    /// <summary>Whether <see cref="SimulatedCluster.InjectFaultsAsync"/> leaves it alone, as a mock may need. False by default.</summary>
+    public bool IsSpared { get; set; }
+
     /// <summary>The free space of its disk. Set it to fill the disk, or to make room.</summary>
     public long FreeDiskBytes
     {
@@ -69,6 +72,12 @@ public sealed class SimulatedHost
 
     internal Computer Computer { get; }
 
+    /// <summary>Whether the deployment has started it. It may have retired it since.</summary>
+    internal bool IsNode { get; set; }
+
+    /// <summary>How often it was told to start or to stop. The end of a fault must not undo a later order of the scenario.</summary>
+    internal int Orders { get; private set; }
+
     /// <summary>Not null if each of several starts has failed, so that the scenario has not tested this program.</summary>
     internal Exception? CrashLoop =>
         _shouldRun && _starts >= CrashLoopStarts && _failures == _starts
@@ -85,6 +94,7 @@ public sealed class SimulatedHost
     public void Start()
     {
         _shouldRun = true;
+        Orders++;
         if (!IsRunning)
         {
             Note("starts");
@@ -98,6 +108,7 @@ public sealed class SimulatedHost
     public async Task StopAsync()
     {
         _shouldRun = false;
+        Orders++;
         if (IsRunning && Program is var life)
         {
             Note("is asked to stop");
@@ -179,12 +190,13 @@ public sealed class SimulatedHost
 
     private Life Program => _life ?? throw new InvalidOperationException("the host of the scenario cannot be stopped");
 
-    private void Note(string what) => _kernel.Write("*", $"{Name} {what}");
+    private void Note(string what) => _kernel.Write("*", $"{Name} {what}", isOfApplication: true);
 
     private void Crash(string what, Action end)
     {
         var life = Program;
         _shouldRun = false;
+        Orders++;
         Note(what);
         End(life, end);
         if (OsProcess.Current == life.Process)

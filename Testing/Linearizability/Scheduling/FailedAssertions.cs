@@ -49,7 +49,7 @@ internal sealed class FailedAssertions
         }
     }
 
-    private static bool IsAssertion(Type type) =>
+    public static bool IsAssertion(Type type) =>
         type.FullName is { } name
         && (name.StartsWith("Xunit.Sdk.", StringComparison.Ordinal) || type.Name.Contains("Assert", StringComparison.Ordinal))
         && !name.Contains("Skip", StringComparison.Ordinal)

@@ -12,11 +12,12 @@ internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step
     public static RecordedRun Of(Journal journal, INarrator narrator)
     {
         var (core, steps) = (new MachineCore(journal.Registration), new List<Step>());
+        var largest = FindLargestState(journal);
         foreach (var (entry, seen) in journal.Steps)
         {
             entry.ApplyTo(core);
             var snapshot =
-                (journal.Steps.Count - 1 - steps.Count) % SnapshotEntries == 0
+                steps.Count == largest || (journal.Steps.Count - 1 - steps.Count) % SnapshotEntries == 0
                     ? new Snapshot(new MachineCapture(core).Bytes, MachineCapture.StateOf(core))
                     : null;
             steps.Add(new(narrator.Describe(entry), entry.Index.Value, entry.Time, entry.Request, seen, snapshot));
@@ -60,6 +61,20 @@ internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step
                 return $"failed at the recorded snapshot after {Steps[at].Name}: {failure.Message}";
             }
         }
+    }
+
+    /// <summary>The step after which a snapshot shows most of the format.</summary>
+    private static int FindLargestState(Journal journal)
+    {
+        var core = new MachineCore(journal.Registration);
+        var sizes = new List<int>();
+        foreach (var (entry, _) in journal.Steps)
+        {
+            entry.ApplyTo(core);
+            sizes.Add(MachineCapture.StateOf(core).Length);
+        }
+
+        return sizes.IndexOf(sizes.DefaultIfEmpty().Max());
     }
 
     public string Describe(LogEntry entry) => Array.Find(Steps, step => step.Index == entry.Index.Value)!.Name;

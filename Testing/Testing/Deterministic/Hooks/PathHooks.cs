@@ -61,7 +61,19 @@ internal static unsafe class PathHooks
     public static long NotImplemented() => Result(Errno.NotImplemented);
 
     [Hook("OpenDir")]
-    public static long OpenFolder(byte* name) => Open(name, default, 0) is var result && result == -1 ? 0 : result;
+    public static long OpenFolder(byte* name)
+    {
+        if (PathOf(name) is { } path)
+        {
+            var content = OsProcess.Current.Content;
+            foreach (var entry in content.List(Path.GetRelativePath(FileSystem.MountPoint, path)))
+            {
+                Disk.Deploy(Path.Combine(path, entry), content);
+            }
+        }
+
+        return Open(name, default, 0) is var result && result == -1 ? 0 : result;
+    }
 
     [Hook("Stat", "LStat")]
     public static long Status(byte* name, long* status) => With(name, node => FileStatus.Write(status, node));
@@ -136,9 +148,13 @@ internal static unsafe class PathHooks
     private static string? PathOf(byte* name)
     {
         var path = Path.GetFullPath(ReadText(name), FileSystem.MountPoint);
-        return path == "/proc/sys/kernel/hostname" ? FileSystem.HostNameFile
-            : FileSystem.Contains(path) ? path
-            : null;
+        if (!FileSystem.Contains(path))
+        {
+            return path == "/proc/sys/kernel/hostname" ? FileSystem.HostNameFile : null;
+        }
+
+        Disk.Deploy(path, OsProcess.Current.Content);
+        return path;
     }
 
     private static long With(byte* name, Action<FileNode> use)

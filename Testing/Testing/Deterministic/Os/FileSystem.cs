@@ -20,6 +20,7 @@ internal sealed class FileSystem
 
     private readonly FileNode _root = new(1, null) { Permissions = Private };
     private readonly List<(Place? From, Place? To, FileNode Node)> _journal = [];
+    private readonly HashSet<string> _deployed = [];
     private long _nodes = 1;
 
     public FileSystem(string hostName)
@@ -50,6 +51,29 @@ internal sealed class FileSystem
         path[MountPoint.Length..]
             .Split('/', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate((FileNode?)_root, static (folder, name) => folder?.Names.GetValueOrDefault(name));
+
+    /// <summary>Copies the content file with this path, and its folders. Only once, so that a program can delete it.</summary>
+    public void Deploy(string path, ContentFiles content)
+    {
+        path = path.TrimEnd('/');
+        if (path == MountPoint || _deployed.Contains(path) || content.Find(path[(MountPoint.Length + 1)..]) is not { } real)
+        {
+            return;
+        }
+
+        Deploy(Path.GetDirectoryName(path)!, content);
+        _deployed.Add(path);
+        if (Create(path, Directory.Exists(real), Private) == Errno.None)
+        {
+            if (Find(path)!.Content is { } file)
+            {
+                file.Write(File.ReadAllBytes(real), 0);
+                file.Sync();
+            }
+
+            SyncFolder(PlaceOf(path)!.Folder);
+        }
+    }
 
     public bool HasRoom(FileNode file, long length) =>
         length <= file.UsedBytes || (length < 1 << 30 && length - file.UsedBytes <= FreeBytes);

@@ -87,6 +87,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public required long StepsMax { get; init; }
 
+    /// <summary>The assembly of the scenario, which is the application of each host that runs no program of its own.</summary>
+    public required Assembly Scenario { get; init; }
+
     public long Steps { get; private set; }
 
     /// <summary>The last native function of the scenario that this step has called.</summary>
@@ -104,7 +107,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         Network.Computers.ForEach(static computer => computer.ReplaceDisk());
     }
 
-    public void Write(string source, string text) => Log.Add(Now, source, text);
+    public void Write(string source, string text, bool isOfApplication = false) => Log.Add(Now, source, text, isOfApplication);
 
     /// <summary>Fails the run, because the calling thread uses something that the seed does not control.</summary>
     public void Escape(string what) =>

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Testing.Deterministic.Os;
@@ -24,6 +25,24 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
 
     /// <summary>Its threads that were stopped although they could run. They may hold a static lock, which all processes share.</summary>
     public int Preempted { get; set; }
+
+    /// <summary>Null unless it runs the <c>Main</c> of an application.</summary>
+    public Assembly? EntryAssembly { get; set; }
+
+    public ContentFiles Content
+    {
+        get => field ??= new([AppContext.BaseDirectory], IsAll: false);
+        set;
+    }
+
+    /// <summary>Gets the builder of each generic host that it builds, and then that host.</summary>
+    public Action<object?>? OnHosting { get; set; }
+
+    /// <summary>The visibility timeout of its latest consumer.</summary>
+    public TimeSpan? Visibility { get; set; }
+
+    /// <summary>The lock or message that it has taken last.</summary>
+    public TakenLease? Lease { get; set; }
 
     public static string Describe(ControlledThread thread) => $"'{thread.Name}' of {(thread.Owner as OsProcess)?.Computer.Name}";
 

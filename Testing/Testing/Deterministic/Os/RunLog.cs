@@ -6,20 +6,42 @@ internal sealed class RunLog
     private const int LinesMax = 20_000;
     private const int LineCharactersMax = 4_000;
 
+    /// <summary>The lines with which a report starts.</summary>
+    private const int ApplicationLinesMax = 20;
+
     private readonly Queue<(TimeSpan Time, string Source, string Text)> _lines = [];
+    private readonly Queue<(TimeSpan Time, string Source, string Text)> _ofApplication = [];
 
-    public void Add(TimeSpan time, string source, string text)
+    /// <summary>The latest lines of the user's own code, and the faults among them.</summary>
+    public string OfApplication => Print(_ofApplication);
+
+    /// <summary>Whether the category of a logger is the user's own.</summary>
+    public static bool IsOfApplication(string category) => category.Split('.', '[')[0] is not ("Wetware" or "Microsoft" or "System");
+
+    public void Add(TimeSpan time, string source, string text, bool isOfApplication)
     {
-        if (_lines.Count == LinesMax)
+        var line = (time, source, text[..Math.Min(text.Length, LineCharactersMax)]);
+        Append(_lines, line, LinesMax);
+        if (isOfApplication && !text.TrimStart().StartsWith("at ", StringComparison.Ordinal))
         {
-            _lines.Dequeue();
+            Append(_ofApplication, line, ApplicationLinesMax);
         }
-
-        _lines.Enqueue((time, source, text[..Math.Min(text.Length, LineCharactersMax)]));
     }
 
-    public override string ToString() =>
+    public override string ToString() => Print(_lines);
+
+    private static void Append<T>(Queue<T> lines, T line, int countMax)
+    {
+        if (lines.Count == countMax)
+        {
+            lines.Dequeue();
+        }
+
+        lines.Enqueue(line);
+    }
+
+    private static string Print(Queue<(TimeSpan Time, string Source, string Text)> lines) =>
         string.Concat(
-            _lines.Select(static line => FormattableString.Invariant($"{line.Time.TotalSeconds, 9:F4} {line.Source, -8} {line.Text}\n"))
+            lines.Select(static line => FormattableString.Invariant($"{line.Time.TotalSeconds, 9:F4} {line.Source, -8} {line.Text}\n"))
         );
 }

@@ -22,6 +22,8 @@ internal sealed class RuntimeState
     /// <summary>They stay alive for the run, because the time of a collection is not repeatable.</summary>
     public List<object?> WeakTargets { get; } = [];
 
-    /// <summary>The tasks that have failed with an assertion of a test framework, by the object that holds their exceptions.</summary>
-    public List<(object Holder, Exception Assertion)> FailedAssertions { get; } = [];
+    public FailedAssertions Assertions { get; } = new();
+
+    /// <summary>Runs inside a hook when a process takes a lock or a message, so it may only queue work.</summary>
+    public Action<OsProcess>? OnLease { get; set; }
 }

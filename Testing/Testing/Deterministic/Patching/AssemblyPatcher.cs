@@ -39,8 +39,13 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
                 ThrowIfSymbolsAreNotMatching = false,
             }
         );
+
+        // A coverage collector changes the file, and keeps its id.
         var folder = cache.GetOrBuild(
-            [$"{path} {module.Mvid} {WetwareTelemetry.Version}", .. hooks.Select(static hook => $"{hook.Target} {hook.Handler}")],
+            [
+                $"{path} {module.Mvid} {new FileInfo(path).Length} {WetwareTelemetry.Version}",
+                .. hooks.Select(static hook => $"{hook.Target} {hook.Handler}"),
+            ],
             draft => Write(module, draft, isScenario)
         );
         Found.UnionWith(File.ReadLines(Path.Combine(folder, TargetsFile)));

@@ -5,7 +5,7 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// Its result replaces the target's, unless that is <see cref="Hook.Real"/> or it has none. It must not throw.
 /// </summary>
 /// <param name="targets">
-/// Each is a managed method, as <c>Type::Name(Parameter,Parameter)</c>; a function of the C library that Wetware imports, as
+/// Each is a managed method, as <c>Type::Name(Parameter,Parameter)</c> or <c>Type::Name(*)</c>; a function of the C library that Wetware imports, as
 /// <c>libc.name</c>; or a function of the runtime's native layer, without its prefix.
 /// </param>
 [AttributeUsage(AttributeTargets.Method)]

@@ -19,7 +19,6 @@ internal sealed class ModulePatcher
         ("System.Threading.Thread/StartHelper", "_start"),
         ("System.Threading.Thread/StartHelper", "_startArg"),
         ("System.Threading.ExecutionContext", "get_IsDefault"),
-        ("System.Threading.Tasks.TaskExceptionHolder", "m_isHandled"),
         ("System.Threading.Lock", "_owningThreadId"),
         ("System.Threading.Tasks.Task", "m_stateObject"),
         ("System.Threading.Tasks.Task", "ExecuteFromThreadPool"),
@@ -65,10 +64,12 @@ internal sealed class ModulePatcher
             foreach (var method in type.Methods.Where(method => method.IsPInvokeImpl || (isOwner && method.HasBody)).ToArray())
             {
                 var target = NameOf(method);
-                if (_hooks.GetValueOrDefault(isScenario ? Hook.AnyImport : target) is { } hook)
+                var hook = _hooks.GetValueOrDefault(isScenario ? Hook.AnyImport : target)
+                    ?? _hooks.GetValueOrDefault($"{type.Name}::{method.Name}(*)");
+                if (hook is not null)
                 {
                     Intercept(method, hook, target);
-                    found.Add(target);
+                    found.Add(hook.Target);
                 }
             }
         }

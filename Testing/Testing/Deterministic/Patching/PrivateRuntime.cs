@@ -25,10 +25,11 @@ internal sealed record PrivateRuntime(string Host, string Program)
         "System.Diagnostics.Process",
     ];
 
-    /// <summary>They import functions of the C library.</summary>
+    /// <summary>They import functions of the C library, or take locks and leases.</summary>
     private static readonly string[] s_ownModules =
     [
         "Wetware.Core",
+        "Wetware.Client",
         "Wetware.Rpc",
         "Wetware.Raft",
         "Wetware.Runtime",

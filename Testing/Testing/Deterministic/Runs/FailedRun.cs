@@ -13,9 +13,12 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
     public SimulationException ToException(int generated, string? folder)
     {
         var items = Result.Items;
+        var stack = Result.Text.IndexOf("\n   at ", StringComparison.Ordinal) is >= 0 and var at ? at : Result.Text.Length;
         string[] lines =
         [
-            Result.Text.TrimEnd(),
+            Result.Text[..stack].TrimEnd(),
+            .. Section("the application's last lines and the faults:", Result.ApplicationLog),
+            .. Section("thrown:", Result.Text[stack..]),
             FormattableString.Invariant(
                 $"seed {Plan.Seed}, after {Result.Run.Elapsed.TotalSeconds:F3} virtual seconds, with {items.Length} of {generated} generated calls and faults"
             ),
@@ -47,6 +50,8 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
             Faults = items.Count(static item => item.IsFault),
         };
     }
+
+    private static string[] Section(string title, string text) => text.Trim('\n') is { Length: > 0 } body ? [title, body] : [];
 
     /// <summary>Writes the log and the timeline, and returns the lines that name their files.</summary>
     public string[] Save(string? folder)

@@ -14,6 +14,7 @@ internal static class Isolation
 {
     public static void Apply()
     {
+        CoverageCounters.Open(AppContext.BaseDirectory);
         EntropyHooks.ControlOpenSsl();
         Environment.SetEnvironmentVariable("TMPDIR", FileSystem.TemporaryFolder);
         Environment.SetEnvironmentVariable("HOME", FileSystem.MountPoint);
@@ -21,6 +22,8 @@ internal static class Isolation
         Console.SetOut(new ConsoleLog());
         Console.SetError(Console.Out);
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => ReportInvariant(thrown.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => NoteAssertion(thrown.Exception);
+        DiagnosticListener.AllListeners.Subscribe(new HostingEvents());
 
         // It starts a thread that waits in the real kernel.
         RuntimeHelpers.RunClassConstructor(
@@ -39,6 +42,14 @@ internal static class Isolation
                     $"{thrown.Message.Split(": ", 2)[^1]}, on {OsProcess.Current.Computer.Name}\n{new StackTrace(2, fNeedFileInfo: true)}"
                 )
             );
+        }
+    }
+
+    private static void NoteAssertion(Exception thrown)
+    {
+        if (FailedAssertions.IsAssertion(thrown.GetType()) && ControlledThread.Current?.Owner is OsProcess { Kernel: var kernel })
+        {
+            kernel.Call(() => kernel.Runtime.Assertions.Note(thrown));
         }
     }
 
@@ -62,10 +73,33 @@ internal static class Isolation
         }
     }
 
+    /// <summary>Tells each process of the generic hosts that it builds.</summary>
+    private sealed class HostingEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
+    {
+        private static Action<object?>? Handler => (ControlledThread.Current?.Owner as OsProcess)?.OnHosting;
+
+        public void OnNext(DiagnosticListener value)
+        {
+            if (value.Name == "Microsoft.Extensions.Hosting" && Handler is not null)
+            {
+                value.Subscribe(this);
+            }
+        }
+
+        public void OnNext(KeyValuePair<string, object?> value) => Handler?.Invoke(value.Value);
+
+        public void OnError(Exception error) { }
+
+        public void OnCompleted() { }
+    }
+
     /// <summary>Puts what programs print into the merged log.</summary>
     private sealed class ConsoleLog : TextWriter
     {
         private readonly StringBuilder _line = new();
+
+        /// <summary>Whether the last heading of the console logger, such as <c>info: Shop.Orders[0]</c>, is of the user's code or an error.</summary>
+        private bool _isOfApplication;
 
         public override Encoding Encoding => Encoding.UTF8;
 
@@ -78,7 +112,12 @@ internal static class Isolation
 
             if (value == '\n')
             {
-                process.Kernel.Write(process.Computer.Name, _line.ToString());
+                var line = _line.ToString();
+                var isHeading = line.Split(": ", 2) is ["trce" or "dbug" or "info" or "warn" or "fail" or "crit", _];
+                _isOfApplication = isHeading
+                    ? line[0] is 'f' or 'c' || RunLog.IsOfApplication(line["info: ".Length..])
+                    : _isOfApplication || !line.StartsWith("      ", StringComparison.Ordinal);
+                process.Kernel.Write(process.Computer.Name, line, _isOfApplication && !isHeading);
                 _line.Clear();
             }
             else

@@ -9,4 +9,11 @@ internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOp
 {
     /// <summary>The parent's, so that the scenario finds the files beside its assembly.</summary>
     public string BaseDirectory { get; init; } = AppContext.BaseDirectory;
+
+    /// <summary>Where the parent finds the native libraries of packages.</summary>
+    public string[] NativeFolders { get; init; } =
+        (AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES") as string ?? "").Split(
+            Path.PathSeparator,
+            StringSplitOptions.RemoveEmptyEntries
+        );
 }

@@ -17,6 +17,9 @@ internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
 
     public string Log { get; init; } = "";
 
+    /// <inheritdoc cref="Os.RunLog.OfApplication"/>
+    public string ApplicationLog { get; init; } = "";
+
     /// <summary>The checker's page.</summary>
     public string? Timeline { get; init; }
 

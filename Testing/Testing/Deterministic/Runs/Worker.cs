@@ -7,7 +7,6 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Linearizability;
 using Wetware.Linearizability.Scheduling;
-using Wetware.Testing.Deterministic.Hooks;
 using Wetware.Testing.Deterministic.Os;
 using Wetware.Testing.Deterministic.Patching;
 using Wetware.Testing.Deterministic.Scenarios;
@@ -44,10 +43,12 @@ internal static class Worker
         Guard.Caught += System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw;
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
+        var assets = new PackageAssets();
         var debuggerTimeout = TimeSpan.FromSeconds(DebuggerSecondsMax);
         foreach (var request in requests.GetConsumingEnumerable())
         {
             AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", request.BaseDirectory);
+            assets.Folders = [.. request.NativeFolders, request.BaseDirectory];
             SpinWait.SpinUntil(() => !request.Options.WaitsForDebugger || Debugger.IsAttached, debuggerTimeout);
             debuggerTimeout = TimeSpan.Zero;
             var result = Run(request, setSimulated);
@@ -70,18 +71,37 @@ internal static class Worker
     {
         var (_, _, options, plan) = request;
         var scenario = Find(request);
+        RuntimeSwitches.Apply(RuntimeSwitches.Of(scenario.Method.Module.Assembly));
         using var processor = new OneProcessor();
         using var kernel = new Kernel(~plan.Seed ^ ((ulong)plan.Variant << 48), setSimulated, options.Watchdog)
         {
             StepsMax = options.StepsMax,
+            Scenario = scenario.Method.Module.Assembly,
         };
         var items = new ItemSource(plan.Seed, plan.Kept);
         var cluster = new SimulatedCluster(kernel, items, plan.Seed, options);
-        cluster.Self.Computer.Start().Spawn(() => RunScenarioAsync(kernel, cluster, scenario, options.TimeLimit));
+        cluster.Self.Computer.Start().Spawn(() => RunScenarioAsync(kernel, cluster, scenario, options));
         var halt = kernel.Scheduler.Run(patience: long.MaxValue);
-        var run = new ClusterRun(plan.Seed, kernel.Schedule, kernel.Steps, kernel.Now);
+        var run = new ClusterRun(plan.Seed, kernel.Schedule, kernel.Steps, kernel.Now)
+        {
+            Faults = cluster.Faults,
+            Unchecked =
+            [
+                .. cluster.HostsWithoutFault.Select(static host => new Gap(GapKinds.HostWithoutFault, host.Name)),
+                .. kernel.Runtime.Assertions.FirstUnexpected is { } caught
+                    ? [new(GapKinds.CaughtAssertion, caught.GetType().Name)]
+                    : Array.Empty<Gap>(),
+            ],
+        };
         var failure = halt == Halt.Stuck ? Stuck(kernel, options.Watchdog) : kernel.Scheduler.Failure!;
-        var result = failure is RunAbortedException ? new(run, null) : Describe(run, failure) with { Log = kernel.Log.ToString() };
+        var result =
+            failure is RunAbortedException
+                ? new(run, null)
+                : Describe(run, failure) with
+                {
+                    Log = kernel.Log.ToString(),
+                    ApplicationLog = kernel.Log.OfApplication,
+                };
 
         // A preempted thread may hold a static lock.
         var isDirty = halt == Halt.Stuck || kernel.Network.Computers.Exists(static computer => computer.Process is { Preempted: > 0 });
@@ -102,15 +122,20 @@ internal static class Worker
         Kernel kernel,
         SimulatedCluster cluster,
         Func<SimulatedCluster, Task> scenario,
-        TimeSpan limit
+        ClusterSimulatorOptions options
     )
     {
+        var limit = options.TimeLimit;
         kernel.After(limit, () => kernel.Scheduler.Fail(new HangException($"the scenario has not ended after {limit} of virtual time")));
         Exception end = new RunAbortedException();
         try
         {
             await scenario(cluster).ConfigureAwait(false);
-            end = AssertionHooks.FindUnobserved(kernel)
+            end = (
+                options.Accepts.HasFlag(GapKinds.CaughtAssertion) || kernel.Runtime.Assertions.FirstUnexpected is not { } caught
+                    ? null
+                    : new CaughtAssertionException(caught)
+            )
                 ?? cluster.Hosts.Select(static host => host.CrashLoop).FirstOrDefault(static loop => loop is not null)
                 ?? end;
         }
@@ -132,6 +157,8 @@ internal static class Worker
     private static RunResult Describe(ClusterRun run, Exception failure)
     {
         using var page = new StringWriter();
+        var isCaught = failure is CaughtAssertionException;
+        failure = isCaught ? failure.InnerException! : failure;
         var check = (failure as LinearizabilityException)?.Result;
         check?.WriteHtml(page);
         var (problem, text) = failure switch
@@ -140,6 +167,10 @@ internal static class Worker
             HangException => (SimulationProblem.Hang, failure.Message),
             LinearizabilityException => (SimulationProblem.NotLinearizable, failure.Message),
             InvariantException => (SimulationProblem.ClusterFailed, failure.Message),
+            _ when isCaught => (
+                SimulationProblem.ScenarioFailed,
+                $"an assertion failed, and did not reach the scenario; to accept that, set Accepts = GapKinds.CaughtAssertion in the options\n{failure}"
+            ),
             _ => (SimulationProblem.ScenarioFailed, failure.ToString()),
         };
         return new(run, problem)
@@ -149,4 +180,6 @@ internal static class Worker
             Timeline = check is null ? null : page.ToString(),
         };
     }
+
+    private sealed class CaughtAssertionException(Exception assertion) : Exception(assertion.Message, assertion);
 }

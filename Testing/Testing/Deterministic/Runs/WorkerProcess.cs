@@ -89,7 +89,10 @@ internal sealed class WorkerProcess : IDisposable
     }
 
     private static bool IsAboutTheComputer(string variable) =>
-        variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase) || variable.StartsWith("XDG_", StringComparison.Ordinal);
+        variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase)
+        || variable.StartsWith("XDG_", StringComparison.Ordinal)
+        // A profiler, such as that of a coverage collector, would add code that talks to its own process.
+        || variable is "CORECLR_ENABLE_PROFILING" or "DOTNET_ENABLE_PROFILING";
 
     private async Task<string[]> ReadErrorsAsync()
     {

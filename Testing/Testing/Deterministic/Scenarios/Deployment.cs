@@ -11,7 +11,6 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 internal sealed class Deployment(SimulatedCluster cluster)
 {
     private const int NodesMax = 64;
-    private const string DataFolder = "ww-data";
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_probeInterval = TimeSpan.FromMilliseconds(200);
@@ -42,7 +41,7 @@ internal sealed class Deployment(SimulatedCluster cluster)
     public WetwareOptions Configure(SimulatedHost host, WetwareOptions options) =>
         options with
         {
-            DataFolder = DataFolder,
+            DataFolder = ContentFiles.DataFolder,
             Listen = [AddressOf(host)],
             Join = [.. Nodes.Where(other => other != host).Select(AddressOf)],
             Open = options.Open || (options.Authority is null && options.Allow.Count == 0),
@@ -162,6 +161,7 @@ internal sealed class Deployment(SimulatedCluster cluster)
                 RestoreIfAsked(host);
                 return main(host, stop);
             }));
+        Nodes[^1].IsNode = true;
         return WhenReadyAsync();
     }
 

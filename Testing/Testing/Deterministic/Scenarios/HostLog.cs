@@ -5,9 +5,13 @@ using Wetware.Testing.Deterministic.Os;
 namespace Wetware.Testing.Deterministic.Scenarios;
 
 /// <summary>Writes the messages of one host into the merged log.</summary>
-internal sealed class HostLog(Kernel kernel, string host, LogLevel least) : ILoggerFactory, ILoggerProvider, ILogger
+internal sealed class HostLog(Kernel kernel, string host, LogLevel least, bool isOfApplication = false)
+    : ILoggerFactory,
+        ILoggerProvider,
+        ILogger
 {
-    public ILogger CreateLogger(string categoryName) => this;
+    public ILogger CreateLogger(string categoryName) =>
+        RunLog.IsOfApplication(categoryName) ? new HostLog(kernel, host, least, isOfApplication: true) : this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("a simulated host logs only to the merged log");
 
@@ -30,7 +34,11 @@ internal sealed class HostLog(Kernel kernel, string host, LogLevel least) : ILog
                 exception is null ? ""
                 : logLevel >= LogLevel.Error && exception is not (IOException or WetwareException) ? $"\n{exception}"
                 : $" ({exception.Message})";
-            kernel.Write(host, $"{(logLevel > LogLevel.Information ? $"{logLevel}: " : "")}{formatter(state, exception)}{cause}");
+            kernel.Write(
+                host,
+                $"{(logLevel > LogLevel.Information ? $"{logLevel}: " : "")}{formatter(state, exception)}{cause}",
+                isOfApplication || logLevel >= LogLevel.Error
+            );
         }
     }
 

@@ -3,24 +3,37 @@ using Wetware.Testing.Deterministic.Os;
 namespace Wetware.Testing.Deterministic.Scenarios;
 
 /// <summary>Generates faults and operator steps, applies each at its time, and undoes it.</summary>
-internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, Kernel kernel)
+internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, Kernel kernel, TimeSpan timeLimit)
 {
     private const int SecondsPerFault = 3;
 
     /// <summary>A fault is drawn this much more often than a step, which takes longer.</summary>
     private const int FaultWeight = 2;
 
+    /// <summary>What a fault lasts beyond one and a half leases, so that another holder gets to work.</summary>
+    private static readonly TimeSpan s_takeover = TimeSpan.FromSeconds(5);
+
+    private readonly FaultTargets _targets = new(cluster, deployment, kernel);
     private readonly List<(SimulatedFaults Kind, SimulatedHost? Host)> _active = [];
 
     public List<(string Name, Func<Task> Run)> OwnSteps { get; } = [];
 
+    public List<InjectedFault> Injected { get; } = [];
+
+    public bool HasRun { get; private set; }
+
     public async Task RunAsync(TimeSpan duration, SimulatedFaults kinds)
     {
-        if (deployment.Nodes.Count == 0)
+        var hasOtherHosts = _targets.Others.Count > 0;
+        if (deployment.Nodes.Count == 0 && !hasOtherHosts)
         {
-            throw new InvalidOperationException("first await StartNodesAsync or StartCopiesAsync");
+            throw new InvalidOperationException(
+                "no host can get a fault; first await StartNodesAsync or StartCopiesAsync, or start a host"
+            );
         }
 
+        HasRun = true;
+        kinds &= deployment.Nodes.Count == 0 ? SimulatedFaults.Infrastructure : SimulatedFaults.All;
         var choices = Enum.GetValues<SimulatedFaults>()
             .Where(kind => int.IsPow2((int)kind) && kinds.HasFlag(kind))
             .SelectMany(static kind => Enumerable.Repeat(($"{kind}", kind), SimulatedFaults.Infrastructure.HasFlag(kind) ? FaultWeight : 1))
@@ -29,11 +42,15 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         var plan =
             choices.Count == 0
                 ? []
-                : cluster.Generate(PlannedStep.Any(duration, choices), (int)Math.Ceiling(duration.TotalSeconds / SecondsPerFault));
+                : cluster.Generate(
+                    PlannedStep.Any(duration, choices, hasOtherHosts),
+                    (int)Math.Ceiling(duration.TotalSeconds / SecondsPerFault)
+                );
         var faults = new List<Task>();
         var operation = Task.CompletedTask;
         var handover = Task.CompletedTask;
         var reached = 0;
+        var hasOutlasted = false;
         foreach (var step in plan.OrderBy(static step => step.AtMilliseconds))
         {
             await Task.Delay(step.AtMilliseconds - reached).ConfigureAwait(false);
@@ -41,7 +58,15 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
             if (step.IsFault)
             {
                 await (step.IsMild ? Task.CompletedTask : handover).ConfigureAwait(false);
-                faults.Add(InjectAsync(step));
+
+                // One in each call, because a run must wait for its end. A mild fault may overlap a step that relies on its being short.
+                var outlasts =
+                    !hasOutlasted
+                    && step.MayOutlastLease
+                    && (!step.IsMild || plan.All(static other => other.IsFault))
+                    && _targets.LastHolder is not null;
+                hasOutlasted |= outlasts;
+                faults.Add(outlasts ? OutlastLeaseAsync(step) : InjectAsync(step, _targets.Choose(step)));
                 continue;
             }
 
@@ -61,7 +86,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
 
     private Task OperateAsync(PlannedStep step)
     {
-        kernel.Write("*", $"step: {step.Name}");
+        kernel.Write("*", $"step: {step.Name}", isOfApplication: true);
         return step.Kind switch
         {
             SimulatedFaults.None => OwnSteps.Find(own => own.Name == step.Name).Run(),
@@ -74,42 +99,59 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         };
     }
 
-    private async Task InjectAsync(PlannedStep step)
+    private async Task OutlastLeaseAsync(PlannedStep step)
     {
-        var host = (step.Target == 0 ? deployment.Leader : null) ?? deployment.Nodes[step.Target % deployment.Nodes.Count];
+        if (await _targets.CatchHolderAsync(step).ConfigureAwait(false) is { } holder)
+        {
+            // A lease too long for the run, such as one of an hour, leaves the fault as it was drawn.
+            var beyond = (1.5 * holder.Computer.Process!.Lease!.Length()) + s_takeover;
+            var length =
+                beyond < (timeLimit - kernel.Now) / 2 ? Math.Max(step.Milliseconds, (int)beyond.TotalMilliseconds) : step.Milliseconds;
+            await InjectAsync(step with { Milliseconds = length }, holder).ConfigureAwait(false);
+        }
+    }
+
+    private async Task InjectAsync(PlannedStep step, SimulatedHost? host)
+    {
         var key = (step.Kind, step.Kind == SimulatedFaults.Delay ? null : host);
-        if (_active.Contains(key))
+        if (host is null || _active.Contains(key))
         {
             return;
         }
 
         _active.Add(key);
-        kernel.Write("*", $"fault: {step.Name} of {host} for {step.Milliseconds} ms");
+        kernel.Write("*", $"fault: {step.Name} of {host} for {step.Milliseconds} ms", isOfApplication: true);
+        Note(step, host);
         var undo = Apply(step, host);
         await Task.Delay(step.Milliseconds).ConfigureAwait(false);
-        kernel.Write("*", $"fault ends: {step.Name} of {host}");
+        kernel.Write("*", $"fault ends: {step.Name} of {host}", isOfApplication: true);
         undo();
         _active.Remove(key);
     }
 
+    private void Note(PlannedStep step, SimulatedHost host) =>
+        Injected.Add(new(host.Name, step.Kind, kernel.Now, TimeSpan.FromMilliseconds(step.Milliseconds)));
+
     /// <summary>Returns what undoes the fault.</summary>
     private Action Apply(PlannedStep step, SimulatedHost host)
     {
-        var others = deployment.Nodes.FindAll(other => other != host);
+        var running = cluster.Hosts.Where(other => other != host && other.IsRunning).ToList();
+        var others = deployment.Nodes.Count == 0 ? running : deployment.Nodes.FindAll(other => other != host);
         switch (step.Kind)
         {
             case SimulatedFaults.Kill:
                 host.Kill();
-                return () => Restart(host);
+                return Restarter(host);
             case SimulatedFaults.PowerLoss:
-                List<SimulatedHost> dark = step.Detail < 20 ? [host, .. others] : [host];
+                List<SimulatedHost> dark = step.Detail < 20 ? [host, .. _targets.Nodes.Where(other => other != host)] : [host];
                 dark.ForEach(static one => one.PowerOff());
-                return () => dark.ForEach(Restart);
+                dark.Skip(1).ToList().ForEach(other => Note(step, other));
+                var restarts = dark.ConvertAll(Restarter);
+                return () => restarts.ForEach(static restart => restart());
             case SimulatedFaults.Pause:
                 host.Pause();
                 return host.Resume;
             case SimulatedFaults.Partition:
-                var running = cluster.Hosts.Where(other => other != host && other.IsRunning).ToList();
                 var apart = step.Detail < 60 ? others : [running[step.Detail % running.Count]];
                 return Cut([.. apart.Select(other => (host, other)), .. apart.Select(other => (other, host))]);
             case SimulatedFaults.OneWayPartition:
@@ -138,12 +180,16 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         return () => set(usual);
     }
 
-    private void Restart(SimulatedHost host)
+    private Action Restarter(SimulatedHost host)
     {
-        if (deployment.Nodes.Contains(host))
+        var orders = host.Orders;
+        return () =>
         {
-            host.Start();
-        }
+            if (host.IsNode ? deployment.Nodes.Contains(host) : host.Orders == orders)
+            {
+                host.Start();
+            }
+        };
     }
 
     private Action Cut(List<(SimulatedHost From, SimulatedHost To)> links)

@@ -30,9 +30,10 @@ internal static class NodePrograms
         application.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => host.Node = node);
         var services = application.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
         await application.RunAsync(stop).ConfigureAwait(false);
-
-        // The host only logs the failure of a service, and stops.
-        await Task.WhenAll(services.Select(static service => service.ExecuteTask!).Where(static task => task is { IsFaulted: true }))
-            .ConfigureAwait(false);
+        await ThrowIfFailedAsync(services).ConfigureAwait(false);
     }
+
+    /// <summary>The host only logs the failure of a service, and stops.</summary>
+    public static Task ThrowIfFailedAsync(List<BackgroundService> services) =>
+        Task.WhenAll(services.Select(static service => service.ExecuteTask!).Where(static task => task is { IsFaulted: true }));
 }

@@ -15,6 +15,9 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
     private const int ShortMilliseconds = 600;
     private const SimulatedFaults Cuts = SimulatedFaults.Partition | SimulatedFaults.OneWayPartition;
 
+    /// <summary>Whether it hits a host that is no node, if one runs.</summary>
+    public bool HitsOther { get; init; }
+
     public bool IsFault => (Kind & SimulatedFaults.Infrastructure) != 0;
 
     /// <summary>Whether a node can hand over its votes in spite of it.</summary>
@@ -22,11 +25,19 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
         Kind == SimulatedFaults.ConnectionReset
         || (Milliseconds < 2_000 && (Kind & (Cuts | SimulatedFaults.Pause | SimulatedFaults.Delay | SimulatedFaults.SlowDisk)) != 0);
 
+    /// <summary>Whether it is one of those that are stretched beyond a lock or a lease, and aimed at its holder.</summary>
+    public bool MayOutlastLease =>
+        (Kind == SimulatedFaults.Pause && Detail % 4 > 0) || (Kind == SimulatedFaults.Partition && Detail % 4 == 0);
+
     /// <summary>For a step that scales.</summary>
     public int Nodes => 1 + (Detail % 5);
 
     /// <summary>Lengths are below the election timeout, a few of them, or rarely beyond all other timeouts.</summary>
-    public static Arbitrary<PlannedStep> Any(TimeSpan duration, IEnumerable<(string Name, SimulatedFaults Kind)> kinds) =>
+    public static Arbitrary<PlannedStep> Any(
+        TimeSpan duration,
+        IEnumerable<(string Name, SimulatedFaults Kind)> kinds,
+        bool hasOtherHosts
+    ) =>
         Arb.From(
             from at in Gen.Choose(0, (int)duration.TotalMilliseconds)
             from kind in Gen.Elements(kinds)
@@ -38,11 +49,12 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
                 (Cuts.HasFlag(kind.Kind) ? 5 : 1, Gen.Choose(40_000, 80_000))
             )
             from detail in Gen.Choose(0, 99)
-            select new PlannedStep(at, kind.Name, kind.Kind, target, length, detail),
+            select new PlannedStep(at, kind.Name, kind.Kind, target, length, detail) { HitsOther = hasOtherHosts && at % 2 == 1 },
             static step =>
                 step is { IsFault: true, Milliseconds: > ShortMilliseconds } ? [step with { Milliseconds = step.Milliseconds / 4 }] : []
         );
 
     public override string ToString() =>
-        $"at {AtMilliseconds} ms: {Name}" + (IsFault ? $" of {(Target == 0 ? "the leader" : "a node")} for {Milliseconds} ms" : "");
+        $"at {AtMilliseconds} ms: {Name}"
+        + (IsFault ? $" of {(HitsOther ? "a host" : Target == 0 ? "the leader" : "a node")} for {Milliseconds} ms" : "");
 }

@@ -1,0 +1,136 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Wetware.Host;
+using Wetware.Host.Hosting;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>
+/// Runs the <c>Main</c> of an application as it ships. It meets the application's host through the events that the generic host writes for
+/// that purpose, as <c>WebApplicationFactory</c> does.
+/// </summary>
+internal sealed class EntryPoint
+{
+    /// <summary>The default, <c>localhost:5000</c>, cannot be reached from another host.</summary>
+    private const string DefaultUrls = "http://0.0.0.0:80";
+
+    private readonly MethodInfo _main;
+    private readonly Action<IHostBuilder>? _configure;
+    private readonly ContentFiles _content;
+
+    /// <exception cref="ArgumentException">The assembly is a library.</exception>
+    public EntryPoint(Assembly application, Action<IHostBuilder>? configure)
+    {
+        _main = application.EntryPoint ?? throw new ArgumentException($"{application.GetName().Name} has no Main", nameof(application));
+        _configure = configure;
+        string? project = null;
+        Kernel.Current.Call(() => project = FindProject(_main));
+        _content = new(project is null ? [AppContext.BaseDirectory] : [project, AppContext.BaseDirectory], IsAll: true);
+        Kernel.Current.Call(() => RuntimeSwitches.Apply(RuntimeSwitches.Of(application)));
+    }
+
+    /// <param name="host">Where it runs.</param>
+    /// <param name="place">Sets the address and the peers of its node; null if it is no member of the cluster.</param>
+    /// <param name="stop">Stands for SIGTERM.</param>
+    public async Task RunAsync(SimulatedHost host, Func<WetwareOptions, WetwareOptions>? place, CancellationToken stop)
+    {
+        var process = OsProcess.Current;
+        var ended = new TaskCompletionSource<object?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var services = new List<BackgroundService>();
+        IHostApplicationLifetime? lifetime = null;
+        process.EntryAssembly = _main.Module.Assembly;
+        process.Content = _content;
+        process.OnHosting = OnHosting;
+        new Thread(RunMain) { Name = "main" }.Start();
+
+        // Without a host, nothing handles the signal.
+        using var signal = stop.Register(() => (lifetime is null ? () => ended.TrySetCanceled(stop) : (Action)lifetime.StopApplication)());
+        var code = await ended.Task.ConfigureAwait(false);
+        await NodePrograms.ThrowIfFailedAsync(services).ConfigureAwait(false);
+        if (code is int and not 0)
+        {
+            throw new IOException($"{process.EntryAssembly.GetName().Name} has exited with code {code}");
+        }
+
+        void RunMain()
+        {
+            try
+            {
+                object[] arguments = _main.GetParameters().Length == 0 ? [] : [Array.Empty<string>()];
+                ended.TrySetResult(_main.Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null));
+            }
+            catch (Exception failure)
+            {
+                ended.TrySetException(failure);
+            }
+        }
+
+        void OnHosting(object? subject)
+        {
+            if (subject is IHostBuilder builder)
+            {
+                _configure?.Invoke(builder);
+            }
+            else if (subject is IHost application)
+            {
+                lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();
+                var node = place is null ? null : Place(application.Services, place);
+                Listen(application.Services.GetRequiredService<IConfiguration>());
+                lifetime.ApplicationStarted.Register(() =>
+                {
+                    services.AddRange(application.Services.GetServices<IHostedService>().OfType<BackgroundService>());
+                    host.Node = node;
+                });
+            }
+        }
+    }
+
+    private static WetwareNode Place(IServiceProvider services, Func<WetwareOptions, WetwareOptions> place)
+    {
+        var node = services.GetService<WetwareNode>()
+            ?? throw new InvalidOperationException("the application has no node; call AddWetware in it, or start it with StartProgram");
+        ref var options = ref OptionsOf(services.GetRequiredService<HostedNode>());
+        var shipped = options;
+        options = () => place((WetwareOptions)shipped());
+        return node;
+    }
+
+    private static void Listen(IConfiguration settings)
+    {
+        if (settings["urls"] is null && settings["http_ports"] is null && !settings.GetSection("Kestrel:Endpoints").Exists())
+        {
+            settings["urls"] = DefaultUrls;
+        }
+    }
+
+    /// <summary>The folder of the project, which has the web root; null if its sources are not here.</summary>
+    private static string? FindProject(MethodInfo main)
+    {
+        using var module = ModuleDefinition.ReadModule(
+            main.Module.Assembly.Location,
+            new() { SymbolReaderProvider = new DefaultSymbolReaderProvider(throwIfNoSymbol: false), ThrowIfSymbolsAreNotMatching = false }
+        );
+        var program = module.EntryPoint.DeclaringType;
+        var source = program
+            .NestedTypes.Prepend(program)
+            .SelectMany(static type => type.Methods)
+            .SelectMany(static method => method.DebugInformation.SequencePoints)
+            .FirstOrDefault();
+        var folder = File.Exists(source?.Document.Url) ? Path.GetDirectoryName(source.Document.Url) : null;
+        while (folder is not null && Directory.GetFiles(folder, "*.??proj").Length == 0)
+        {
+            folder = Path.GetDirectoryName(folder);
+        }
+
+        return folder;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_options")]
+    private static extern ref Func<RuntimeOptions> OptionsOf(HostedNode node);
+}

@@ -1,0 +1,115 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
+using Shop;
+using Wetware.Linearizability;
+using static Wetware.Testing.Tests.Simulated;
+
+namespace Wetware.Testing.Tests;
+
+/// <summary>A user's whole application in the cluster simulator.</summary>
+[Long]
+public class ApplicationTests
+{
+    [Fact]
+    public Task A_program_runs_with_its_name_settings_switches_controllers_and_files() =>
+        RunAsync(
+            static async cluster =>
+            {
+                var kiosk = cluster.StartProgram<ShopController>("kiosk", static builder =>
+                    builder.ConfigureAppConfiguration(static (_, settings) => settings.AddInMemoryCollection([new("Shop:Name", "coffee")]))
+                );
+                await cluster.StartCopiesOfAsync<ShopController>(3);
+                await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(9), SimulatedFaults.PowerLoss | SimulatedFaults.Wipe);
+                await Task.Delay(1_000);
+                using var http = new HttpClient();
+                Assert.Equal("Shop tea true 3", await http.GetStringAsync(new Uri("http://node2/about")));
+                Assert.Equal("Shop coffee true 3", await http.GetStringAsync(new Uri("http://kiosk/about")));
+                Assert.Equal("green, black", await http.GetStringAsync(new Uri("http://kiosk/menu.txt")));
+                await using var client = await cluster.ConnectAsync(new() { Namespace = "shop" });
+                await client.Session.Queues.OpenAsync("orders");
+                await kiosk.StopAsync();
+            },
+            Once with
+            {
+                Runs = 2,
+            }
+        );
+
+    [Fact]
+    public Task Any_host_has_the_scenario_s_assembly_and_settings_as_its_application() =>
+        RunAsync(static _ =>
+        {
+            Assert.Same(typeof(ApplicationTests).Assembly, System.Reflection.Assembly.GetEntryAssembly());
+            Assert.Contains("tea", File.ReadAllText("appsettings.json"), StringComparison.Ordinal);
+            File.Delete("appsettings.json");
+            Assert.False(File.Exists("appsettings.json") || File.Exists("Shop.dll"));
+            return Task.CompletedTask;
+        });
+
+    [Fact]
+    public async Task Faults_hit_each_host_that_is_not_spared_and_a_run_lists_them()
+    {
+        var runs = await RunAsync(static async cluster =>
+        {
+            await cluster.StartNodesAsync(1);
+            var worker = cluster.StartHost("worker", static (_, stop) => Task.Delay(Timeout.Infinite, stop));
+            var job = cluster.StartHost("job", static (_, _) => Task.CompletedTask);
+            cluster.StartHost("mock", static (_, stop) => Task.Delay(Timeout.Infinite, stop)).IsSpared = true;
+            await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(30), SimulatedFaults.Kill);
+            Assert.Equal((true, false), (worker.IsRunning, job.IsRunning));
+        });
+        Assert.Equal(["node1", "worker"], runs[0].Faults.Select(static fault => fault.Host).Distinct().Order());
+        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), new(GapKinds.HostWithoutFault, "mock")], runs[0].Unchecked);
+    }
+
+    [Theory]
+    [InlineData("15")]
+    [InlineData("120")]
+    public async Task A_fault_outlasts_the_lock_so_that_a_write_needs_its_fencing_token(string seconds)
+    {
+        var found = await FailsAsync(WriteUnderLockAsync, Once with { Runs = 20, Argument = seconds });
+        var lines = found.Message.Split('\n');
+        Assert.EndsWith("a stale holder has written", lines[0], StringComparison.Ordinal);
+        var own = lines.Skip(2).TakeWhile(static line => line != "thrown:").ToList();
+        Assert.Contains(own, static line => line.Contains("writes with token", StringComparison.Ordinal));
+        Assert.Contains(own, static line => line.Contains("fault", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_caught_assertion_fails_the_run_unless_it_is_expected_or_accepted()
+    {
+        Assert.Contains("Accepts = GapKinds.CaughtAssertion", (await FailsAsync(SwallowAsync)).Message, StringComparison.Ordinal);
+        var runs = await RunAsync(SwallowAsync, Once with { Accepts = GapKinds.CaughtAssertion });
+        Assert.Equal([new(GapKinds.CaughtAssertion, "FailException")], runs[0].Unchecked);
+        await RunAsync(static _ =>
+            Assert.ThrowsAnyAsync<Xunit.Sdk.XunitException>(static () => Task.Run(static () => Assert.Fail("expected")))
+        );
+
+        static async Task SwallowAsync(SimulatedCluster _) =>
+            await Task.Run(static () => Assert.Fail("lost")).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static async Task WriteUnderLockAsync(SimulatedCluster cluster)
+    {
+        var latest = 0UL;
+        await cluster.StartNodesAsync(1);
+        cluster.StartHost("first", WorkAsync);
+        cluster.StartHost("second", WorkAsync);
+        await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(20));
+        await Task.Delay(1_000);
+
+        async Task WorkAsync(SimulatedHost host, CancellationToken stop)
+        {
+            await using var client = await cluster.ConnectAsync();
+            var timeToLive = TimeSpan.FromSeconds(int.Parse(cluster.Argument, System.Globalization.CultureInfo.InvariantCulture));
+            while (true)
+            {
+                await using var held = await client.Session.Locks.AcquireAsync("ledger", new() { TimeToLive = timeToLive }, stop);
+                await Task.Delay(2_000, stop);
+                host.Logs.CreateLogger("Ledger")
+                    .Log(LogLevel.Information, default, held.FencingToken, null, static (token, _) => $"writes with token {token}");
+                latest = held.FencingToken > latest ? held.FencingToken : throw new InvalidOperationException("a stale holder has written");
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using Microsoft.AspNetCore.Mvc;
+
+namespace Shop;
+
+/// <summary>Shows what the application sees of its deployment.</summary>
+[ApiController]
+public sealed class ShopController(IConfiguration settings, IHostEnvironment environment) : ControllerBase
+{
+    /// <summary>Its name, a setting, a switch and a content file.</summary>
+    [HttpGet("/about")]
+    public string About() =>
+        $"{environment.ApplicationName} {settings["Shop:Name"]} {AppContext.GetData("Shop.IsOpen")} {System.IO.File.ReadAllText("price.txt")}";
+}
