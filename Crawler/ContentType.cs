@@ -67,6 +67,9 @@ public static class ContentType
     internal static bool IsXml(string mediaType) =>
         mediaType is "text/xml" or "application/xml" || mediaType.EndsWith("+xml", StringComparison.Ordinal);
 
+    internal static bool IsJson(string mediaType) =>
+        mediaType is "application/json" or "text/json" || mediaType.EndsWith("+json", StringComparison.Ordinal);
+
     internal static bool IsBinary(ReadOnlySpan<byte> body) =>
         body is not ([0xFE, 0xFF, ..] or [0xFF, 0xFE, ..]) && body[..Math.Min(body.Length, Limits.SniffBytes)].ContainsAny(BinaryBytes);
 

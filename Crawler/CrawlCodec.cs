@@ -19,6 +19,7 @@ public static class CrawlCodec
         wire.SetUrl(task.Url.Text);
         wire.Depth = task.Depth;
         wire.IsProbe = task.IsProbe;
+        wire.IsRedirectTemporary = task.IsRedirectTemporary;
         wire.IsDone = task.IsDone;
         wire.SitemapLevel = task.SitemapLevel;
         wire.SetReferrer(task.Referrer);
@@ -53,6 +54,7 @@ public static class CrawlCodec
                 Hops = [.. TextList.Read(wire.Hops).Select(Hop)],
                 RobotsHops = [.. TextList.Read(wire.RobotsHops).Select(Hop)],
                 IsProbe = wire.IsProbe,
+                IsRedirectTemporary = wire.IsRedirectTemporary,
                 IsDone = wire.IsDone,
                 SitemapLevel = wire.SitemapLevel,
             };

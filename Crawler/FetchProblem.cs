@@ -71,4 +71,10 @@ public enum FetchProblem
 
     /// <summary>A redirect would end the login of the crawl.</summary>
     SignOut = 22,
+
+    /// <summary>The response declares that it is a challenge for bots, in place of the page.</summary>
+    Challenge = 23,
+
+    /// <summary>The server has accepted the request with status 202, and has not sent the page.</summary>
+    NotReady = 24,
 }

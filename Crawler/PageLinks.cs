@@ -42,6 +42,9 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <summary>The links that were left out, by reason.</summary>
     internal SkippedLinks Skipped { get; init; }
 
+    /// <inheritdoc cref="PageItem.IsGuess"/>
+    internal bool IsGuess { get; init; }
+
     /// <summary>Why a sitemap was not read, or not whole; null if it was, or if the page is none.</summary>
     internal string? Defect { get; init; }
 

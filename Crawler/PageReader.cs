@@ -49,14 +49,15 @@ public static class PageReader
             page.Obey(directives);
         }
 
-        if (visit.IsPage)
+        if (!visit.IsPage)
         {
-            ReadHeaders(visit.Headers, page);
-            ReadBody(visit, page);
-            page.Language ??= visit.Headers["Content-Language"];
+            return page.Finish();
         }
 
-        return page.Finish();
+        ReadHeaders(visit.Headers, page);
+        var isWhole = ReadBody(visit, page);
+        page.Language ??= visit.Headers["Content-Language"];
+        return page.Finish() with { Defect = isWhole ? null : "the sitemap or feed breaks off; only its start was read" };
     }
 
     /// <summary>Reads Refresh and Link (RFC 8288). The body's base and encoding do not apply to them.</summary>
@@ -91,12 +92,13 @@ public static class PageReader
     private static ReadOnlySpan<char> WholeLinks(ReadOnlySpan<char> text, bool isCut) =>
         isCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
 
-    private static void ReadBody(Visit visit, PageDraft page)
+    /// <summary>Returns false for a list that lacks its end although its response is whole.</summary>
+    private static bool ReadBody(Visit visit, PageDraft page)
     {
         var type = visit.MediaType;
         if (type is not ("text/html" or "text/plain" or "text/css") && !ContentType.IsXml(type))
         {
-            return;
+            return true;
         }
 
         page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), type == "text/html");
@@ -104,9 +106,16 @@ public static class PageReader
         var text = WholeLinks(page.Encoding.Decode(visit.Body.Span, memory.Room), visit.IsCut);
 
         // Many servers give sitemaps and feeds a wrong type.
-        if (ListLinks.TryReadXml(text, page, type is "text/xml" or "application/xml" ? Limits.SitemapPreambleTagsMax : 0, out _))
+        if (
+            ListLinks.TryReadXml(
+                text,
+                page,
+                type is "text/xml" or "application/xml" ? Limits.SitemapPreambleTagsMax : 0,
+                out var isComplete
+            )
+        )
         {
-            return;
+            return isComplete || visit.IsCut;
         }
 
         if (type == "text/plain")
@@ -121,5 +130,7 @@ public static class PageReader
         {
             HtmlLinks.Read(text, type == "text/html" ? Markup.Html : Markup.Xml, page);
         }
+
+        return true;
     }
 }

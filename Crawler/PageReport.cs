@@ -8,6 +8,9 @@ namespace Wetware.Crawler;
 /// <summary>Makes the result of a URL.</summary>
 public static class PageReport
 {
+    /// <summary>The error in place of the items of a page that asks not to be indexed.</summary>
+    internal const string NoIndex = "the page says noindex";
+
     /// <summary>The result of a URL's last visit.</summary>
     /// <param name="task">The URL.</param>
     /// <param name="visit">The visit.</param>
@@ -30,6 +33,8 @@ public static class PageReport
             Status = visit.Status,
             Depth = task.Depth,
             Redirects = visit.Redirects,
+            IsRedirectTemporary = visit.IsRedirectTemporary || task.IsRedirectTemporary,
+            IsGuess = page.IsGuess,
             Attempts = attempts,
             Title = page.NoIndex ? "" : page.Title,
             ContentType = visit.MediaType,
@@ -58,7 +63,7 @@ public static class PageReport
             FragmentTargets = page.FragmentTargets,
             ExtractError =
                 page.NoIndex && (visit.Extract.Item.Length > 0 || visit.Extract.Items?.Count > 0)
-                    ? "the page says noindex"
+                    ? NoIndex
                     : TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
         };
     }
@@ -89,6 +94,8 @@ public static class PageReport
             FetchProblem.HostDown => "the host is unavailable",
             FetchProblem.SignIn => "redirected to a sign-in page",
             FetchProblem.SignOut => "redirected to a sign-out link",
+            FetchProblem.Challenge => "the site sent a challenge for bots",
+            FetchProblem.NotReady => "status 202, the page is not ready",
             _ => "not a URL task",
         };
 

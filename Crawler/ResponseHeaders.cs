@@ -24,5 +24,12 @@ public sealed record ResponseHeaders(IReadOnlyList<(string Name, string Value)> 
 
     internal bool ForbidsSniffing => "nosniff".Equals(this["X-Content-Type-Options"], StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether a firewall says that it has sent a challenge: that of Cloudflare, Vercel, AWS or SiteGround.</summary>
+    internal bool DeclaresChallenge =>
+        Lines.Any(static line =>
+            line.Value.Trim().ToLowerInvariant() is "challenge" or "captcha"
+            && line.Name.ToLowerInvariant() is "cf-mitigated" or "x-vercel-mitigated" or "x-amzn-waf-action" or "sg-captcha"
+        );
+
     internal string Joined(string name) => string.Join(", ", All(name));
 }

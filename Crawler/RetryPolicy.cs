@@ -21,11 +21,12 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
         return MayPass(visit.Problem, visit.Status);
     }
 
-    /// <summary>The statuses from 520 on are those with which Cloudflare reports that it cannot reach a site.</summary>
+    /// <summary>Proxies and hosts invent errors of the class 5xx. Only 501 and 505 say that the request itself cannot work.</summary>
     internal static bool MayPass(FetchProblem problem, int status) =>
         problem switch
         {
-            FetchProblem.None => status is 408 or 425 or 429 or 500 or 502 or 503 or 504 or (>= 520 and <= 524),
+            FetchProblem.None => status is 408 or 425 or 429 or (>= 500 and < 600 and not (501 or 505)),
+            FetchProblem.Challenge or FetchProblem.NotReady => true,
             FetchProblem.Timeout or FetchProblem.ConnectFailed or FetchProblem.NameUnknown or FetchProblem.HostDown => true,
             FetchProblem.ProtocolBroken or FetchProblem.RobotsUnreachable or FetchProblem.ProxyFailed => true,
             _ => false,

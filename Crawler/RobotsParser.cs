@@ -75,11 +75,10 @@ public static class RobotsParser
     }
 
     /// <summary>The references in the Sitemap lines, which apply to all crawlers; or else the usual place.</summary>
-    internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) =>
-        Records(file, RobotsDialect.Google)
-            .Where(line => line is ("sitemap", not ""))
-            .Select(line => line.Value)
-            .DefaultIfEmpty("/sitemap.xml");
+    internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) => ListedSitemaps(file).DefaultIfEmpty("/sitemap.xml");
+
+    internal static IEnumerable<string> ListedSitemaps(ReadOnlySpan<byte> file) =>
+        Records(file, RobotsDialect.Google).Where(line => line is ("sitemap", not "")).Select(line => line.Value);
 
     private static List<(string Key, string Value)> Records(ReadOnlySpan<byte> file, RobotsDialect dialect)
     {

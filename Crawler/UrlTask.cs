@@ -18,6 +18,9 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>
     internal bool IsProbe { get; init; }
 
+    /// <summary>Whether one of the redirects so far was temporary.</summary>
+    internal bool IsRedirectTemporary { get; init; }
+
     /// <summary>Whether an earlier crawl has its result. It is in the frontier only so that links to it count as known.</summary>
     internal bool IsDone { get; init; }
 

@@ -47,6 +47,9 @@ public sealed record Visit
     /// <summary>The media type that the server named, or else the one that the body shows.</summary>
     public string MediaType => Crawler.ContentType.Sniff(ContentType, Body.Span, Headers.ForbidsSniffing);
 
+    /// <summary>Whether one of the redirects was temporary.</summary>
+    internal bool IsRedirectTemporary { get; init; }
+
     /// <summary>What has caused the problem, if more is known than its kind.</summary>
     internal string Cause { get; init; } = "";
 
@@ -91,5 +94,10 @@ public sealed record Visit
         };
 
     private Encodings.WebEncoding DetectEncoding() =>
-        Charset.Detect(Body.Span, Crawler.ContentType.CharsetOf(ContentType), MediaType == "text/html");
+        Charset.Detect(
+            Body.Span,
+            // JSON is always UTF-8 (RFC 8259, section 8.1), unless a server insists on another encoding.
+            Crawler.ContentType.CharsetOf(ContentType) ?? (Crawler.ContentType.IsJson(MediaType) ? "utf-8" : null),
+            MediaType == "text/html"
+        );
 }

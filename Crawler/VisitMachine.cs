@@ -32,11 +32,16 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     public void OnResponse(FetchResponse response, bool hasCookies)
     {
         Invariant.Check(State == VisitState.Fetching);
+        if (response is { IsRedirect: true, Status: not (301 or 308) })
+        {
+            Progress = Progress with { IsRedirectTemporary = true };
+        }
+
         Visit = Visit.Of(Subject, response, Progress.Hops.Count) with
         {
             Exchanges = response.Exchange is { } exchange ? [.. Visit.Exchanges, exchange] : Visit.Exchanges,
-            // A link check does not need the body.
-            Problem = plan.Request.CheckLinks && response.Problem == FetchProblem.ContentTypeUnwanted ? default : response.Problem,
+            IsRedirectTemporary = Progress.IsRedirectTemporary,
+            Problem = ProblemOf(response),
         };
         if (response.IsRedirect)
         {
@@ -82,6 +87,14 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         var known = LosesLoginAt(Subject) ? FetchProblem.SignIn : FetchProblem.RedirectKnown;
         End(isLoop ? FetchProblem.RedirectLoop : known, isLoop ? Visit.FinalUrl : Subject);
     }
+
+    /// <summary>A link check does not need the body, so neither its type nor its absence is a problem there.</summary>
+    private FetchProblem ProblemOf(FetchResponse response) =>
+        response.Problem is not (FetchProblem.None or FetchProblem.ContentTypeUnwanted) ? response.Problem
+        : !response.IsRedirect && response.Headers.DeclaresChallenge ? FetchProblem.Challenge
+        : plan.Request.CheckLinks ? FetchProblem.None
+        : response.Status == 202 ? FetchProblem.NotReady
+        : response.Problem;
 
     private void OnRedirect(FetchResponse response, bool hasCookies)
     {

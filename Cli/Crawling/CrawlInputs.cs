@@ -18,6 +18,7 @@ internal sealed class CrawlInputs
         "--retry",
         "login",
         "--max-body",
+        "--max-links",
         "--type",
         "--allow-network",
         "--user-agent",
@@ -71,7 +72,7 @@ internal sealed class CrawlInputs
                 pair[0] switch
                 {
                     "url" => "the start URLs",
-                    "login" => "whether it has a login",
+                    "login" => "whether it has a login or other headers",
                     var option => option,
                 }
             );
@@ -115,6 +116,7 @@ internal sealed class CrawlInputs
         AddSet("--extract-on", request.Extract.Pages);
         Add("--each", request.Extract.Each);
         Add("--with", request.Extract.Parts);
+        Add("--favor", request.Extract.Favor);
         Add("--utf8-body", request.Extract.Utf8Body);
         Add(
             "--rom",
@@ -125,11 +127,10 @@ internal sealed class CrawlInputs
 
     private void AddReading(FetchSettings fetch)
     {
-        AddSet(
-            "--header",
-            fetch.Headers.Where(static one => !Login.IsCredential(one)).Select(static one => $"{one.Name.ToLowerInvariant()}:{one.Value}")
-        );
-        Add("login", Login.IsGiven(fetch));
+        AddSet("--header", fetch.Headers.Where(Login.ChoosesContent).Select(static one => $"{one.Name.ToLowerInvariant()}:{one.Value}"));
+
+        // Stored digests count every other header as a login.
+        Add("login", fetch.GivenCookies.Count > 0 || !fetch.Headers.All(Login.ChoosesContent));
         AddSet("--type", fetch.MediaTypes);
         AddSet("--allow-network", fetch.AllowedNetworks);
         Add("--follow", fetch.Follow);

@@ -5,7 +5,7 @@ using Wetware.Crawler.Scraping;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Applies the selectors of a crawl to each HTML page, with a timeout. A failure affects only its page. Safe for concurrent use.
+/// Applies the selectors of a crawl to each page in HTML or JSON, with a timeout. A failure affects only its page. Safe for concurrent use.
 /// </summary>
 internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
 {
@@ -15,20 +15,32 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
     /// <summary>The error of a page that may succeed with more free memory.</summary>
     public const string OutOfMemory = "extraction ran out of memory";
 
+    public const string BodyCut = "the body is cut, so its items could be wrong";
+
+    public const string NoBody = "the response has no content";
+
     /// <summary>Each page holds a thread and its tree, so the others wait.</summary>
     private readonly SemaphoreSlim _slots = new(Environment.ProcessorCount);
     private readonly ArrayPool<char> _texts = ArrayPool<char>.Create(Limits.SmallBodyBytesMax, Environment.ProcessorCount);
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
-        if (task.IsSitemap || task.SitemapLevel > 0 || !ContentType.IsHtml(visit.MediaType))
+        var type = visit.MediaType;
+        var start = visit.Body.Span.TrimStart(" \t\r\n"u8);
+        var isBlank = start.IsEmpty && (type is "" || ContentType.IsHtml(type) || (scraper.ReadsJson && ContentType.IsJson(type)));
+
+        // Many servers give JSON the type of their other responses.
+        var mayBeJson =
+            scraper.ReadsJson
+            && (ContentType.IsJson(type) || (type is "text/plain" or "text/html" && start is [(byte)'{' or (byte)'[', ..]));
+        if (task.IsSitemap || task.SitemapLevel > 0 || !(ContentType.IsHtml(type) || mayBeJson || isBlank))
         {
             return ItemExtract.None;
         }
 
-        if (visit.IsCut)
+        if (visit.IsCut || isBlank)
         {
-            return new ItemExtract("", "the body is cut, so its items could be wrong");
+            return new ItemExtract("", visit.IsCut ? BodyCut : NoBody);
         }
 
         await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -38,7 +50,16 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         try
         {
             using var deadline = new FetchDeadline(timeout, time, cancellationToken);
-            var html = visit.MediaType == "text/html" ? visit.ReadText(room) : XhtmlText.AsHtml(visit.ReadText()).AsMemory();
+            if (
+                mayBeJson
+                && scraper.ReadJson(visit.ReadText(room), deadline.Token) is var json
+                && (json is not null || type != "text/html")
+            )
+            {
+                return json ?? new ItemExtract("", "the response is not valid JSON");
+            }
+
+            var html = type == "text/html" ? visit.ReadText(room) : XhtmlText.AsHtml(visit.ReadText()).AsMemory();
             return scraper.Read(html, visit.FinalUrl, deadline.Token);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

@@ -246,6 +246,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
         return _sites[page.Origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil, sitemaps)
         {
+            GuessesSitemap = sitemaps is not null && !RobotsParser.ListedSitemaps(file.Body.Span).Any(),
             Cause = file.Problem == FetchProblem.None ? "" : Encoding.UTF8.GetString(file.Body.Span),
         };
     }

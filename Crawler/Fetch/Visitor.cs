@@ -256,7 +256,8 @@ internal sealed class Visitor
             page = page with { Skipped = page.Skipped with { Sitemaps = (uint)refused } };
         }
 
-        return Step.Decide(leased, visit, WithFragments(page, visit), site.Rules);
+        var isGuess = task.SitemapLevel == 1 || (task.SitemapLevel == 2 && site.GuessesSitemap && task.Url.PathAndQuery is "/sitemap.xml");
+        return Step.Decide(leased, visit, WithFragments(page, visit) with { IsGuess = isGuess }, site.Rules);
     }
 
     /// <summary>

@@ -111,6 +111,22 @@ internal static partial class HtmlLinks
         }
     }
 
+    private static List<string?> LazyReferences(HtmlTag tag)
+    {
+        var references = new List<string?>();
+        foreach (var name in SourceSet.LazySources)
+        {
+            references.Add(tag[name]);
+        }
+
+        foreach (var name in SourceSet.LazySets)
+        {
+            references.AddRange(SourceSet.References(tag[name]));
+        }
+
+        return references;
+    }
+
     private static void ReadAssets(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
     {
         var tag = scanner.Tag;
@@ -122,7 +138,7 @@ internal static partial class HtmlLinks
         );
         string?[] references = name switch
         {
-            "img" or "source" => [tag["src"], .. SourceSet.References(tag["srcset"])],
+            "img" or "source" => [tag["src"], .. SourceSet.References(tag["srcset"]), .. LazyReferences(tag)],
             "link" => [.. SourceSet.References(tag["imagesrcset"])],
             "script" or "audio" or "track" or "embed" or "input" => [tag["src"]],
             "video" => [tag["src"], tag["poster"]],

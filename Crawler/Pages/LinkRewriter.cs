@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Text;
 using Wetware.Crawler.Encodings;
@@ -28,6 +29,8 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
         "content",
         "integrity",
         "crossorigin",
+        .. SourceSet.LazySources,
+        .. SourceSet.LazySets,
     ];
 
     private WebUrl _base = url.Parts;
@@ -54,6 +57,8 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
                 }
             }
 
+            AddEager(scanner.Tag, "src", SourceSet.LazySources, html, edits);
+            AddEager(scanner.Tag, "srcset", SourceSet.LazySets, html, edits);
             if (scanner.Tag.Is("style") && html.AsSpan().Overlaps(scanner.Style, out var at))
             {
                 edits.Add((at, scanner.Style.Length, RewriteStyle(scanner.Style.ToString())));
@@ -61,13 +66,43 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
         }
 
         var (result, end) = (new StringBuilder(html.Length), 0);
-        foreach (var (start, length, text) in edits.OrderBy(static edit => edit.Start))
+        foreach (var (start, length, text) in edits.OrderBy(static edit => (edit.Start, edit.Length)))
         {
             result.Append(html.AsSpan(end..start)).Append(text);
             end = start + length;
         }
 
         return result.Append(html.AsSpan(end)).ToString();
+    }
+
+    private static bool IsImage(HtmlTag tag) => tag.Is("img") || tag.Is("source");
+
+    /// <summary>The first of the attributes for lazy loading that an image has; null if it has none.</summary>
+    private static string? LazyOf(HtmlTag tag, ImmutableArray<string> names)
+    {
+        foreach (var name in IsImage(tag) ? names : [])
+        {
+            if (!string.IsNullOrWhiteSpace(tag[name]))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The script that would load an image may not run from disk, so the image gets the attribute that it lacks.</summary>
+    private void AddEager(HtmlTag tag, string name, ImmutableArray<string> lazy, string html, List<(int, int, string)> edits)
+    {
+        if (
+            tag[name] is null
+            && LazyOf(tag, lazy) is { } source
+            && tag.TryFind(source, out var whole, out _)
+            && html.AsSpan().Overlaps(whole, out var start)
+        )
+        {
+            edits.Add((start, 0, $"{name}=\"{WebUtility.HtmlEncode(ValueFor(tag, name, ""))}\" "));
+        }
     }
 
     /// <summary>The new value of an attribute; null removes it.</summary>
@@ -78,7 +113,10 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
             "integrity" or "crossorigin" => IsLocal(tag["src"] ?? tag["href"]) ? null : value,
             "href" when tag.Is("base") => null,
             "style" => RewriteStyle(value),
-            "srcset" or "imagesrcset" => ReplaceEach(value, SourceSet.References(value)),
+            ['d', 'a', 't', 'a', '-', ..] when !IsImage(tag) => value,
+            "src" when LazyOf(tag, SourceSet.LazySources) is { } lazy => Replace(tag[lazy]!),
+            "srcset" when LazyOf(tag, SourceSet.LazySets) is { } lazy => ValueFor(tag, lazy, tag[lazy]!),
+            "srcset" or "imagesrcset" or "data-srcset" or "data-lazy-srcset" => ReplaceEach(value, SourceSet.References(value)),
             "content" => tag.Has("http-equiv", "refresh") && MetaRefresh.Target(value) is { Length: > 0 } target
                 ? $"{HtmlText.Before(value.AsSpan().TrimStart(), HtmlText.White + ";,")}; url={Replace(target)}"
                 : value,

@@ -41,13 +41,26 @@ internal static partial class Login
     )]
     private static partial Regex OnlySignInTitle { get; }
 
-    /// <summary>Whether a crawl has been given anything that may be a login.</summary>
-    public static bool IsGiven(FetchSettings settings) => settings.GivenCookies.Count > 0 || settings.Headers.Any(IsCredential);
+    [GeneratedRegex(
+        "auth(?!ority|or$)|cookie|token|key|secret|passw|session|credential|jwt|signature|bearer|login|assertion|(^|[-_])(?<!fetch-)(sid|user|pass|access)($|[-_](?!agent|control))",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex CredentialName { get; }
 
-    /// <summary>A header that chooses the form of the content is no credential. Any other one can be.</summary>
-    public static bool IsCredential(SiteHeader header) =>
+    /// <summary>Whether a crawl has a cookie, or a header whose name says that it is a credential.</summary>
+    public static bool IsGiven(FetchSettings settings) =>
+        settings.GivenCookies.Count > 0 || settings.Headers.Any(static one => CredentialName.IsMatch(one.Name));
+
+    /// <summary>Whether a header chooses the form of the content.</summary>
+    public static bool ChoosesContent(SiteHeader header) =>
         header.Name.ToLowerInvariant()
-            is not ("accept" or "accept-language" or "accept-charset" or "user-agent" or "referer" or "x-requested-with");
+            is "accept"
+                or "accept-language"
+                or "accept-charset"
+                or "user-agent"
+                or "referer"
+                or "x-requested-with";
 
     public static bool IsSignOut(CanonicalUrl url) => SignOutUrl.IsMatch(Uri.UnescapeDataString(url.PathAndQuery));
 

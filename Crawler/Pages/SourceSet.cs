@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Wetware.Core;
@@ -13,10 +14,21 @@ internal static partial class SourceSet
     )]
     private static partial Regex Descriptor { get; }
 
+    /// <summary>The attributes from which scripts for lazy loading take the src of an image.</summary>
+    public static ImmutableArray<string> LazySources { get; } = ["data-src", "data-lazy-src", "data-original"];
+
+    /// <summary>The same for its srcset.</summary>
+    public static ImmutableArray<string> LazySets { get; } = ["data-srcset", "data-lazy-srcset"];
+
     /// <summary>The references of the valid candidates.</summary>
-    public static List<string> References(ReadOnlySpan<char> text)
+    public static List<string> References(ReadOnlySpan<char> text) => Candidates(text).ConvertAll(static one => one.Reference);
+
+    /// <summary>The reference with the greatest width or density; null if there is none.</summary>
+    public static string? Largest(string? text) => Candidates(text).OrderByDescending(static one => one.Size).FirstOrDefault().Reference;
+
+    private static List<(string Reference, double Size)> Candidates(ReadOnlySpan<char> text)
     {
-        var references = new List<string>();
+        var references = new List<(string, double)>();
         while (references.Count <= Limits.LinksMax && !(text = text.TrimStart(HtmlText.White + ",")).IsEmpty)
         {
             var url = HtmlText.Before(text, HtmlText.White);
@@ -27,9 +39,11 @@ internal static partial class SourceSet
                 inParentheses = text[end] == '(' || (inParentheses && text[end] != ')');
             }
 
-            if (string.Concat(HtmlText.Words(text[url.Length..end].ToString()).Select(UnitOf)) is "" or "x" or "w" or "wh" or "hw")
+            var descriptors = HtmlText.Words(text[url.Length..end].ToString());
+            if (string.Concat(descriptors.Select(UnitOf)) is "" or "x" or "w" or "wh" or "hw")
             {
-                references.Add(url.TrimEnd(',').ToString());
+                var size = descriptors.FirstOrDefault(static one => one[^1] != 'h') ?? "1x";
+                references.Add((url.TrimEnd(',').ToString(), double.Parse(size.AsSpan(..^1), CultureInfo.InvariantCulture)));
             }
 
             text = text[end..];

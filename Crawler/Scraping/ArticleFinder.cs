@@ -11,9 +11,15 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal sealed class ArticleFinder
 {
+    /// <summary>Paragraphs of an article that is more than a teaser.</summary>
+    private const int ParagraphsMin = 5;
+
     private readonly StringBuilder _copy = new("<!doctype html>");
     private readonly PageTree _tree;
     private long _cost;
+
+    /// <summary>The number of the element after the first whole article.</summary>
+    private int? _firstEnd;
 
     private ArticleFinder(PageTree tree) => _tree = tree;
 
@@ -55,7 +61,7 @@ internal sealed class ArticleFinder
     private void Copy(int index, int depth)
     {
         var (element, next) = (_tree[index].Element, _tree[index].FirstText);
-        if (Boilerplate.IsNeverText(element))
+        if (Boilerplate.IsNeverText(element) || ArticleMarkup.IsRival(element) || IsNextArticle(index))
         {
             return;
         }
@@ -87,6 +93,22 @@ internal sealed class ArticleFinder
 
         CopyTexts(next, _tree[index].TextEnd, depth);
         _copy.Append(element.LocalName == "br" ? "" : $"</{element.LocalName}>");
+    }
+
+    /// <summary>A page that scrolls on for ever has further articles after its own, each with a main heading.</summary>
+    private bool IsNextArticle(int index)
+    {
+        if (_tree[index].Element is not { LocalName: "article" } article || article.QuerySelector("h1") is null)
+        {
+            return false;
+        }
+
+        if (_firstEnd is null && article.QuerySelectorAll("p").Skip(ParagraphsMin - 1).Any())
+        {
+            _firstEnd = _tree[index].End;
+        }
+
+        return index >= _firstEnd;
     }
 
     private void CopyTexts(int first, int end, int depth)

@@ -5,7 +5,7 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>
 /// Tells the attributes that some selectors may read from the others, which would take much of a tree's memory. Safe for concurrent use.
 /// </summary>
-internal sealed partial class AttributeFilter(string selectors)
+internal sealed partial class AttributeFilter(string selectors, bool takesText)
 {
     private readonly string _names = selectors
         .ToLowerInvariant()
@@ -21,12 +21,17 @@ internal sealed partial class AttributeFilter(string selectors)
     private static partial Regex Indirect { get; }
 
     /// <summary>Returns null if the selectors may need every attribute.</summary>
-    public static AttributeFilter? For(IEnumerable<string> selectors) =>
-        string.Join(' ', selectors) is var all && Indirect.IsMatch(all) ? null : new(all);
+    public static AttributeFilter? For(IEnumerable<string> selectors, bool takesText) =>
+        string.Join(' ', selectors) is var all && Indirect.IsMatch(all) ? null : new(all, takesText);
 
     /// <summary>The attributes of other tags can change how the tree is built or how links are resolved, or they are few.</summary>
     public bool Keeps(ReadOnlySpan<char> tag, ReadOnlySpan<char> name) =>
         tag is not ("span" or "div" or "a" or "li" or "p" or "td" or "tr" or "img" or "path" or "dt" or "dl" or "ul")
+        // These decide the text of an element: formulas, twins, line numbers and icons.
+        || (
+            takesText
+            && name is "class" or "style" or "hidden" or "aria-hidden" or "aria-label" or "alt" or "title" or "data-latex" or "data-tex"
+        )
         || _names.AsSpan().IndexOf(name) >= 0
         || name.Contains('.');
 }

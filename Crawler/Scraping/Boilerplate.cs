@@ -23,6 +23,9 @@ internal static partial class Boilerplate
     )]
     private static partial Regex Note { get; }
 
+    [GeneratedRegex("(foot|end|side|margin)-?note|admonition", Options, Timeout.Infinite)]
+    private static partial Regex Footnote { get; }
+
     [GeneratedRegex(@"display\s{0,8}:\s{0,8}none|visibility\s{0,8}:\s{0,8}hidden", Options, Timeout.Infinite)]
     private static partial Regex Invisible { get; }
 
@@ -68,8 +71,13 @@ internal static partial class Boilerplate
     public static bool IsMain(IElement element) =>
         (element.LocalName == "main" || element.GetAttribute("role") == "main") && !element.HasAttribute("hidden");
 
+    public static bool IsPrice(IElement element) => element.ClassList.Contains("price") || element.GetAttribute("itemprop") == "price";
+
     public static bool IsNote(IElement element) =>
         Note.IsMatch($"{element.GetAttribute("role")} {element.GetAttribute("epub:type")} {element.ClassName} {element.Id}");
+
+    public static bool IsFootnote(IElement element) =>
+        Footnote.IsMatch($"{element.GetAttribute("role")} {element.GetAttribute("epub:type")} {element.ClassName} {element.Id}");
 
     /// <summary>Whether its names suggest clutter. The id of a section is made of its heading, and says nothing.</summary>
     public static bool IsSuspect(IElement element) =>
@@ -78,6 +86,8 @@ internal static partial class Boilerplate
             Clutter.IsMatch(element.ClassName ?? "")
             || (element.LocalName is "div" or "ul" && element.ClassName != "section" && Clutter.IsMatch(element.Id ?? ""))
         );
+
+    public static bool IsHidden(IElement element) => element.HasAttribute("hidden") || IsInvisible(element);
 
     public static bool IsInvisible(IElement element) =>
         element.LocalName != "body" && Invisible.IsMatch(element.GetAttribute("style") ?? "");

@@ -1,11 +1,35 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>Reads preformatted text. Highlighters end its lines with line feeds, with br, or with a block for each.</summary>
-internal static class CodeText
+internal static partial class CodeText
 {
+    [GeneratedRegex(
+        @"line-?_?(nos?|num|nr)|gutter|blob-num|ln-num|(^| )(ln|lnt|lnr|lno|gl|select-none)($| )|user-select: ?none",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
+    private static partial Regex Gutter { get; }
+
+    /// <summary>Whether an element beside or within code has only the numbers of its lines.</summary>
+    public static bool IsLineNumber(IElement element) =>
+        element.Attributes.Length > 0
+        && element.LocalName is "span" or "div" or "td" or "a" or "pre"
+        && (
+            Gutter.IsMatch(element.ClassName ?? "")
+            || Gutter.IsMatch(element.GetAttribute("style") ?? "")
+            || element.GetAttribute("aria-hidden") == "true"
+        )
+        && element.TextContent.All(static one => char.IsAsciiDigit(one) || char.IsWhiteSpace(one) || one is ':' or '|')
+        && (element.LocalName == "td" || element.TextContent.Any(char.IsAsciiDigit))
+        && (element.Ancestors<IElement>().Any(static one => one.LocalName is "pre" or "code") || IsCode(element.NextElementSibling));
+
+    /// <summary>Whether a table only puts numbers beside the lines of code.</summary>
+    public static bool IsListing(IElement table) => table.QuerySelector("td") is { } first && IsLineNumber(first);
+
     public static string Of(IElement element, PageTree tree)
     {
         var code = new StringBuilder();
@@ -23,6 +47,14 @@ internal static class CodeText
                 ""
             );
 
+    private static bool IsCode(IElement? element) =>
+        element is not null
+        && (
+            element.LocalName is "pre" or "code"
+            || element.ClassName?.Split(' ').Any(static name => name is "code" or "blob-code" or "crayon-code" or "line-content") == true
+            || element.QuerySelector("pre") is not null
+        );
+
     private static void Append(StringBuilder code, IElement parent, PageTree tree)
     {
         foreach (var node in parent.ChildNodes)
@@ -37,6 +69,8 @@ internal static class CodeText
                     code.Append('\n');
                     break;
                 case IElement { LocalName: "script" or "style" or "button" or "svg" }:
+                    break;
+                case IElement number when IsLineNumber(number):
                     break;
                 case IElement block when PageText.IsBlock(block):
                     var separator = block.LocalName is "td" or "th" ? '\t' : '\n';

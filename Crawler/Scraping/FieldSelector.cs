@@ -13,10 +13,7 @@ internal sealed class FieldSelector
     /// <exception cref="FormatException">The selector is invalid.</exception>
     public FieldSelector(string text)
     {
-        _choices =
-            text.Length > ScrapeLimits.SelectorCharactersMax
-                ? throw new FormatException($"a selector has at most {ScrapeLimits.SelectorCharactersMax} characters")
-                : [.. SelectorText.Split(text, ",").Select(static one => Parse(one.Text.Trim()))];
+        _choices = [.. SelectorText.Split(text, ",").Select(static one => Parse(one.Text.Trim()))];
         Names = new(text);
     }
 
@@ -31,8 +28,14 @@ internal sealed class FieldSelector
 
     public RequiredNames Names { get; }
 
+    /// <summary>Whether the text of a script keeps its white space, which matters within strings.</summary>
+    public bool KeepsScripts { get; init; }
+
     /// <summary>Whether it selects only elements, and names nothing to take of them.</summary>
     public bool IsPlain => Array.TrueForAll(_choices, static one => one.Take == Take.Words);
+
+    /// <summary>Whether it takes the text of an element as a browser shows it.</summary>
+    public bool TakesWords => Array.Exists(_choices, static one => one.Take == Take.Words);
 
     /// <summary>The numbers of the matching elements within an element, which can match too.</summary>
     public IEnumerable<int> Elements(PageTree tree, int scope) => Matches(tree, scope).Select(static match => match.Element);
@@ -47,7 +50,7 @@ internal sealed class FieldSelector
         && (first.Take == Take.Text ? first.Text + 1 : start[first.Element].TextEnd) < start.Texts.Count
         && ValueOf(first, start) is not null;
 
-    private static string? ValueOf(Match match, PageTree tree)
+    private string? ValueOf(Match match, PageTree tree)
     {
         tree.CheckTime();
         return match.Take switch
@@ -56,6 +59,7 @@ internal sealed class FieldSelector
             Take.Attribute => tree[match.Element].Element.Attributes[match.Attribute]!.Value,
             Take.Url => tree.Resolve(tree[match.Element].Element.Attributes[match.Attribute]!.Value),
             Take.Html => tree[match.Element].Element.OuterHtml,
+            _ when KeepsScripts && tree[match.Element].Element is { LocalName: "script" } script => script.TextContent,
             _ => PageText.Words(tree[match.Element].Element, tree),
         };
     }
@@ -74,7 +78,9 @@ internal sealed class FieldSelector
             "::html" when parts.Length == 1 => Take.Html,
             "::attr" when name.Length > 0 && !name.Contains(')', StringComparison.Ordinal) => Take.Attribute,
             "::url" when name.Length > 0 && !name.Contains(')', StringComparison.Ordinal) => Take.Url,
-            _ => throw new FormatException($"'{end}' is not one of ::text, ::attr(name), ::url(name) and ::html"),
+            _ => throw new FormatException(
+                $"'{end}' is not one of ::text, ::attr(name), ::url(name), ::html, ::json(path) and ::re(expression)"
+            ),
         };
         var last = SelectorText.Split(path, " \t\r\n>+~").Last().Text;
         var isAny = take switch

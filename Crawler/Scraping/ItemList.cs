@@ -22,6 +22,8 @@ internal sealed class ItemList
             )
         );
 
+    public static string TextOf(JsonNode value) => value.ToJsonString(s_compact);
+
     /// <exception cref="InvalidDataException">A text of this length fits no item.</exception>
     public static void RequireRoom(long characters)
     {
@@ -34,7 +36,7 @@ internal sealed class ItemList
     /// <exception cref="InvalidDataException">The items exceed a limit.</exception>
     public void Add(JsonObject item)
     {
-        _items.Add(item.ToJsonString(s_compact));
+        _items.Add(TextOf(item));
         _bytes += Encoding.UTF8.GetByteCount(_items[^1]);
         if (_bytes > ScrapeLimits.ItemBytesMax || _items.Count > ScrapeLimits.ItemsMax)
         {

@@ -34,6 +34,9 @@ internal static partial class MarkdownSyntax
     [GeneratedRegex(@"^[-+=>:]|(?<=^[0-9]{1,9})[.)](?!\S)", RegexOptions.Multiline, Timeout.Infinite)]
     private static partial Regex BlockStart { get; }
 
+    [GeneratedRegex(@"[`*<\[|$~&]|\\\W|://|www\.|\W_.*_", RegexOptions.NonBacktracking)]
+    private static partial Regex TexMarkup { get; }
+
     public static string Lines(List<TextRun> runs) =>
         BlockStart.Replace(Inline(runs, isCell: false), @"\$0").Replace("\n", "  \n", StringComparison.Ordinal);
 
@@ -77,7 +80,9 @@ internal static partial class MarkdownSyntax
             var last = text.Length > 0 ? text[^1] : before;
             var next =
                 count == runs.Length ? after
-                : runs[count] is { Image: null } plain && plain.Style == runs[0].Style.CommonWith(plain.Style) && !plain.Style.IsCode
+                : runs[count] is { Image: null, IsTex: false } plain
+                && plain.Style == runs[0].Style.CommonWith(plain.Style)
+                && !plain.Style.IsCode
                     ? plain.Text[0]
                 : '*';
             var part =
@@ -120,6 +125,13 @@ internal static partial class MarkdownSyntax
 
     private static string Spell(TextRun run, bool isCell, bool isLast)
     {
+        if (run.IsTex)
+        {
+            // A renderer without formulas would take some sources for markup. GitHub reads $`...`$ as a formula too.
+            var isPlain = !TexMarkup.IsMatch(run.Text);
+            return $"${(isPlain ? run.Text : Spell(new(run.Text, new() { IsCode = true }), isCell, isLast))}$";
+        }
+
         if (run.Style.IsCode)
         {
             var fence = FenceFor(run.Text, 1);

@@ -33,7 +33,7 @@ internal sealed class PageText
 
     /// <summary>The text of an element on one line.</summary>
     public static string Words(IElement element, PageTree tree) =>
-        new PageText(tree, content: null, isMarkdown: false).LineOf(element, Flow.Spaces);
+        Formulas.Of(element, tree)?.Text ?? new PageText(tree, content: null, isMarkdown: false).CellOf(element, Flow.Spaces);
 
     public static string Main(PageTree tree, MainContent content, bool isMarkdown)
     {
@@ -99,14 +99,31 @@ internal sealed class PageText
 
     private bool IsShown(IElement element) =>
         element.LocalName is not ("script" or "style" or "template" or "annotation" or "annotation-xml" or "rp")
-        && _content?.Omits(element) != true;
+        && _content?.Omits(element) != true
+        && !CodeText.IsLineNumber(element);
 
     private void WriteChildren(IElement parent)
     {
         var children = parent.ChildNodes;
         for (var i = 0; i < children.Length; i++)
         {
-            WriteNode(children[i]);
+            if (children[i] is not IElement element || !Twins.IsRepeat(Beside(i, -1), element, Beside(i, 1)))
+            {
+                WriteNode(children[i]);
+            }
+        }
+
+        IElement? Beside(int at, int step)
+        {
+            for (at += step; at >= 0 && at < children.Length; at += step)
+            {
+                if (children[at] is not IComment && !(children[at] is IText text && string.IsNullOrWhiteSpace(text.Data)))
+                {
+                    return children[at] is IElement other && _content?.Omits(other) != true ? other : null;
+                }
+            }
+
+            return null;
         }
     }
 
@@ -115,8 +132,15 @@ internal sealed class PageText
         _tree.CheckTime();
         switch (node)
         {
-            case IText text:
+            case IText text when _content?.Omits(text) != true:
                 _paragraph.AddWords(text.Data, _style);
+                break;
+            case IElement element when (Formulas.IsSource(element) || IsShown(element)) && Formulas.Of(element, _tree) is { } formula:
+                WriteFormula(
+                    formula.Text,
+                    formula.IsTex,
+                    isApart: IsBlock(element) || element.GetAttribute("display") is "block" or "true"
+                );
                 break;
             case IElement element when IsShown(element):
                 Write(element);
@@ -140,6 +164,7 @@ internal sealed class PageText
             case "br":
                 _paragraph.AddLineBreak();
                 break;
+            case "table" when _flow != Flow.Spaces && CodeText.IsListing(element) && element.QuerySelector("pre") is null:
             case "pre" or "xmp" or "listing" or "plaintext" when _flow != Flow.Spaces:
                 WriteCode(element);
                 break;
@@ -170,9 +195,36 @@ internal sealed class PageText
         }
     }
 
+    private void WriteFormula(string text, bool isTex, bool isApart)
+    {
+        // The digits of a formula must not join those before it.
+        if (isApart || (text.Length > 0 && char.IsDigit(_paragraph.Last)))
+        {
+            _paragraph.AddSpace();
+        }
+
+        if (isTex && _isMarkdown && text.Length > 0)
+        {
+            _paragraph.AddTex(text, _style);
+        }
+        else
+        {
+            _paragraph.AddWords(text, _style);
+        }
+
+        if (isApart)
+        {
+            _paragraph.AddSpace();
+        }
+    }
+
     private void WriteInline(IElement element)
     {
-        if (_isMarkdown && element.LocalName == "img" && (Target(element, "src") ?? Target(element, "data-src")) is { } source)
+        if (
+            _isMarkdown
+            && element.LocalName == "img"
+            && ImageSource.References(element).Select(Target).FirstOrDefault(static one => one is not null) is { } source
+        )
         {
             _paragraph.AddImage(source, string.Join(' ', (element.GetAttribute("alt") ?? "").Split()), _style);
             return;
@@ -181,7 +233,8 @@ internal sealed class PageText
         var outer = _style;
         var (open, close) = element.LocalName switch
         {
-            "img" or "input" or "button" or "textarea" or "text" or "mtd" => (" ", " "),
+            "img" or "input" or "button" or "textarea" or "text" => (" ", " "),
+            _ when Twins.IsSpoken(element) && element.TextContent.Any(char.IsLetterOrDigit) => (" ", " "),
             "rt" => ("(", ")"),
             _ => ScriptMarks.Of(element, _paragraph.Last),
         };
@@ -192,7 +245,7 @@ internal sealed class PageText
             "i" or "em" when !outer.IsCode => outer with { IsEmphasized = true },
             "del" or "s" or "strike" => outer with { IsDeleted = true },
             "code" or "tt" or "kbd" or "samp" => outer with { IsCode = true },
-            "a" => outer with { Link = Target(element, "href") },
+            "a" => outer with { Link = Target(element.GetAttribute("href")) },
             _ => outer,
         };
         WriteChildren(element);
@@ -275,7 +328,7 @@ internal sealed class PageText
         foreach (var (index, row) in TableGrid.Of(table.Rows.Where(IsShown)).Index())
         {
             var cells = Array.ConvertAll(row, cell =>
-                cell is null || !IsShown(cell) ? "" : LineOf(cell, _isMarkdown ? Flow.LineBreaks : Flow.Spaces)
+                cell is null || !IsShown(cell) ? "" : CellOf(cell, _isMarkdown ? Flow.LineBreaks : Flow.Spaces)
             );
             _blocks.Write(
                 _isMarkdown ? $"|{string.Concat(cells.Select(static cell => cell is "" ? " |" : $" {cell} |"))}" : string.Join('\t', cells)
@@ -316,6 +369,18 @@ internal sealed class PageText
         }
     }
 
+    /// <summary>The content of a field or a cell. If that is only icons, their labels.</summary>
+    private string CellOf(IElement element, Flow flow)
+    {
+        if (LineOf(element, flow) is { Length: > 0 } line)
+        {
+            return line;
+        }
+
+        _paragraph.AddWords(string.Join(' ', ImageSource.Labels(element, _tree)), default);
+        return _isMarkdown ? MarkdownSyntax.Inline(_paragraph.Take(), isCell: true) : TakePlain();
+    }
+
     /// <summary>The content of a field, a heading or a cell.</summary>
     private string LineOf(IElement element, Flow flow)
     {
@@ -353,6 +418,6 @@ internal sealed class PageText
     }
 
     /// <summary>A link that can be followed. Others, such as scripts, stay text.</summary>
-    private string? Target(IElement element, string attribute) =>
-        _tree.Resolve(element.GetAttribute(attribute)) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto" ? url : null;
+    private string? Target(string? reference) =>
+        _tree.Resolve(reference) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto" ? url : null;
 }

@@ -13,12 +13,17 @@ internal sealed class PageTree
 
     /// <exception cref="InvalidDataException">The page is too deep.</exception>
     public PageTree(IDocument document, CanonicalUrl url, CancellationToken stop)
+        : this(document.DocumentElement, url, stop) { }
+
+    private PageTree(IElement root, CanonicalUrl url, CancellationToken stop)
     {
         (_url, _stop) = (url, stop);
-        Add(document.DocumentElement, parent: -1, depth: 1);
+        Add(root, parent: -1, depth: 1);
     }
 
     public int Count => _places.Count;
+
+    public CanonicalUrl Url => _url;
 
     /// <summary>The text nodes in the order of the document, with the numbers of their elements.</summary>
     public IReadOnlyList<(IText Node, int Parent)> Texts => _texts;
@@ -30,6 +35,12 @@ internal sealed class PageTree
         ) ?? _url.Parts;
 
     public Place this[int index] => _places[index];
+
+    /// <summary>The tree of the same document after a change.</summary>
+    public PageTree Renumber() => new(_places[0].Element, _url, _stop);
+
+    /// <summary>A tree whose changes do not affect this one.</summary>
+    public PageTree Copy() => new((IElement)_places[0].Element.Clone(deep: true), _url, _stop);
 
     public IEnumerable<IElement> Named(string name) => _places.Select(static place => place.Element).Where(one => one.LocalName == name);
 

@@ -60,6 +60,13 @@ internal sealed class Paragraph
         _runs.Add(new(description, _style) { Image = url });
     }
 
+    public void AddTex(string source, in TextStyle style)
+    {
+        Begin(style with { IsCode = false }, source.Length);
+        EndRun();
+        _runs.Add(new(source, _style) { IsTex = true });
+    }
+
     /// <summary>Returns the content, and starts the next paragraph.</summary>
     public List<TextRun> Take()
     {

@@ -15,6 +15,12 @@ internal static class ScrapeLimits
     /// <summary>Attributes of a tag. The parser compares each with all others.</summary>
     public const int AttributesMax = 512;
 
+    /// <summary>Values of a JSON text, each of which takes about a hundred bytes.</summary>
+    public const int JsonValuesMax = 1_000_000;
+
+    /// <summary>Levels of a JSON text. A deeper one counts as no JSON.</summary>
+    public const int JsonDepthMax = 56;
+
     /// <summary>Bytes of all items of a page, so that its result fits a message.</summary>
     public const int ItemBytesMax = 2 << 20;
 

@@ -4,12 +4,13 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Makes the items of an HTML page by selectors. Only this folder uses the HTML library. Safe for concurrent use.</summary>
+/// <summary>Makes the items of a page in HTML or JSON. Only this folder uses the HTML library. Safe for concurrent use.</summary>
 internal sealed class Scraper
 {
-    private readonly (ExtractField Field, FieldSelector Selector)[] _fields;
-    private readonly FieldSelector? _each;
+    private readonly (ExtractField Field, FieldQuery Query)[] _fields;
+    private readonly FieldQuery? _each;
     private readonly PageParts _parts;
+    private readonly ContentFavor _favor;
     private readonly AttributeFilter? _attributes;
 
     /// <summary>Whether the start of a page can decide its item.</summary>
@@ -27,48 +28,56 @@ internal sealed class Scraper
                 ? $"there are two fields with the name '{twice}'"
             : null;
         _fields = reason is null
-            ? [.. settings.Fields.Select(static one => (one, new FieldSelector(one.Selector)))]
+            ? [.. settings.Fields.Select(static one => (one, new FieldQuery(one.Selector)))]
             : throw new FormatException(reason);
-        _each = settings.Each.Length == 0 ? null : new FieldSelector(settings.Each);
-        _parts = _each is { IsPlain: false }
+        _each = settings.Each.Length == 0 ? null : new FieldQuery(settings.Each);
+        _parts = _each is { IsSelector: true, Selector.IsPlain: false }
             ? throw new FormatException($"'{settings.Each}' must select the elements of items, without ::text or the like")
             : settings.Parts;
+        _favor = Enum.IsDefined(settings.Favor)
+            ? settings.Favor
+            : throw new FormatException("the main content favours precision, recall or neither");
+        ReadsJson = _each is null ? Array.Exists(_fields, static one => one.Query.Selector is null) : _each.Selector is null;
         _takesFirstMatches =
             _each is null
             && _parts == PageParts.None
-            && Array.TrueForAll(_fields, static one => !one.Field.IsList && !SelectorText.MayLookAhead(one.Field.Selector));
+            && Array.TrueForAll(_fields, static one =>
+                !one.Field.IsList && one.Query.IsSelector && !SelectorText.MayLookAhead(one.Field.Selector)
+            );
         _attributes =
             (_parts & (PageParts.Text | PageParts.Markdown)) != 0
                 ? null
-                : AttributeFilter.For(settings.Fields.Select(static one => one.Selector).Append(settings.Each));
+                : AttributeFilter.For(
+                    settings.Fields.Select(static one => one.Selector).Append(settings.Each),
+                    Array.Exists(_fields, static one => one.Query.Selector is { TakesWords: true })
+                );
     }
 
-    /// <summary>The items of a page, or why it has none.</summary>
+    /// <summary>Whether a response in JSON gives items.</summary>
+    public bool ReadsJson { get; }
+
+    /// <summary>The items of a page in HTML, or why it has none.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ItemExtract Read(ReadOnlyMemory<char> html, CanonicalUrl url, CancellationToken stop)
     {
         try
         {
             using var document = new PageParser(html, stop) { Attributes = _attributes, IsEnough = TestOfStart(html, url, stop) }.Parse();
-            var tree = new PageTree(document, url, stop);
-            var (parts, broken) = ReadParts(tree);
-            var items = new ItemList();
-            foreach (var scope in _each?.Elements(tree, 0) ?? [0])
-            {
-                var (item, room) = (new JsonObject(), (long)ScrapeLimits.ItemBytesMax);
-                foreach (var (field, selector) in _fields)
-                {
-                    var values = selector
-                        .Values(tree, scope)
-                        .Select(value => (room -= value.Length + 1) >= 0 ? (JsonNode)value : throw ItemList.TooLarge());
-                    item[field.Name] = field.IsList ? new JsonArray([.. values]) : values.FirstOrDefault();
-                }
+            return ReadItems(new(new PageTree(document, url, stop), stop), default);
+        }
+        catch (InvalidDataException limit)
+        {
+            return new ItemExtract("", limit.Message);
+        }
+    }
 
-                parts.ForEach(part => item[part.Name] = part.Value.DeepClone());
-                items.Add(item);
-            }
-
-            return new ItemExtract("", broken > 0 ? "a JSON-LD script of the page is not JSON" : "") { Items = items.Items };
+    /// <summary>The same for a response in JSON; null if it is none.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public ItemExtract? ReadJson(ReadOnlyMemory<char> json, CancellationToken stop)
+    {
+        try
+        {
+            return JsonText.TryParse(json, out var root) ? ReadItems(new(tree: null, stop), new(0, root)) : null;
         }
         catch (InvalidDataException limit)
         {
@@ -83,30 +92,72 @@ internal sealed class Scraper
     /// <summary>Returns the test whether a start of the page decides its items; null if only the whole page does.</summary>
     private Func<IDocument, bool>? TestOfStart(ReadOnlyMemory<char> html, CanonicalUrl url, CancellationToken stop)
     {
-        if (_parts == PageParts.None && _each?.Names.AreAbsentFrom(html, stop) == true)
+        if (_parts == PageParts.None && _each?.Selector?.Names.AreAbsentFrom(html, stop) == true)
         {
             return static _ => true;
         }
 
-        var sought = _takesFirstMatches ? Array.FindAll(_fields, one => !one.Selector.Names.AreAbsentFrom(html, stop)) : null;
+        var sought = _takesFirstMatches ? Array.FindAll(_fields, one => !one.Query.Selector!.Names.AreAbsentFrom(html, stop)) : null;
         return sought is null
             ? null
-            : start => new PageTree(start, url, stop) is var tree && Array.TrueForAll(sought, one => one.Selector.HasFirstValue(tree));
+            : start =>
+                new PageTree(start, url, stop) is var tree && Array.TrueForAll(sought, one => one.Query.Selector!.HasFirstValue(tree));
     }
 
-    private (List<(string Name, JsonNode Value)> Parts, int Broken) ReadParts(PageTree tree)
+    private ItemExtract ReadItems(PageData page, ItemScope whole)
     {
-        var (parts, broken) = (new List<(string, JsonNode)>(), 0);
-        MainContent? content = null;
+        var (rows, room, lacksJson) = (new List<JsonObject>(), (long)ScrapeLimits.ItemBytesMax, false);
+        foreach (var scope in ScopesOf(page, whole))
+        {
+            rows.Add(rows.Count < ScrapeLimits.ItemsMax ? [] : throw ItemList.TooLarge());
+            foreach (var (field, query) in _fields)
+            {
+                var values = query.Values(page, scope, field.IsList).Select(Charge).Take(field.IsList ? int.MaxValue : 1).ToArray();
+                rows[^1][field.Name] = field.IsList ? new JsonArray(values) : values.FirstOrDefault();
+                lacksJson |= query.ReadsJson && values.Length == 0;
+            }
+        }
+
+        var (parts, broken) = ReadParts(rows.Count > 0 ? page.Tree : null);
+        var items = new ItemList();
+        foreach (var row in rows)
+        {
+            parts.ForEach(part => row[part.Name] = part.Value?.DeepClone());
+            items.Add(row);
+        }
+
+        var error =
+            broken > 0 ? "a JSON-LD script of the page is not JSON"
+            : page.HasBrokenJson && (lacksJson || rows.Count == 0) ? "the embedded JSON of the page is not valid"
+            : "";
+        return new ItemExtract("", error) { Items = items.Items };
+
+        JsonNode Charge(JsonNode value)
+        {
+            room -= 1 + (value is JsonValue plain && plain.TryGetValue<string>(out var text) ? text : ItemList.TextOf(value)).Length;
+            return room >= 0 ? value.DeepClone() : throw ItemList.TooLarge();
+        }
+    }
+
+    private IEnumerable<ItemScope> ScopesOf(PageData page, ItemScope whole) =>
+        _each is null ? [whole]
+        : _each.IsSelector ? _each.Selector!.Elements(page.Tree!, 0).Select(static element => new ItemScope(element, null))
+        : _each.Values(page, whole, isList: true).Select(static value => new ItemScope(0, value));
+
+    /// <summary>Without a tree, each part is null.</summary>
+    private (List<(string Name, JsonNode? Value)> Parts, int Broken) ReadParts(PageTree? tree)
+    {
+        var (parts, broken) = (new List<(string, JsonNode?)>(), 0);
+        MainText? main = null;
         for (var part = PageParts.Text; part <= PageParts.Meta; part = (PageParts)((int)part << 1))
         {
             if (_parts.HasFlag(part))
             {
-                JsonNode value = part switch
+                JsonNode? value = part switch
                 {
-                    PageParts.Text or PageParts.Markdown => JsonValue.Create(
-                        PageText.Main(tree, content ??= new(tree), part == PageParts.Markdown)
-                    ),
+                    _ when tree is null => null,
+                    PageParts.Text => JsonValue.Create((main ??= new(tree, _favor)).Text),
+                    PageParts.Markdown => JsonValue.Create((main ??= new(tree, _favor)).Markdown),
                     PageParts.JsonLd => PageMetadata.JsonLd(tree, out broken),
                     _ => PageMetadata.Tags(tree, part == PageParts.OpenGraph),
                 };

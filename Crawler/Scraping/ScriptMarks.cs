@@ -2,7 +2,7 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Keeps superscripts, subscripts and denominators apart from their neighbours, as in 2^64, x_i and 1/2.</summary>
+/// <summary>Keeps superscripts and subscripts apart from their neighbours, as in 2^64, x_i and 3 1/2.</summary>
 internal static class ScriptMarks
 {
     /// <summary>What goes before and after the text of an element.</summary>
@@ -10,20 +10,26 @@ internal static class ScriptMarks
     /// <param name="before">The character before it.</param>
     public static (string Open, string Close) Of(IElement element, char before)
     {
-        var mark = (element.LocalName, element.ParentElement?.LocalName) switch
+        var mark = element.LocalName switch
         {
-            ("sup", _) => "^",
-            ("sub", _) => "_",
-            (_, "msup" or "msub" or "msubsup" or "mfrac") when element.ParentElement!.FirstElementChild == element => "",
-            (_, "msup") => "^",
-            (_, "msub") => "_",
-            (_, "msubsup") => element.ParentElement!.LastElementChild == element ? "^" : "_",
-            (_, "mfrac") => "/",
+            "sup" => "^",
+            "sub" => "_",
             _ => "",
         };
         if (mark is "" || element.TextContent.Trim() is not [var first, ..] text)
         {
             return ("", "");
+        }
+
+        // Typesetters make a fraction of a superscript, a slash and a subscript.
+        if (
+            mark is "^"
+                ? IsFraction(element, static one => one.NextSibling, "sub")
+                : IsFraction(element, static one => one.PreviousSibling, "sup")
+        )
+        {
+            var gap = mark is "^" && char.IsLetterOrDigit(before) ? " " : "";
+            return text.All(char.IsDigit) || text.Length == 1 ? (gap, "") : (gap + "(", ")");
         }
 
         // These read the same on the line: [1], the trademark sign, 1st and H2O.
@@ -40,6 +46,12 @@ internal static class ScriptMarks
         var isOneTerm = text is ['(', .., ')'] || (text.Skip(1).All(char.IsLetterOrDigit) && !char.IsLetterOrDigit(after));
         return isOneTerm ? (mark, "") : (mark + "(", ")");
     }
+
+    private static bool IsFraction(INode part, Func<INode, INode?> next, string other) =>
+        next(part) is { } slash
+        && slash.TextContent.Trim() is "/" or "\u2044"
+        && next(slash) is IElement element
+        && element.LocalName == other;
 
     private static char CharacterAfter(INode node)
     {

@@ -16,6 +16,7 @@ internal static class TableGrid
         var isOneRow = !table.Rows.Skip(1).Any();
         var inner = table.Descendants<IElement>();
         return table.GetAttribute("role") is not ("presentation" or "none")
+            && !CodeText.IsListing(table)
             && (
                 hasHeaders
                     ? !inner.Any(static one => one is IHtmlTableElement nested && nested.Rows.Skip(1).Any())

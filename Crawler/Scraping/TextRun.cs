@@ -5,6 +5,9 @@ namespace Wetware.Crawler.Scraping;
 /// <param name="Style">Its style.</param>
 internal sealed record TextRun(string Text, TextStyle Style)
 {
+    /// <summary>Whether the text is the source of a formula in TeX.</summary>
+    public bool IsTex { get; init; }
+
     /// <summary>The URL of an image, which the text describes; null for text.</summary>
     public string? Image { get; init; }
 }

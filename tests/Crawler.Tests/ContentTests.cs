@@ -24,6 +24,94 @@ public class ContentTests
     public void Text_keeps_apart_what_a_browser_does(string html, string text) => Assert.Equal(text, Read(html, PageParts.Text));
 
     [Theory]
+    [InlineData("<msqrt><mn>49</mn></msqrt>", "√49")]
+    [InlineData("<msqrt><mi>x</mi><mo>+</mo><mn>1</mn></msqrt>", "√(x+1)")]
+    [InlineData("<msqrt><mn>2</mn></msqrt><mi>x</mi>", "√2 x")]
+    [InlineData("<mroot><mn>27</mn><mn>3</mn></mroot>", "27^(1/3)")]
+    [InlineData("<mfrac><mrow><mi>a</mi><mo>+</mo><mi>b</mi></mrow><mn>2</mn></mfrac>", "(a+b)/2")]
+    [InlineData("<mfrac><mn>1</mn><mrow><mn>2</mn><mi>x</mi></mrow></mfrac>", "1/(2x)")]
+    [InlineData("<mfrac><mn>1</mn><mn>2</mn></mfrac><mi>x</mi>", "(1/2)x")]
+    [InlineData("<mn>3</mn><mfrac><mn>1</mn><mn>2</mn></mfrac>", "3 1/2")]
+    [InlineData("<msup><mfrac><mn>1</mn><mn>2</mn></mfrac><mn>3</mn></msup>", "(1/2)^3")]
+    [InlineData("<msup><mi>x</mi><mn>2</mn></msup><mn>3</mn>", "x^2 3")]
+    [InlineData("<mn>2</mn><mfenced><mrow><mi>a</mi><mo>-</mo><mi>b</mi></mrow></mfenced><mphantom><mn>0</mn></mphantom>", "2(a-b)")]
+    [InlineData("<munderover><mo>∑</mo><mrow><mi>i</mi><mo>=</mo><mn>1</mn></mrow><mi>n</mi></munderover><mi>i</mi>", "∑_(i=1)^n i")]
+    public void A_formula_keeps_its_value(string math, string text)
+    {
+        Assert.Equal($"is {text}.", Read($"<p>is <math>{math}</math>.", PageParts.Text));
+        Assert.Equal(text, Select($"<math>{math}</math>", "math"));
+    }
+
+    [Theory]
+    [InlineData(
+        @"<span class=katex><span><math><semantics><mn>2</mn><annotation encoding=application/x-tex>\sqrt{2}</annotation></semantics></math></span><span aria-hidden=true>2</span></span>"
+    )]
+    [InlineData(
+        @"<span class=mwe-math-element><span style='display: none'><math alttext='{\displaystyle \sqrt{2}}'><mn>2</mn></math></span><img src=a alt=2></span>"
+    )]
+    [InlineData(@"<span class=MathJax_Preview>2</span><span class=MathJax>2</span><script type=math/tex>\sqrt{2}</script>")]
+    [InlineData(@"<mjx-container><mjx-math aria-hidden=true>2</mjx-math><math data-latex=\sqrt{2}><mn>2</mn></math></mjx-container>")]
+    [InlineData(@"<img class=latex src=a alt=\sqrt{2}>")]
+    public void A_formula_with_a_source_is_written_once_as_TeX(string html)
+    {
+        Assert.Equal(@"is \sqrt{2}.", Read($"<p>is {html}.", PageParts.Text));
+        Assert.Equal(@"is $\sqrt{2}$.", Read($"<p>is {html}.", PageParts.Markdown));
+        Assert.Equal(@"is \sqrt{2}.", Select($"<p>is {html}.", "p"));
+    }
+
+    [Theory]
+    [InlineData("<span class=a-offscreen>$19.99</span><span aria-hidden=true>$<span>19</span><sup>99</sup></span>", "$19.99")]
+    [InlineData("<span aria-hidden=true>★★★</span> <span class=sr-only>3 of 5</span>", "3 of 5")]
+    [InlineData("<span>$19<sup>99</sup></span><span class=visually-hidden>$19.99</span>", "$19.99")]
+    [InlineData("<span class=hidden-xs>Tea</span><span class=visible-xs>Tea</span>", "Tea")]
+    [InlineData("<span class=sr-only>Price</span><span aria-hidden=true>$19</span>", "Price $19")]
+    [InlineData("<span class=digit>1</span><span class=digit>1</span>", "11")]
+    [InlineData("3<sup>1</sup>&frasl;<sub>2</sub>", "3 1⁄2")]
+    public void Twins_are_written_once_and_other_neighbours_stay(string html, string text)
+    {
+        Assert.Equal(text, Read($"<p>{html}", PageParts.Text));
+        Assert.Equal(text, Select($"<p>{html}", "p"));
+    }
+
+    [Theory]
+    [InlineData("<pre><span class=linenos>1</span>a = <span class=number>7</span>\n<span class=linenos>2</span> b</pre>")]
+    [InlineData("<pre class=line-numbers><span style='user-select:none'> 1 </span>a = 7\n<span class=ln>2</span> b</pre>")]
+    [InlineData("<table><tr><td class=gutter><pre>1\n2</pre><td><pre>a = 7\n b</pre></table>")]
+    [InlineData("<table><tr><td class=lntd><pre><span class=lnt>1\n</span><span class=lnt>2</span></pre><td><pre>a = 7\n b</pre></table>")]
+    [InlineData("<table><tr><td class=blob-num>1<td class=blob-code>a = 7<tr><td class=blob-num>2<td class=blob-code> b</table>")]
+    public void Code_has_no_line_numbers(string html) => Assert.Equal("```\na = 7\n b\n```", Read(html, PageParts.Markdown));
+
+    [Fact]
+    public void A_cell_with_only_an_icon_has_its_label() =>
+        Assert.Equal(
+            "h\n1\tYes\tNo\tSoon\tMaybe\tFrance",
+            Read(
+                    "<table><tr><th>h<tr><td class=line-number>1<td><svg aria-label=Yes></svg><td><svg><title>No</title></svg><td><i title=Soon></i>"
+                        + "<td><img alt=Maybe><td><img alt=Flag>France</table>",
+                    PageParts.Text
+                )
+                .Replace("\t\t\t\t\t", "", StringComparison.Ordinal)
+        );
+
+    [Theory]
+    [InlineData("<main><!--$?--><template id=B:0></template><p>Loading...</p><!--/$--></main><div hidden id=S:0>#</div>")]
+    [InlineData("<main><template id=P:1></template></main><div hidden id=S:1>#</div>")]
+    [InlineData("<div id=app></div><noscript><div>#</div></noscript><noscript>Please enable JavaScript</noscript>")]
+    [InlineData("<div style='display:none'>#</div><div hidden class=modal>Cookies</div>")]
+    [InlineData("<div>#</div><noscript><p>Other</p></noscript><div hidden>More</div>")]
+    [InlineData("<main>Loading...</main><div hidden>#</div>")]
+    public void Hidden_content_counts_if_the_visible_text_is_tiny(string html) =>
+        Assert.Equal(Read(s_prose, PageParts.Text), Read(html.Replace("#", s_prose, StringComparison.Ordinal), PageParts.Text));
+
+    [Theory]
+    [InlineData("<img src=blank.gif data-src=a>")]
+    [InlineData("<img src='data:image/gif;base64,R0' srcset='b 100w, a 800w, c 200w'>")]
+    [InlineData("<img src=a srcset='b 2x'>")]
+    [InlineData("<img src=blank.gif data-srcset='b, a 2x'>")]
+    [InlineData("<picture><source srcset=a><img></picture>")]
+    public void An_image_has_its_real_source(string html) => Assert.Equal("![](http://site.example/a)", Read(html, PageParts.Markdown));
+
+    [Theory]
     [InlineData("<ol start=7><li>a<li>b<li value=3>c</ol>", "7. a\n8. b\n3) c")]
     [InlineData("<p>1984. A year<br>- 5 &amp;amp; a_b ~c~", "1984\\. A year  \n\\- 5 \\&amp; a_b \\~c\\~")]
     [InlineData("<b>Note:</b>text <i>a</i><i>b</i> <code>c</code><code>`</code>", "<b>Note:</b>text *ab* `` c` ``")]
@@ -58,6 +146,30 @@ public class ContentTests
             Read($"<div id=header><h1>Title</h1>{html}</div><div id=content>{s_prose}</div>", PageParts.Text)
         );
 
+    [Theory]
+    [InlineData("<meta property=og:type content=article>", ContentFavor.Balance, "Title Lead")]
+    [InlineData("<meta property=og:type content=article>", ContentFavor.Precision, "")]
+    [InlineData("<meta property=og:type content=article>", ContentFavor.Recall, "Title Lead Caption Related Follow")]
+    [InlineData(
+        "<meta property=og:type content=article><meta name=generator content=Sphinx>",
+        ContentFavor.Balance,
+        "Title Lead Caption Related Follow"
+    )]
+    public void An_article_loses_what_a_manual_keeps(string head, ContentFavor favor, string words)
+    {
+        var page =
+            $"{head}<main><header><h1>Title</h1><p>Lead of the story, which says in one long sentence what has happened today.</header>"
+            + $"<div>{s_prose}<figure><img src=a><figcaption>Caption</figcaption></figure><p>Related: <a href=/b>The next story</a></p>{s_prose}"
+            + "<p>Follow us on <a href=/c>Twitter</a> for more of these stories.</div></main>";
+        var text = Read(page, new ExtractSettings { Parts = PageParts.Markdown, Favor = favor });
+        Assert.Equal(
+            words,
+            string.Join(' ', "Title Lead Caption Related Follow".Split().Where(word => text.Contains(word, StringComparison.Ordinal)))
+        );
+        Assert.Equal(25, text.Split("kettle").Length);
+        Assert.Contains("![](http://site.example/a)", text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_product_keeps_its_price() =>
         Assert.StartsWith(
@@ -66,13 +178,13 @@ public class ContentTests
             StringComparison.Ordinal
         );
 
-    private static string Read(string html, PageParts part)
+    private static string Read(string html, PageParts part) => Read(html, new ExtractSettings { Parts = part });
+
+    private static string Select(string html, string selector) => Read(html, new ExtractSettings { Fields = [new("a", selector)] });
+
+    private static string Read(string html, ExtractSettings settings)
     {
-        var extract = new Scraper(new() { Parts = part }).Read(
-            html.AsMemory(),
-            Samples.Url("http://site.example/"),
-            CancellationToken.None
-        );
+        var extract = new Scraper(settings).Read(html.AsMemory(), Samples.Url("http://site.example/"), CancellationToken.None);
         return (string)JsonNode.Parse(Assert.Single(extract.Items!))![0]!;
     }
 }

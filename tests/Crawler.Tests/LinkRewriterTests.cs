@@ -13,6 +13,8 @@ public class LinkRewriterTests
     [InlineData("<script integrity=x src=/a>'<a href=/a>'</script>", "<script  src=\"copy/a\">'<a href=/a>'</script>")]
     [InlineData("<style>@import '/a';</style><p style=b:url(/b)>", "<style>@import 'copy/a';</style><p style=\"b:url(copy/b)\">")]
     [InlineData("<meta http-equiv=refresh content='0;URL=/a'>", "<meta http-equiv=refresh content=\"0; url=copy/a\">")]
+    [InlineData("<img src=/blank data-src=/a><p data-src=/a>", "<img src=\"copy/a\" data-src=\"copy/a\"><p data-src=/a>")]
+    [InlineData("<img data-srcset='/a 2x'>", "<img srcset=\"copy/a 2x\" data-srcset=\"copy/a 2x\">")]
     public void Only_references_change(string page, string copy) =>
         Assert.Equal(
             copy,

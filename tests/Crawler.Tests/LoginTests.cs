@@ -18,6 +18,18 @@ public class LoginTests
     public void A_sign_out_URL_has_the_word_as_a_whole_part(string path, bool isSignOut) =>
         Assert.Equal(isSignOut, Login.IsSignOut(Samples.Url("http://site.example" + path)));
 
+    [Theory]
+    [InlineData("Authorization", true)]
+    [InlineData("X-Api-Key", true)]
+    [InlineData("PRIVATE-TOKEN", true)]
+    [InlineData("CF-Access-Client-Id", true)]
+    [InlineData("Cache-Control", false)]
+    [InlineData("User-Agent", false)]
+    [InlineData("Sec-Fetch-User", false)]
+    [InlineData("X-Forwarded-For", false)]
+    public void Only_a_credential_is_a_login(string name, bool isLogin) =>
+        Assert.Equal(isLogin, Login.IsGiven(FetchSettings.Default with { Headers = [new("site.example", name, "x")] }));
+
     [Fact]
     public async Task Sign_out_links_get_no_request_and_sign_in_pages_no_page()
     {

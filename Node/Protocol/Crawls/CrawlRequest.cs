@@ -123,7 +123,9 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 
     /// <summary>The option of the request that needs the highest cluster level; null if the first level has all of them.</summary>
     internal (string Name, int Level)? NewOption =>
-        CheckFragments ? ("a check of fragments", ClusterLevel.Fourth)
+        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", ClusterLevel.Max)
+        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", ClusterLevel.Max)
+        : CheckFragments ? ("a check of fragments", ClusterLevel.Fourth)
         : AcceptedStatuses.Count > 0 ? ("accepted statuses", ClusterLevel.Fourth)
         : HostWait is not null ? ("a wait for hosts", ClusterLevel.Fourth)
         : Extract.Pages.Count > 0 ? ("patterns for extraction", ClusterLevel.Fourth)

@@ -9,7 +9,7 @@ public sealed record ExtractSettings
     /// <summary>The fields of each item.</summary>
     public IReadOnlyList<ExtractField> Fields { get; init; } = [];
 
-    /// <summary>A CSS selector for the elements that each give an item, and contain its fields; empty for one item a page.</summary>
+    /// <summary>A CSS selector or a JSONPath for the parts that each give an item, and contain its fields; empty for one item a page.</summary>
     public string Each { get; init; } = "";
 
     /// <summary>
@@ -20,6 +20,9 @@ public sealed record ExtractSettings
 
     /// <summary>Parts of the page that each item gets as further fields.</summary>
     public PageParts Parts { get; init; }
+
+    /// <summary>What the main content favours where a part of a page is in doubt. Another value than the default needs cluster level 8.</summary>
+    public ContentFavor Favor { get; init; }
 
     /// <summary>The name of a page handler that the nodes have in their options. It takes the place of the other settings.</summary>
     public string Handler { get; init; } = "";
@@ -33,4 +36,15 @@ public sealed record ExtractSettings
             .. Fields.Select(static one => one.Name),
             .. Enum.GetValues<PageParts>().Where(part => (Parts & part) != 0).Select(static part => part.ToString().ToLowerInvariant()),
         ];
+
+    /// <summary>Whether a field has more than a CSS selector.</summary>
+    internal bool HasQueries =>
+        Fields
+            .Select(static one => one.Selector)
+            .Append(Each)
+            .Any(static text =>
+                text.TrimStart().StartsWith('$')
+                || text.Contains("::json(", StringComparison.Ordinal)
+                || text.Contains("::re(", StringComparison.Ordinal)
+            );
 }

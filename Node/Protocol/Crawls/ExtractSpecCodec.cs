@@ -17,6 +17,7 @@ internal static class ExtractSpecCodec
         TextList.Write(wire.InitPages(settings.Pages.Count), settings.Pages);
         wire.SetEach(settings.Each);
         wire.Parts = (byte)settings.Parts;
+        wire.Favor = (byte)settings.Favor;
         wire.SetHandler(settings.Handler);
         wire.Utf8Body = settings.Utf8Body;
     }
@@ -36,6 +37,7 @@ internal static class ExtractSpecCodec
             Pages = TextList.Read(wire.Pages),
             Each = wire.Each.ToString(),
             Parts = (PageParts)wire.Parts,
+            Favor = (ContentFavor)wire.Favor,
             Handler = wire.Handler.ToString(),
             Utf8Body = wire.Utf8Body,
         };

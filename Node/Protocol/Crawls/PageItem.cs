@@ -21,6 +21,12 @@ public sealed record PageItem
     /// <summary>The number of redirects that were followed.</summary>
     public int Redirects { get; init; }
 
+    /// <summary>Whether one of the redirects was temporary, so the URL has not moved for good.</summary>
+    public bool IsRedirectTemporary { get; init; }
+
+    /// <summary>Whether nothing names the URL, and the crawl has only tried the usual place of a robots.txt or a sitemap.</summary>
+    public bool IsGuess { get; init; }
+
     /// <summary>The number of attempts, including this one.</summary>
     public uint Attempts { get; init; }
 

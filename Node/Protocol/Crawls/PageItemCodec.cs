@@ -38,6 +38,8 @@ public static class PageItemCodec
         wire.SetExtractError(item.ExtractError);
         wire.NoFollow = item.NoFollow;
         wire.NoArchive = item.NoArchive;
+        wire.IsRedirectTemporary = item.IsRedirectTemporary;
+        wire.IsGuess = item.IsGuess;
         wire.IsBodyCut = item.IsBodyCut;
         wire.LinksCut = item.LinksCut;
         wire.SetCanonical(item.Canonical);
@@ -113,6 +115,8 @@ public static class PageItemCodec
             ExtractError = wire.ExtractError.ToString(),
             NoFollow = wire.NoFollow,
             NoArchive = wire.NoArchive,
+            IsRedirectTemporary = wire.IsRedirectTemporary,
+            IsGuess = wire.IsGuess,
             IsBodyCut = wire.IsBodyCut,
             LinksCut = wire.LinksCut,
             Canonical = wire.Canonical.ToString(),

@@ -696,6 +696,9 @@ public static class ExtractSpec
         /// <summary>Patterns for the URLs of the pages that give items; empty for all. Needs cluster level 4.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Pages => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+        /// <summary>What the main content favours: 0 neither, 1 precision, 2 recall. Others than 0 need cluster level 8.</summary>
+        public byte Favor => _raw.GetUInt8(2);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -797,6 +800,13 @@ public static class ExtractSpec
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownPages() => _raw.GetPointer(3).Disown();
+
+        /// <summary>What the main content favours: 0 neither, 1 precision, 2 recall. Others than 0 need cluster level 8.</summary>
+        public byte Favor
+        {
+            get => _raw.GetUInt8(2);
+            set => _raw.SetUInt8(2, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.ExtractSpec.Reader AsReader() => new(_raw.AsReader());

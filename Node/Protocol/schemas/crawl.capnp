@@ -31,6 +31,9 @@ struct UrlTask {
 
   isDone @9 :Bool;
   # An earlier crawl has its result, so it gets no request.
+
+  isRedirectTemporary @10 :Bool;
+  # One of the redirects so far was neither 301 nor 308.
 }
 
 struct PageItem {
@@ -123,6 +126,12 @@ struct PageItem {
 
   fragmentTargets @33 :Text;
   # In a check of fragments, the links that have one, one on a line.
+
+  isRedirectTemporary @34 :Bool;
+  # One of the redirects was neither 301 nor 308.
+
+  isGuess @35 :Bool;
+  # Nothing names the URL. It is the usual place of a robots.txt or a sitemap.
 
   enum Outcome {
     page @0;

@@ -66,6 +66,9 @@ struct ExtractSpec {
   pages @5 :List(Text);
   # Patterns for the URLs of the pages that give items; empty for all. Needs cluster level 4.
 
+  favor @6 :UInt8;
+  # What the main content favours: 0 neither, 1 precision, 2 recall. Others than 0 need cluster level 8.
+
   struct Field {
     name @0 :Text;
     selector @1 :Text;

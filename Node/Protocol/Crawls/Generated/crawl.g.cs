@@ -68,6 +68,9 @@ internal static class UrlTask
         /// <summary>An earlier crawl has its result, so it gets no request.</summary>
         public bool IsDone => _raw.GetBool(33);
 
+        /// <summary>One of the redirects so far was neither 301 nor 308.</summary>
+        public bool IsRedirectTemporary => _raw.GetBool(34);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -218,6 +221,13 @@ internal static class UrlTask
         {
             get => _raw.GetBool(33);
             set => _raw.SetBool(33, value);
+        }
+
+        /// <summary>One of the redirects so far was neither 301 nor 308.</summary>
+        public bool IsRedirectTemporary
+        {
+            get => _raw.GetBool(34);
+            set => _raw.SetBool(34, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -406,6 +416,12 @@ internal static class PageItem
 
         /// <summary>In a check of fragments, the links that have one, one on a line.</summary>
         public global::Wetware.Capnp.TextReader FragmentTargets => _raw.GetPointer(18).GetText();
+
+        /// <summary>One of the redirects was neither 301 nor 308.</summary>
+        public bool IsRedirectTemporary => _raw.GetBool(84);
+
+        /// <summary>Nothing names the URL. It is the usual place of a robots.txt or a sitemap.</summary>
+        public bool IsGuess => _raw.GetBool(85);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -869,6 +885,20 @@ internal static class PageItem
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownFragmentTargets() => _raw.GetPointer(18).Disown();
+
+        /// <summary>One of the redirects was neither 301 nor 308.</summary>
+        public bool IsRedirectTemporary
+        {
+            get => _raw.GetBool(84);
+            set => _raw.SetBool(84, value);
+        }
+
+        /// <summary>Nothing names the URL. It is the usual place of a robots.txt or a sitemap.</summary>
+        public bool IsGuess
+        {
+            get => _raw.GetBool(85);
+            set => _raw.SetBool(85, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());

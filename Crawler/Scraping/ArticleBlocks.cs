@@ -1,0 +1,161 @@
+using AngleSharp.Dom;
+using AngleSharp.Html.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Divides the page of an article into blocks of text, and notes what the markup says about each.</summary>
+internal sealed class ArticleBlocks
+{
+    /// <summary>Characters of a caption that only its place beside an image shows.</summary>
+    private const int CaptionCharactersMax = 300;
+
+    private readonly PageTree _tree;
+    private readonly TextContext[] _contexts;
+
+    /// <summary>For each text, the characters of the article before it.</summary>
+    private readonly int[] _foundBefore;
+
+    /// <summary>For each text, all characters before it.</summary>
+    private readonly int[] _lengthBefore;
+
+    public ArticleBlocks(PageTree tree, HashSet<int> found)
+    {
+        (_tree, _contexts) = (tree, new TextContext[tree.Count]);
+        (_foundBefore, _lengthBefore) = (new int[tree.Texts.Count + 1], new int[tree.Texts.Count + 1]);
+        foreach (var (number, (text, _)) in tree.Texts.Index())
+        {
+            var length = TextBlock.LengthOf(text.Data);
+            _foundBefore[number + 1] = _foundBefore[number] + (found.Contains(number) ? length : 0);
+            _lengthBefore[number + 1] = _lengthBefore[number] + length;
+        }
+
+        ReadContexts();
+        foreach (var (number, (text, parent)) in tree.Texts.Index())
+        {
+            var context = _contexts[parent];
+            if (context.IsHidden || string.IsNullOrWhiteSpace(text.Data))
+            {
+                continue;
+            }
+
+            var owner = context.Unit > 0 ? context.Unit : context.Block;
+            if (All.Count == 0 || All[^1].Owner != owner)
+            {
+                All.Add(new(owner, tree[owner].Element, isUnit: context.Unit > 0));
+            }
+
+            All[^1].Add(number, text.Data, found.Contains(number), context);
+        }
+    }
+
+    /// <summary>In the order of the page.</summary>
+    public List<TextBlock> All { get; } = [];
+
+    public TextContext this[int element] => _contexts[element];
+
+    /// <summary>Whether an element holds much of the article.</summary>
+    public bool IsMajor(int element) => 5 * FoundIn(element) >= 2 * FoundIn(0);
+
+    /// <summary>The texts and elements outside the kept blocks. An image within the article stays, although its caption goes.</summary>
+    public HashSet<INode> Omitted()
+    {
+        var texts = All.ToLookup(static one => one.IsKept, static one => one.Texts);
+        var kept = texts[true].SelectMany(static one => one).ToList();
+        var omitted = texts[false].SelectMany(static one => one).Select(INode (i) => _tree.Texts[i].Node).ToHashSet();
+        var hasMedia = new bool[_tree.Count];
+        for (var i = _tree.Count - 1; i > 0; i--)
+        {
+            var (place, context) = (_tree[i], _contexts[i]);
+            var next = kept.BinarySearch(place.FirstText) is var at && at < 0 ? ~at : at;
+            var hasKept = next < kept.Count && kept[next] < place.TextEnd;
+
+            // An image or a formula can also start or end the text, beside its first or last paragraph.
+            var isWithin = (next > 0 && next < kept.Count) || IsBeside(i, kept[0]) || IsBeside(i, kept[^1]);
+            var isClutter = context is { IsDoubted: true, IsCaption: false } || (context.IsLinked && LengthOf(i) > 0);
+            hasMedia[i] |= place.Element.LocalName == "img" || Formulas.IsFormula(place.Element);
+            if (context.IsHidden || (!hasKept && (isClutter || !isWithin || (!hasMedia[i] && LengthOf(i) > 0))))
+            {
+                omitted.Add(place.Element);
+            }
+            else
+            {
+                hasMedia[place.Parent] |= hasMedia[i];
+            }
+        }
+
+        return omitted;
+    }
+
+    /// <summary>Whether an element is within the parent of the block of a text.</summary>
+    private bool IsBeside(int element, int text) =>
+        _tree[_contexts[_tree.Texts[text].Parent].Block].Parent is >= 0 and var parent && element > parent && element < _tree[parent].End;
+
+    private int FoundIn(int element) => _foundBefore[_tree[element].TextEnd] - _foundBefore[_tree[element].FirstText];
+
+    private int LengthOf(int element) => _lengthBefore[_tree[element].TextEnd] - _lengthBefore[_tree[element].FirstText];
+
+    /// <summary>
+    /// A name says nothing if the elements that have it hold much of the article. Such a name is that of the layout, as in "with-sidebar",
+    /// or the site has it on every paragraph.
+    /// </summary>
+    private void ReadContexts()
+    {
+        var shares = new Dictionary<(string, string?), int>();
+        for (var i = 1; i < _tree.Count; i++)
+        {
+            shares[KindOf(i)] = shares.GetValueOrDefault(KindOf(i)) + FoundIn(i);
+        }
+
+        for (var i = 1; i < _tree.Count; i++)
+        {
+            _tree.CheckTime();
+            var (element, outer) = (_tree[i].Element, _contexts[_tree[i].Parent]);
+            var isMinor = !IsMajor(i) && (element.ClassName is null || FoundIn(i) == 0 || 2 * shares[KindOf(i)] < FoundIn(0));
+            var isJudged = isMinor && !outer.IsHidden && !outer.IsForeign && outer.Unit == 0;
+            var names = isJudged ? ArticleMarkup.NamesOf(element) : "";
+            var isCaption = isJudged && (ArticleMarkup.IsCaption(element, names) || IsCaptioned(i, names));
+            var isForeign = outer.IsForeign || isCaption || (isJudged && ArticleMarkup.IsForeign(element, names));
+            var isNote = isJudged && PageText.IsBlock(element) && Boilerplate.IsFootnote(element);
+            _contexts[i] = new()
+            {
+                Block = PageText.IsBlock(element) ? i : outer.Block,
+                Unit = outer.Unit == 0 && IsUnit(i, isMinor) ? i : outer.Unit,
+                IsHidden = outer.IsHidden || Boilerplate.IsNeverText(element) || (isMinor && IsUnseen(element)),
+                IsLinked = outer.IsLinked || IsLink(element, _tree[outer.Block].Element),
+                IsDoubted = isForeign || (!isNote && (outer.IsDoubted || (isJudged && ArticleMarkup.IsDoubted(element, names)))),
+                IsForeign = isForeign,
+                IsCaption = outer.IsCaption || (isCaption && !outer.IsDoubted),
+                IsAside = outer.IsAside || element.LocalName is "em" or "i" or "small" or "sub",
+                IsNote = outer.IsNote || isNote,
+            };
+        }
+
+        (string, string?) KindOf(int index) => (_tree[index].Element.LocalName, _tree[index].Element.ClassName);
+    }
+
+    /// <summary>A link within the page counts only in a list, which is then a table of contents.</summary>
+    private static bool IsLink(IElement element, IElement block) =>
+        element.LocalName == "a" && element.GetAttribute("href") is { } target && (target is not ['#', _, ..] || block.LocalName == "li");
+
+    private static bool IsUnseen(IElement element) =>
+        Boilerplate.IsInvisible(element)
+        || (element.GetAttribute("hidden") is not (null or "until-found") && element.GetAttribute("role") != "tabpanel")
+        || (element.LocalName is "button" or "a" && Boilerplate.IsLandmark(element));
+
+    private bool IsUnit(int index, bool isMinor) =>
+        _tree[index].Element.LocalName == "pre"
+        || (_tree[index].Element is IHtmlTableElement table && TableGrid.IsData(table) && (isMinor || table.Rows.Length > 3));
+
+    /// <summary>Whether an element is an image with a short text.</summary>
+    private bool IsCaptioned(int index, string names)
+    {
+        if (LengthOf(index) is 0 or > CaptionCharactersMax || !ArticleMarkup.IsMedia(_tree[index].Element, names))
+        {
+            return false;
+        }
+
+        var inner = Enumerable.Range(index, _tree[index].End - index).Select(i => _tree[i].Element.LocalName).ToList();
+        return inner.Exists(static name => name is "img" or "picture" or "video" or "iframe")
+            && !inner.Exists(static name => name is "h1" or "table" or "pre" or "blockquote");
+    }
+}

@@ -1,0 +1,295 @@
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>
+/// Chooses the blocks of an article. It starts with those that Readability has found, less those that their markup, their links or their
+/// words speak against. It adds what Readability tends to miss: further parts of the text, code, tables, notes, the title and the lead.
+/// </summary>
+internal sealed class ArticleBody
+{
+    /// <summary>Characters of a line that may be a label or an appeal. A longer one is text that only starts like one.</summary>
+    private const int LabelCharactersMax = 320;
+
+    /// <summary>Characters of a lead.</summary>
+    private const int LeadCharactersMin = 70;
+
+    /// <summary>Characters of an entry of a list before the text. Shorter ones name the author or the date.</summary>
+    private const int EntryCharactersMin = 30;
+
+    /// <summary>Blocks between a heading and its text. With more, the heading is that of something else.</summary>
+    private const int HeadBlocksMax = 60;
+
+    /// <summary>Levels between a block and a container of paragraphs within which it is beside them.</summary>
+    private const int NearLevelsMax = 4;
+
+    private readonly PageTree _tree;
+    private readonly ArticleBlocks _page;
+    private readonly List<TextBlock> _blocks;
+
+    private ArticleBody(PageTree tree, ArticleBlocks page) => (_tree, _page, _blocks) = (tree, page, page.All);
+
+    private IEnumerable<TextBlock> Kept => _blocks.Where(static one => one.IsKept);
+
+    /// <summary>Marks the blocks that stay, and returns whether they have running text.</summary>
+    /// <param name="tree">The page.</param>
+    /// <param name="page">Its blocks.</param>
+    /// <param name="isStrict">Whether only the body counts.</param>
+    /// <param name="isDeclared">Whether the page says that it is an article. If not, its links and short lines may be content.</param>
+    public static bool Choose(PageTree tree, ArticleBlocks page, bool isStrict, bool isDeclared)
+    {
+        var body = new ArticleBody(tree, page);
+        foreach (var (i, block) in page.All.Index())
+        {
+            block.IsKept = block.IsFound && body.IsFit(i);
+        }
+
+        body.AddMissed();
+        var title = body.FindTitle();
+        body.AddOutweighing(title);
+        body.TrimStart(title);
+        body.TrimEnd(keepsNotes: !isStrict);
+        body.DropEmptySections();
+        if (!isStrict)
+        {
+            if (!isDeclared)
+            {
+                body.AddDoubtful(title);
+            }
+
+            body.AddHead(title);
+        }
+
+        return body.StartAfter(-1) >= 0;
+    }
+
+    /// <summary>The place of the first running text after a block; -1 if there is none.</summary>
+    private int StartAfter(int at) => _blocks.FindIndex(at + 1, static one => one.IsKept && one.IsProse);
+
+    /// <summary>Whether nothing speaks against a block. A long paragraph outweighs a doubtful name.</summary>
+    private bool IsFit(int at)
+    {
+        _tree.CheckTime();
+        var block = _blocks[at];
+        return block.Length > LabelCharactersMax
+            ? (!block.IsDoubted || block is { IsFound: true, IsForeign: false, IsProse: true }) && !IsLink(at)
+            : !block.IsDoubted && !IsLink(at) && (block.IsUnit || !ArticleMarkup.IsLabel(block.Text));
+    }
+
+    /// <summary>Whether a block only leads elsewhere. A bare URL, and an entry of a list that also has text, are content.</summary>
+    private bool IsLink(int at)
+    {
+        var block = _blocks[at];
+        var hasLabel = block.Text.Contains(':', StringComparison.Ordinal) && !block.EndsSentence;
+        if (block.Linked < (hasLabel ? 0.6 : 0.8) * block.Length || block.HasUrl)
+        {
+            return false;
+        }
+
+        var isAmongText = block.Element.LocalName == "li" && _blocks.Skip(at - 2).Take(5).Any(one => IsSibling(one) && !one.IsMostlyLinks);
+
+        // A review links the heading of each section to its product.
+        var headsText =
+            block.HeadingLevel > 1
+            && _blocks.ElementAtOrDefault(at + 1) is { IsProse: true } next
+            && IsSibling(next)
+            && _page.IsMajor(_tree[block.Owner].Parent);
+        return !isAmongText && !headsText;
+
+        bool IsSibling(TextBlock other) => other.Element.Parent == block.Element.Parent;
+    }
+
+    /// <summary>A site builds all paragraphs of an article alike, also where advertisements or images divide it.</summary>
+    private void AddMissed()
+    {
+        var prose = Kept.Where(static one => one.IsProse).ToList();
+        var containers = prose.Select(ContainerOf).ToHashSet();
+        var shapes = prose.Select(ShapeOf).Where(static one => one is not null).ToHashSet(StringComparer.Ordinal);
+        foreach (var (_, block) in _blocks.Index().Where(one => prose.Count > 0 && !one.Item.IsKept && IsFit(one.Index)))
+        {
+            var isAfterStart = block.Texts[0] > prose[0].Texts[0];
+            var isWithin = isAfterStart && block.Texts[0] < prose[^1].Texts[0];
+            var isNear = Ancestors(block.Owner).Take(NearLevelsMax).Any(containers.Contains);
+            var isAlike = shapes.Contains(ShapeOf(block)) || (block.Element.LocalName == "p" && containers.Contains(ContainerOf(block)));
+            block.IsKept =
+                (block.IsProse && isAlike)
+                || (isWithin && isNear && (block.HeadingLevel > 1 || block.IsEntry || block.IsProse))
+                || (block.IsUnit && (isWithin || isNear))
+                || (_page[block.Owner].IsNote && isAfterStart);
+        }
+    }
+
+    /// <summary>If the long paragraphs after the title are far more than the text so far, that was only their introduction.</summary>
+    private void AddOutweighing(int title)
+    {
+        var frame = title < 0 ? 0 : Ancestors(_blocks[title].Owner).FirstOrDefault(i => _tree[i].Element.LocalName is "article" or "main");
+        var missed = _blocks
+            .Skip(title + 1)
+            .Where(one =>
+                one is { IsKept: false, IsForeign: false, IsProse: true, Length: > LabelCharactersMax } && one.Owner < _tree[frame].End
+            )
+            .ToList();
+        if (frame > 0 && missed.Sum(static one => one.Length) > 2 * Kept.Sum(static one => one.Length))
+        {
+            missed.ForEach(static one => one.IsKept = true);
+        }
+    }
+
+    private IEnumerable<int> Ancestors(int element)
+    {
+        for (var i = element; i > 0; i = _tree[i].Parent)
+        {
+            yield return i;
+        }
+    }
+
+    private int ContainerOf(TextBlock block) => block.Element.LocalName == "p" ? _tree[block.Owner].Parent : block.Owner;
+
+    /// <summary>The names of its element and of those around it; null if they are too plain to tell anything.</summary>
+    private string? ShapeOf(TextBlock block)
+    {
+        var elements = Ancestors(block.Owner).Take(3).Select(i => _tree[i].Element).ToList();
+        return elements.Take(2).Any(static one => one.ClassName is { Length: > 0 })
+            ? string.Join(
+                ' ',
+                elements.Select(static one => $"{one.LocalName}.{TextCut.At(one.ClassName ?? "", Limits.TextCharactersMax)}")
+            )
+            : null;
+    }
+
+    /// <summary>
+    /// The place of the heading that the title of the page repeats, or else of the last main heading before the text; -1 if there is none.
+    /// </summary>
+    private int FindTitle()
+    {
+        var (total, sum, start) = (Kept.Sum(static one => one.Length), 0, StartAfter(-1));
+        if (start < 0)
+        {
+            return -1;
+        }
+
+        var firstQuarter = _blocks.FindIndex(one => one.IsKept && 4 * (sum += one.Length) > total);
+        var shared = _tree.Named("meta").FirstOrDefault(static one => one.GetAttribute("property") == "og:title")?.GetAttribute("content");
+        string[] names = [_tree.Named("title").FirstOrDefault()?.TextContent ?? "", shared ?? ""];
+        int[] choices =
+        [
+            _blocks.FindLastIndex(firstQuarter, one => IsHeading(one, 1) && IsNamed(one)),
+            _blocks.FindLastIndex(start, one => IsHeading(one, 2) && IsNamed(one)),
+            _blocks.FindLastIndex(start, one => IsHeading(one, 1)),
+        ];
+        var title = choices.FirstOrDefault(static at => at >= 0, -1);
+        return StartAfter(title) - title <= HeadBlocksMax ? title : -1;
+
+        static bool IsHeading(TextBlock block, int level) => block.HeadingLevel == level && !block.IsForeign;
+
+        bool IsNamed(TextBlock block) =>
+            Array.Exists(names, name =>
+                3 * block.Text.Length > name.Length && name.Contains(block.Text, StringComparison.OrdinalIgnoreCase)
+            );
+    }
+
+    /// <summary>Whether a short line is written just like the paragraphs beside it, as a verse, a result or a price is.</summary>
+    private bool IsPlainParagraph(TextBlock block) =>
+        block is { Element: { LocalName: "p", Attributes.Length: 0 }, Linked: 0, Aside: 0 } && _page.IsMajor(_tree[block.Owner].Parent);
+
+    /// <summary>Drops what precedes the title, and the short lines before the text: its section, author and date.</summary>
+    private void TrimStart(int title)
+    {
+        foreach (var (i, block) in _blocks.Index().Where(static one => one.Item.IsKept))
+        {
+            if (i <= title)
+            {
+                block.IsKept = i < title && block.Length > LabelCharactersMax;
+            }
+            else if (block.IsProse || block.IsUnit)
+            {
+                return;
+            }
+            else
+            {
+                block.IsKept =
+                    IsPlainParagraph(block)
+                    || block.HeadingLevel > 0
+                    || block.EndsSentence
+                    || block.Length > (block.IsEntry ? EntryCharactersMin : LeadCharactersMin);
+            }
+        }
+    }
+
+    /// <summary>Drops the short lines and the appeals after the text, up to a quarter of it.</summary>
+    private void TrimEnd(bool keepsNotes)
+    {
+        var room = Kept.Sum(static one => one.Length) / 4;
+        foreach (var block in Kept.Reverse())
+        {
+            var isAppeal = block.Length <= LabelCharactersMax && ArticleMarkup.IsAppeal(block);
+            var isText =
+                IsPlainParagraph(block)
+                || block.IsProse
+                || block.IsUnit
+                || (block is { HeadingLevel: 0, Linked: 0 } && (block.IsEntry || block.EndsSentence));
+            room -= block.Length;
+            if (
+                room < 0
+                || (isText && !isAppeal)
+                || (keepsNotes && _page[block.Owner].IsNote)
+                || block.Element.Closest("blockquote") is not null
+            )
+            {
+                return;
+            }
+
+            block.IsKept = false;
+        }
+    }
+
+    /// <summary>A heading or a short line goes if the links that it announces have gone, as with "More stories".</summary>
+    private void DropEmptySections()
+    {
+        for (var i = _blocks.Count - 1; i >= 0; i--)
+        {
+            var block = _blocks[i];
+            if (
+                block.IsKept
+                && block is { HeadingLevel: > 0 } or { Length: < LeadCharactersMin, EndsSentence: false, IsEntry: false, IsUnit: false }
+            )
+            {
+                // A caption can stand between a heading and its text.
+                var next = _blocks
+                    .Skip(i + 1)
+                    .Take(HeadBlocksMax)
+                    .FirstOrDefault(static one => one.IsKept || !one.IsDoubted || one.IsMostlyLinks);
+                block.IsKept = next is null ? block.HeadingLevel == 0 : next.IsKept || !next.IsMostlyLinks;
+            }
+        }
+    }
+
+    /// <summary>Adds all that Readability has found, and the sections before it, such as an abstract or the NAME of a manual page.</summary>
+    private void AddDoubtful(int title)
+    {
+        var head = title >= 0 ? _blocks[(title + 1)..Math.Max(title + 1, StartAfter(title))] : [];
+        var sections = head.SkipWhile(static one => one.HeadingLevel == 0)
+            .Where(static one => one is { IsDoubted: false, IsMostlyLinks: false });
+        foreach (var block in sections.Reverse().SkipWhile(static one => one.HeadingLevel > 0))
+        {
+            block.IsKept = true;
+        }
+
+        _blocks.ForEach(static block => block.IsKept |= block is { IsFound: true, IsForeign: false });
+    }
+
+    /// <summary>Adds the title, and the lead between it and the text.</summary>
+    private void AddHead(int title)
+    {
+        var start = Math.Max(title + 1, StartAfter(title));
+        var head = title >= 0 ? _blocks[(title + 1)..start] : _blocks[Math.Max(start - 2, 0)..start].FindAll(static one => one.IsFound);
+        var lead = head.Find(one =>
+            one
+                is { Length: >= LeadCharactersMin, IsForeign: false }
+                    and ({ EndsSentence: true } or { IsProse: true } or { HeadingLevel: > 0 })
+            && 4 * one.Linked < one.Length
+            && !ArticleMarkup.IsLabel(one.Text)
+            && !Kept.Any(other => other.Text == one.Text)
+        );
+        lead?.IsKept = true;
+        _blocks.ElementAtOrDefault(title)?.IsKept = true;
+    }
+}

@@ -1,0 +1,150 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Json.Path;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>
+/// A CSS selector or a JSONPath (RFC 9535), and the steps after it, each of which takes the values of the one before:
+/// <c>script#state::json($.price)::re([0-9.]+)</c>. Safe for concurrent use.
+/// </summary>
+internal sealed partial class FieldQuery
+{
+    private readonly Step? _path;
+    private readonly List<Step> _steps = [];
+
+    /// <summary>Whether it ends with a path to at most one value, such as <c>$.tags</c>. If that is an array, it stands for its entries.</summary>
+    private bool _isSingular;
+
+    /// <exception cref="FormatException">It is invalid.</exception>
+    public FieldQuery(string text)
+    {
+        if (text.Length > ScrapeLimits.SelectorCharactersMax)
+        {
+            throw new FormatException($"a selector has at most {ScrapeLimits.SelectorCharactersMax} characters");
+        }
+
+        text = text.Trim();
+        var end = EndOfSource(text);
+        _path = text.StartsWith('$') ? PathOf(text[..end].TrimEnd()) : null;
+        Selector = _path is null ? new(text[..end]) { KeepsScripts = end < text.Length } : null;
+
+        // An expression can have any brackets, so a step ends only where the next one starts.
+        foreach (var step in end < text.Length ? StepStart.Split(text[end..]).Skip(1).Chunk(2) : [])
+        {
+            var argument = step[1].TrimEnd() is [.. var inner, ')']
+                ? inner
+                : throw new FormatException($"'::{step[0]}({step[1]}' lacks its ')'");
+            _steps.Add(step[0] == "json" ? PathOf(argument.Trim()) : ExpressionOf(argument));
+            ReadsJson |= step[0] == "json";
+        }
+    }
+
+    private delegate IEnumerable<JsonNode> Step(JsonNode value, PageData page);
+
+    /// <summary>Null if it starts with a path.</summary>
+    public FieldSelector? Selector { get; }
+
+    public bool ReadsJson
+    {
+        get => field || _path is not null;
+        private init;
+    }
+
+    /// <summary>Whether it is only a CSS selector.</summary>
+    public bool IsSelector => _path is null && _steps.Count == 0;
+
+    [GeneratedRegex(@"::(?<step>json|re)\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex StepStart { get; }
+
+    /// <summary>The library runs the expressions of these functions with backtracking, and nothing can stop it.</summary>
+    [GeneratedRegex(@"\b(match|search)\s*\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex UnboundedFunction { get; }
+
+    /// <summary>The values in the order of the page. A null in JSON is no value.</summary>
+    /// <param name="page">The page.</param>
+    /// <param name="scope">Where it starts.</param>
+    /// <param name="isList">Whether the caller takes all values.</param>
+    public IEnumerable<JsonNode> Values(PageData page, ItemScope scope, bool isList)
+    {
+        var values =
+            _path is not null ? (scope.Json is { } root ? [root] : page.Scripts).SelectMany(one => _path(one, page))
+            : page.Tree is { } tree ? Selector!.Values(tree, scope.Element).Select(static text => (JsonNode)text)
+            : [];
+        values = _steps.Aggregate(values, (all, step) => all.SelectMany(one => step(one, page)));
+        return isList && _isSingular ? values.SelectMany(static one => one is JsonArray list ? list.OfType<JsonNode>() : [one]) : values;
+    }
+
+    private static int EndOfSource(string text) =>
+        SelectorText
+            .Find(text, ":")
+            .FirstOrDefault(at => StepStart.Match(text, at) is { Success: true } step && step.Index == at, text.Length);
+
+    private Step PathOf(string text)
+    {
+        if (UnboundedFunction.IsMatch(text))
+        {
+            throw new FormatException("a JSONPath cannot use match() or search(); add ::re(expression) after it");
+        }
+
+        var path =
+            text.StartsWith('$') && JsonPath.TryParse(text, out var parsed)
+                ? parsed
+                : throw new FormatException($"'{text}' is not a JSONPath");
+        _isSingular = path.IsSingular;
+        var isStep = _path is not null || Selector is not null;
+        return (value, page) =>
+            isStep && value.GetValueKind() == JsonValueKind.String
+                ? page.Parse((string)value!).SelectMany(root => Select(root, page))
+                : Select(value, page);
+
+        IEnumerable<JsonNode> Select(JsonNode root, PageData page)
+        {
+            foreach (var match in path.Evaluate(root).Matches)
+            {
+                page.CheckTime();
+                if (match.Value is { } value)
+                {
+                    yield return value;
+                }
+            }
+        }
+    }
+
+    /// <summary>Each match gives its first group that has taken part, or else itself.</summary>
+    private Step ExpressionOf(string text)
+    {
+        _isSingular = false;
+        Regex expression;
+        try
+        {
+            expression = new(
+                text.Length > 0 ? text : throw new FormatException("::re() needs an expression"),
+                RegexOptions.NonBacktracking | RegexOptions.CultureInvariant
+            );
+        }
+        catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
+        {
+            throw new FormatException(
+                $"'{text}' is not a regular expression without lookarounds and backreferences: {failure.Message}",
+                failure
+            );
+        }
+
+        return Find;
+
+        IEnumerable<JsonNode> Find(JsonNode value, PageData page)
+        {
+            var input = value.GetValueKind() == JsonValueKind.String ? (string)value! : ItemList.TextOf(value);
+            for (var match = expression.Match(input); match.Success; match = match.NextMatch())
+            {
+                page.CheckTime();
+                if ((match.Groups.Values.Skip(1).FirstOrDefault(static one => one.Success) ?? match).Value is { Length: > 0 } found)
+                {
+                    yield return found;
+                }
+            }
+        }
+    }
+}

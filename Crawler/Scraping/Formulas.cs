@@ -1,0 +1,106 @@
+using AngleSharp.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Finds formulas. Their renderers write one up to three times: as its source, as MathML, and as positioned glyphs.</summary>
+internal static class Formulas
+{
+    /// <summary>The formula that an element stands for; null if it is none.</summary>
+    public static (string Text, bool IsTex)? Of(IElement element, PageTree tree)
+    {
+        if (element.LocalName == "script")
+        {
+            return IsSource(element) ? (Clean(element.TextContent), true) : null;
+        }
+
+        if (element.LocalName == "img")
+        {
+            var isFormula = HasClass(element, "latex", "tex", "math", "mwe-math-fallback-image-inline", "mwe-math-fallback-image-display");
+            return isFormula && element.GetAttribute("alt") is { Length: > 0 } alt ? (Clean(alt), true) : null;
+        }
+
+        if (!IsFormula(element))
+        {
+            return null;
+        }
+
+        // MathJax 2 puts its preview and its output before the script with the source.
+        if (IsRenderingOfScript(element))
+        {
+            return ("", false);
+        }
+
+        var math =
+            element.LocalName == "math" ? element : element.Descendants<IElement>().FirstOrDefault(static one => one.LocalName == "math");
+        var source = (math is null ? null : SourceOf(math)) ?? SourceOf(element);
+        return source is not null ? (Clean(source), true)
+            : math is not null ? (MathText.Of(math, tree), false)
+            : null;
+    }
+
+    /// <summary>Whether an element holds one formula, so that nothing in it is clutter although parts are hidden.</summary>
+    public static bool IsFormula(IElement element) =>
+        element.LocalName is "math" or "mjx-container"
+        || (
+            element.LocalName is "span" or "div"
+            && element.ClassName is { } names
+            && (names.Contains("katex", StringComparison.Ordinal) || names.Contains("ath", StringComparison.Ordinal))
+            && HasClass(
+                element,
+                "katex",
+                "mwe-math-element",
+                "MathJax",
+                "MathJax_Preview",
+                "MathJax_Display",
+                "MathJax_SVG",
+                "MathJax_SVG_Display",
+                "MathJax_CHTML"
+            )
+        );
+
+    public static bool IsSource(IElement element) =>
+        element.LocalName == "script" && element.GetAttribute("type")?.StartsWith("math/tex", StringComparison.OrdinalIgnoreCase) == true;
+
+    private static bool HasClass(IElement element, params string[] names) => Array.Exists(names, name => element.ClassList.Contains(name));
+
+    private static bool IsRenderingOfScript(IElement element)
+    {
+        if (element.ClassName?.Contains("MathJax", StringComparison.Ordinal) != true)
+        {
+            return false;
+        }
+
+        var next = element.NextElementSibling;
+        return next is not null && (IsSource(next) || (element.ClassList.Contains("MathJax_Preview") && IsFormula(next)));
+    }
+
+    private static string? SourceOf(IElement element)
+    {
+        var annotation = element
+            .Descendants<IElement>()
+            .FirstOrDefault(static one =>
+                one.LocalName == "annotation" && one.GetAttribute("encoding")?.EndsWith("tex", StringComparison.OrdinalIgnoreCase) == true
+            );
+
+        // Many publishers put a description for screen readers into alttext.
+        var alternative = element.GetAttribute("alttext") is { } text && text.AsSpan().ContainsAny(@"\^_") ? text : null;
+        return Array.Find(
+            [annotation?.TextContent, element.GetAttribute("data-latex"), element.GetAttribute("data-tex"), alternative],
+            static one => !string.IsNullOrWhiteSpace(one)
+        );
+    }
+
+    /// <summary>Puts a source on one line, without its comments and the wrapper of MediaWiki.</summary>
+    private static string Clean(string tex)
+    {
+        const string Wrapper = @"{\displaystyle ";
+        var words = tex.Split('\n')
+            .SelectMany(static line => WithoutComment(line).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        tex = string.Join(' ', words);
+        return tex.StartsWith(Wrapper, StringComparison.Ordinal) && tex.EndsWith('}') ? tex[Wrapper.Length..^1].TrimEnd() : tex;
+
+        // LaTeXML ends a line with an empty comment. Any other percent sign may be meant as one.
+        static string WithoutComment(string line) =>
+            line.TrimEnd() is [.. var start, not '\\' and not (>= '0' and <= '9') and var last, '%'] ? start + last : line;
+    }
+}

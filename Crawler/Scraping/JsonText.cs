@@ -1,0 +1,85 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Reads the JSON of a site into trees. Of a name that an object repeats, the last value counts, as in JavaScript.</summary>
+internal static class JsonText
+{
+    /// <summary>A value must still fit an item, which readers parse with the default limit of 64 levels.</summary>
+    private static readonly JsonDocumentOptions s_options = new() { MaxDepth = ScrapeLimits.JsonDepthMax };
+
+    /// <summary>Returns false if the text is not JSON.</summary>
+    /// <exception cref="InvalidDataException">It has too many values.</exception>
+    public static bool TryParse(ReadOnlyMemory<char> text, out JsonNode? value)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(text.TrimStart('\uFEFF'), s_options);
+            var count = 0;
+            value = Copy(json.RootElement, ref count);
+            return true;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
+        {
+            value = null;
+            return false;
+        }
+    }
+
+    /// <summary>The values in a script or an attribute, which may be <see cref="SloppyJson"/>; null if it has none.</summary>
+    /// <exception cref="InvalidDataException">It has too many values.</exception>
+    public static List<JsonNode>? Embedded(string text)
+    {
+        if (TryParse(text.AsMemory(), out var value))
+        {
+            return value is null ? [] : [value];
+        }
+
+        try
+        {
+            if (!TryParse(SloppyJson.AsList(text).AsMemory(), out var list))
+            {
+                return null;
+            }
+
+            // A path starts at a value without a parent.
+            List<JsonNode> values = [.. list!.AsArray().OfType<JsonNode>()];
+            list.AsArray().Clear();
+            return values;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static JsonNode? Copy(JsonElement element, ref int count)
+    {
+        PageParser.Require(++count, ScrapeLimits.JsonValuesMax, "values in its JSON");
+        switch (element.ValueKind)
+        {
+            case JsonValueKind.Object:
+                var members = new JsonObject();
+                foreach (var member in element.EnumerateObject())
+                {
+                    members[member.Name] = Copy(member.Value, ref count);
+                }
+
+                return members;
+            case JsonValueKind.Array:
+                var entries = new JsonArray();
+                foreach (var entry in element.EnumerateArray())
+                {
+                    entries.Add(Copy(entry, ref count));
+                }
+
+                return entries;
+            case JsonValueKind.String:
+                return JsonValue.Create(element.GetString());
+            default:
+                // A number keeps its digits.
+                return JsonValue.Create(element.Clone());
+        }
+    }
+}

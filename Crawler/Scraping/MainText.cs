@@ -1,0 +1,43 @@
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>The main content of a page as text or Markdown. It may change the document, so selectors must come first.</summary>
+internal sealed class MainText
+{
+    /// <summary>Characters of visible text that may be only a placeholder.</summary>
+    private const int TinyCharactersMax = 300;
+
+    /// <summary>Hidden content takes its place if it has so many more characters.</summary>
+    private const int HiddenCharactersMin = 100;
+
+    private readonly PageTree _tree;
+    private readonly MainContent _content;
+
+    public MainText(PageTree tree, ContentFavor favor)
+    {
+        _tree = HiddenContent.PlaceStreamed(tree) ? tree.Renumber() : tree;
+        _content = new(_tree, favor);
+        Text = PageText.Main(_tree, _content, isMarkdown: false);
+        if (Text.Length > TinyCharactersMax)
+        {
+            return;
+        }
+
+        var copy = _tree.Copy();
+        if (HiddenContent.Reveal(copy))
+        {
+            copy = copy.Renumber();
+            var content = new MainContent(copy, favor);
+            var text = PageText.Main(copy, content, isMarkdown: false);
+            if (Text.Length == 0 || text.Length >= (2 * Text.Length) + HiddenCharactersMin)
+            {
+                (_tree, _content, Text) = (copy, content, text);
+            }
+        }
+    }
+
+    public string Text { get; }
+
+    public string Markdown => PageText.Main(_tree, _content, isMarkdown: true);
+}

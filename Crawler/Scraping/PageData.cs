@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>What the fields of one page select from: its tree, or its JSON. One thread uses it.</summary>
+/// <param name="tree">The page; null for a response in JSON.</param>
+/// <param name="stop">Ends the work.</param>
+internal sealed class PageData(PageTree? tree, CancellationToken stop)
+{
+    private readonly Dictionary<string, List<JsonNode>?> _parsed = new(StringComparer.Ordinal);
+
+    public PageTree? Tree => tree;
+
+    /// <summary>Whether a text has been read as JSON, and was none.</summary>
+    public bool HasBrokenJson { get; private set; }
+
+    /// <summary>The values in the JSON scripts of the page. A list in JSON-LD gives each of its entries.</summary>
+    public List<JsonNode> Scripts =>
+        field ??= [
+            .. from script in tree?.Named("script") ?? []
+            let type = ContentType.MediaTypeOf(script.GetAttribute("type"))
+            where ContentType.IsJson(type)
+            from value in Parse(script.TextContent)
+            from entry in value is JsonArray list && type == "application/ld+json" ? list.OfType<JsonNode>() : [value]
+            select entry,
+        ];
+
+    /// <summary>Several fields often read the same script, so each text is parsed once.</summary>
+    public List<JsonNode> Parse(string text)
+    {
+        if (!_parsed.TryGetValue(text, out var values))
+        {
+            _parsed[text] = values = JsonText.Embedded(text);
+        }
+
+        HasBrokenJson |= values is null;
+        return values ?? [];
+    }
+
+    /// <exception cref="OperationCanceledException">The time for the page is over.</exception>
+    public void CheckTime() => stop.ThrowIfCancellationRequested();
+}

@@ -1,0 +1,138 @@
+using System.Text.RegularExpressions;
+using AngleSharp.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>Tells articles from manuals, lists, threads and products: by what a page declares, and else by what it has.</summary>
+internal static partial class PageKind
+{
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+    private const string Type = @"(""@type""\s{0,8}:[\s\[]{0,32}""|schema\.org/)";
+
+    /// <summary>Pieces of code, defined terms, or headings that link to themselves, that make a page a manual.</summary>
+    private const int ManualSignsMin = 3;
+
+    [Flags]
+    private enum Claims
+    {
+        None = 0,
+
+        /// <summary>OpenGraph calls it an article, as many sites do with all their pages.</summary>
+        Article = 1,
+
+        /// <summary>It has a date of publication, as some sites give all their pages.</summary>
+        Dated = 2,
+
+        /// <summary>It is a news item or a post of a blog.</summary>
+        Story = 4,
+
+        Manual = 8,
+
+        /// <summary>It is a thread, a product or a list.</summary>
+        Collection = 16,
+    }
+
+    [GeneratedRegex(
+        "sphinx|docutils|docs|docusaurus|docfx|doxygen|rustdoc|javadoc|docbook|asciidoc|antora|gitbook|mdbook|v(ue|ite)press|mediawiki|texi|starlight|mintlify|discourse|phpbb|vbulletin",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex Generator { get; }
+
+    [GeneratedRegex(Type + @"(\w{0,20}NewsArticle|\w{0,4}BlogPosting)", Options, Timeout.Infinite)]
+    private static partial Regex StoryType { get; }
+
+    [GeneratedRegex(Type + "(TechArticle|APIReference)", Options, Timeout.Infinite)]
+    private static partial Regex ManualType { get; }
+
+    [GeneratedRegex(Type + @"(DiscussionForumPosting|QAPage|CollectionPage|Product(Group)?)\b", Options, Timeout.Infinite)]
+    private static partial Regex CollectionType { get; }
+
+    [GeneratedRegex("(?<![a-z])(docs|documentation|manual|reference|forums?|threads?|wiki)(?![a-z])", Options, Timeout.Infinite)]
+    private static partial Regex ManualName { get; }
+
+    [GeneratedRegex(
+        @"//(docs?|developers?|help|support|learn|wiki|man)\.|/(docs?|documentation|manual|reference|wiki|help|man|api)/",
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex ManualUrl { get; }
+
+    /// <param name="tree">The page.</param>
+    /// <param name="wide">All that may be its content.</param>
+    /// <param name="isStrict">Whether a page in doubt counts as an article.</param>
+    /// <param name="isDeclared">Whether the page says that it is one.</param>
+    public static bool IsArticle(PageTree tree, WideContent wide, bool isStrict, out bool isDeclared)
+    {
+        isDeclared = false;
+        if (!wide.HasArticle || wide.IsProduct)
+        {
+            return false;
+        }
+
+        var claims = ManualUrl.IsMatch(tree.Url.Text) ? Claims.Manual : Claims.None;
+        for (var i = 0; i < tree.Count; i++)
+        {
+            claims |= ClaimsOf(tree[i].Element);
+        }
+
+        isDeclared = (claims & (Claims.Story | Claims.Dated | Claims.Article)) != 0;
+        claims |= wide.Elements.Any(Boilerplate.IsPrice) ? Claims.Collection : Claims.None;
+        var signs = wide.Elements.Sum(SignsOf);
+        if (claims.HasFlag(Claims.Story))
+        {
+            return !claims.HasFlag(Claims.Manual) || signs == 0;
+        }
+
+        if (
+            claims.HasFlag(Claims.Manual)
+            || (!claims.HasFlag(Claims.Dated) && (claims.HasFlag(Claims.Collection) || signs >= ManualSignsMin))
+        )
+        {
+            return false;
+        }
+
+        // Readability finds an article in any page. In a list, that is a small part of the content, or much of it is links.
+        return isStrict
+            || (
+                claims.HasFlag(Claims.Dated) ? wide.ArticleShare >= 0.15
+                : claims.HasFlag(Claims.Article) ? wide.ArticleShare >= 0.3
+                : wide is { ArticleShare: >= 0.5, LinkShare: < 0.25 }
+            );
+    }
+
+    private static Claims ClaimsOf(IElement element) =>
+        element.LocalName switch
+        {
+            "script" => element.GetAttribute("type") == "application/ld+json" ? ClaimsOfTypes(element.TextContent) : Claims.None,
+            "link" when element.GetAttribute("rel") == "canonical" && ManualUrl.IsMatch(element.GetAttribute("href") ?? "") =>
+                Claims.Manual,
+            "meta" => (element.GetAttribute("property") ?? element.GetAttribute("name"), element.GetAttribute("content") ?? "") switch
+            {
+                ("article:published_time", _) => Claims.Dated,
+                ("og:type", "article") => Claims.Article,
+                ("generator", var name) when Generator.IsMatch(name) => Claims.Manual,
+                _ => Claims.None,
+            },
+            "html" or "body" or "main" when ManualName.IsMatch($"{element.ClassName} {element.Id}") => Claims.Manual,
+            "div" when element.ClassName == "navheader" => Claims.Manual,
+            _ => ClaimsOfTypes(element.GetAttribute("itemtype") ?? "")
+                | (element.ClassList.Contains("hentry") ? Claims.Dated : Claims.None),
+        };
+
+    private static Claims ClaimsOfTypes(string text) =>
+        text.Length == 0
+            ? Claims.None
+            : (StoryType.IsMatch(text) ? Claims.Story : 0)
+                | (ManualType.IsMatch(text) ? Claims.Manual : 0)
+                | (CollectionType.IsMatch(text) ? Claims.Collection : 0);
+
+    private static int SignsOf(IElement element) =>
+        element.LocalName switch
+        {
+            "pre" => ManualSignsMin,
+            "code" or "tt" or "kbd" or "var" or "samp" or "dfn" => 1,
+            "a" when element.ParentElement?.LocalName is ['h', >= '2' and <= '4'] && element.GetAttribute("href") is ['#', _, ..] => 1,
+            _ => 0,
+        };
+}

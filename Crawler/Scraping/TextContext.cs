@@ -1,0 +1,31 @@
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>What the elements around a text say about it.</summary>
+internal readonly record struct TextContext
+{
+    /// <summary>The number of the innermost block element.</summary>
+    public int Block { get; init; }
+
+    /// <summary>The number of the outermost code or table of data, which stays or goes as a whole; 0 for none.</summary>
+    public int Unit { get; init; }
+
+    /// <summary>Whether a browser does not show it.</summary>
+    public bool IsHidden { get; init; }
+
+    public bool IsLinked { get; init; }
+
+    /// <summary>Whether the markup says that it is not a part of the running text.</summary>
+    public bool IsDoubted { get; init; }
+
+    /// <summary>Whether it is in a part of the page that has neither the title nor the lead, such as a menu, a caption or the comments.</summary>
+    public bool IsForeign { get; init; }
+
+    /// <summary>Whether it describes an image of the article.</summary>
+    public bool IsCaption { get; init; }
+
+    /// <summary>Whether it is in italics or small print.</summary>
+    public bool IsAside { get; init; }
+
+    /// <summary>Whether it is in a footnote or the like.</summary>
+    public bool IsNote { get; init; }
+}

@@ -1,0 +1,80 @@
+using System.Text.RegularExpressions;
+using AngleSharp.Dom;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>
+/// Finds what a page says twice, side by side: once for the eye and once for screen readers, or once for each size of screen. The twin for
+/// screen readers stays, because it does not depend on the layout: it has $19.99 where the other has $, 19 and 99.
+/// </summary>
+internal static partial class Twins
+{
+    /// <summary>Nodes of a twin. Larger elements are not compared, so that the cost stays linear.</summary>
+    private const int NodesMax = 48;
+
+    [GeneratedRegex(
+        @"sr-only|screen-?reader|visually-?hidden|hidden-?visually|off-?screen|a11y|assistive|show-for-sr|element-invisible",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
+    private static partial Regex SpokenName { get; }
+
+    [GeneratedRegex(
+        "hidden|hide-|show-for|visible-|-none|mobile|desktop",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
+    private static partial Regex ResponsiveName { get; }
+
+    /// <summary>Whether only screen readers get an element.</summary>
+    public static bool IsSpoken(IElement element) => element.ClassName is { Length: > 0 } names && SpokenName.IsMatch(names);
+
+    /// <summary>Whether a neighbour says what an element says, and stays in its place.</summary>
+    /// <param name="before">The element right before it; null if there is none.</param>
+    /// <param name="element">The element.</param>
+    /// <param name="after">The element right after it; null if there is none.</param>
+    public static bool IsRepeat(IElement? before, IElement element, IElement? after) =>
+        (before is not null && Repeats(element, before, isLater: true)) || (after is not null && Repeats(element, after, isLater: false));
+
+    private static bool Repeats(IElement element, IElement other, bool isLater)
+    {
+        if ((element.Attributes.Length == 0 && other.Attributes.Length == 0) || IsSpoken(element) || IsMute(other))
+        {
+            return false;
+        }
+
+        var (isMute, isSpoken) = (IsMute(element), IsSpoken(other));
+        var isResponsive =
+            isLater && !isMute && !isSpoken && IsResponsive(element) && IsResponsive(other) && element.ClassName != other.ClassName;
+        if (
+            !(isMute || isSpoken || isResponsive)
+            || Boilerplate.IsHidden(other)
+            || TextOf(element) is not { } own
+            || TextOf(other) is not { } said
+        )
+        {
+            return false;
+        }
+
+        // "Price:" beside a price is its label, and no twin.
+        var (signs, saidSigns) = (Only(own, char.IsLetterOrDigit), Only(said, char.IsLetterOrDigit));
+        var digits = Only(own, char.IsDigit);
+        return saidSigns.Length > 0
+            && !string.IsNullOrWhiteSpace(own)
+            && (
+                isMute && isSpoken
+                    ? saidSigns.Contains(signs, StringComparison.OrdinalIgnoreCase)
+                        || (digits.Length > 0 && digits == Only(said, char.IsDigit))
+                    : signs.Equals(saidSigns, StringComparison.OrdinalIgnoreCase)
+            );
+    }
+
+    private static bool IsMute(IElement element) => element.GetAttribute("aria-hidden") == "true";
+
+    private static bool IsResponsive(IElement element) =>
+        element.LocalName is not ("td" or "th") && ResponsiveName.IsMatch(element.ClassName ?? "");
+
+    private static string? TextOf(IElement element) => element.Descendants().Skip(NodesMax).Any() ? null : element.TextContent;
+
+    private static string Only(string text, Func<char, bool> test) => string.Concat(text.Where(test));
+}
