@@ -23,7 +23,7 @@ internal static class ExitCode
     /// <summary>A check of a history has reached its limit of time or memory.</summary>
     public const int Undecided = 6;
 
-    /// <summary>A crawl has lost pages to an outage or to the end of its login, so its output is not complete.</summary>
+    /// <summary>A crawl has lost pages, or its rows have failed a check, so its output is not complete.</summary>
     public const int Incomplete = 7;
 
     /// <summary>The user interrupted the command, as shells report SIGINT.</summary>

@@ -79,7 +79,7 @@ internal sealed class CrawlCommand
         if (plan.IsRetry && !File.Exists(RetryFile.PathOf(plan.Stem!)))
         {
             var output = plan.File ?? plan.Mirror;
-            return Path.Exists(output) && !File.Exists(CrawlFiles.ListOf(plan.Stem!))
+            return Path.Exists(output) && !File.Exists(CrawlFiles.ListOf(plan.Stem!)) && !File.Exists(output + CrawlFiles.Partial)
                 ? await NothingToRetryAsync(output).ConfigureAwait(false)
                 : throw new WetwareOptionsException($"no finished run has left results to complete {output} from; crawl without --retry");
         }
@@ -114,7 +114,7 @@ internal sealed class CrawlCommand
         WarnOfInexactDepth(plan.Request, isRecrawl: parsed.GetValue(_sources.Recrawl) is not null);
         if (plan.IsRetry)
         {
-            RetryFile.Read(plan, inputs, job.TakeEarlier);
+            job.TakeEarlier(take => RetryFile.Read(plan, inputs, take));
         }
 
         await using var node = await NeedsNodeAsync(parsed, plan, stop).ConfigureAwait(false)

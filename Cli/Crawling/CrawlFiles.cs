@@ -7,27 +7,29 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// The file of <c>--out</c>, the list of the URLs that it lacks, and what a retry needs.
-/// Invariant: only a run that has ended without losing a page replaces an earlier output.
+/// Invariant: only a run that has ended and passed its audit replaces an earlier output.
 /// </summary>
 internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 {
-    private const string Partial = ".partial";
+    public const string Partial = ".partial";
     private readonly ResultWriter _rows = new(plan.Format, plan.Csv, plan.Request.Extract.Names, plan.Request.Extract.Names.Count > 0);
     private OutputFile? _list;
     private RetryFile? _retry;
     private ulong _results;
     private ulong _missing;
     private bool _isWorthRetry;
-    private ulong _lostToOutages;
-    private ulong _lostToLogin;
+    private bool _hasResponses;
+    private bool _isUncompared;
 
     public OutputFile? Output { get; private set; }
 
-    public MissingRows Missing { get; } = new(plan.Request);
+    /// <summary>The rows of the file that the output would replace; null if there is none, or if it has no such rows.</summary>
+    public EarlierRows? Replaced { get; private set; }
+
+    /// <summary>Needs <see cref="Open"/> first.</summary>
+    public RowAudit Audit => field ??= new(plan, Replaced);
 
     public EarlierPages Earlier { get; } = new();
-
-    public bool HasLostPages => _lostToOutages + _lostToLogin > 0;
 
     public static string ListOf(string output) => output + ".missing";
 
@@ -45,6 +47,17 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             : plan.Format == ResultFormat.Csv ? CsvText.Header(LinkReport.Columns, plan.Csv)
             : ""
         );
+        if (
+            Output is { IsAtomic: true }
+            && plan.HasRows
+            && !plan.Request.CheckLinks
+            && new FileInfo(Output.Target) is { Exists: true, Length: > 0 }
+        )
+        {
+            Replaced = EarlierRows.Read(Output.Target, plan.Format, plan.Request.Extract.Names);
+            _isUncompared = Replaced is null;
+        }
+
         if (Output is not { IsAtomic: false } && plan.Stem is { } stem)
         {
             _list = new OutputFile(ListOf(stem), model: stem);
@@ -58,25 +71,19 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     {
         Output?.Write(plan.Format == ResultFormat.Warc ? "" : _rows.Of(_results++, Earlier.Mark(item)));
         _retry?.Add(item);
-        if (Missing.Judge(item) is not { } entry)
+        List(Audit.Take(item, isLoginLost));
+    }
+
+    /// <summary>Completes the audit, after all results.</summary>
+    public void Finish(CrawlStatus status)
+    {
+        Audit.Finish().ForEach(List);
+        if (plan.Request is { PagesMax: CrawlOptions.PagesByDefault, HostPagesMax: 0 })
         {
-            return;
+            Audit.AddLoss(status.OverBudget, "links are over the default limit of pages (--pages)");
         }
 
-        entry = isLoginLost ? entry with { Kind = MissingRows.Kind.Login } : entry;
-        _missing++;
-        _isWorthRetry |= entry.Kind != MissingRows.Kind.Skipped;
-        _lostToOutages += entry.Kind == MissingRows.Kind.Outage ? 1u : 0;
-        _lostToLogin += entry.Kind == MissingRows.Kind.Login ? 1u : 0;
-        if (_list is null)
-        {
-            // On a terminal, it takes the place of the progress.
-            Console.Error.WriteLine($"{(Console.IsErrorRedirected ? "" : "\r\e[K")}ww: missing {item.Url}: {Printable.Of(entry.Reason)}");
-        }
-        else
-        {
-            _list.Write(CsvText.Row([item.Url, $"{item.Status}", entry.Kind.ToString().ToLowerInvariant(), entry.Reason, item.Referrer]));
-        }
+        _hasResponses = Audit.Lost > 0;
     }
 
     /// <summary>Takes a response, after all results. A copy for a retry doubles the space, which a mere 404 is not worth.</summary>
@@ -87,7 +94,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             TakeRecords(response.Records);
         }
 
-        if (HasLostPages)
+        if (_hasResponses)
         {
             _retry?.Add(response);
         }
@@ -112,9 +119,9 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     /// <param name="isBrokenOff">Whether it has dropped URLs without a result, which no retry would find.</param>
     public List<string> Commit(CrawlStatus status, bool isBrokenOff)
     {
-        var isComplete = status.State == CrawlState.Done && !HasLostPages;
+        var isComplete = status.State == CrawlState.Done && Audit.IsPassed;
         var keepsEarlier = !isComplete && Output is { IsAtomic: true } && File.Exists(Output.Target);
-        var canRetry = _retry is not null && (plan.NeedsResponses ? HasLostPages : _missing > 0) && !isBrokenOff;
+        var canRetry = _retry is not null && (plan.NeedsResponses ? _hasResponses : _missing > 0 || !Audit.IsPassed) && !isBrokenOff;
         if (_list is not null)
         {
             File.Delete(RetryFile.PathOf(plan.Stem!));
@@ -140,7 +147,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         {
             _list.Commit();
             notes.Add(
-                $"{ListOf(plan.Stem!)} lists {Urls(_missing)} without a {(plan.Request.Extract.Names.Count > 0 ? "row" : "page")}{(canRetry && _isWorthRetry ? "; to fetch only those, add --retry to this command" : "")}"
+                $"{ListOf(plan.Stem!)} lists {RowAudit.Urls(_missing)} without a {(plan.Request.Extract.Names.Count > 0 ? "row or a value" : "page")}{(canRetry && _isWorthRetry ? "; to fetch only those, add --retry to this command" : "")}"
             );
         }
         else if (_list is not null)
@@ -148,15 +155,8 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             File.Delete(ListOf(plan.Stem!));
         }
 
-        notes.AddRange(_lostToOutages > 0 ? [$"incomplete: lost {Urls(_lostToOutages)} to outages (--host-wait, --accept-status)"] : []);
-        notes.AddRange(
-            _lostToLogin > 0
-                ?
-                [
-                    $"incomplete: lost {Urls(_lostToLogin)}, because the site did not accept the login; sign in again (--accept-status, if they are forbidden)",
-                ]
-                : []
-        );
+        notes.AddRange(_isUncompared ? [$"the earlier {plan.File} has no rows of such a crawl, so this run was not compared with it"] : []);
+        notes.AddRange(status.Pages > 0 || Audit.Lost > 0 ? Audit.Notes : []);
         notes.AddRange(
             keepsEarlier ? [$"{plan.File} is unchanged{(status.Pages > 0 ? $"; this run is in {Output!.Target}{Partial}" : "")}"] : []
         );
@@ -172,5 +172,25 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
-    private static string Urls(ulong count) => count == 1 ? "1 URL" : $"{count} URLs";
+    private void List(MissingUrl? entry)
+    {
+        if (entry is null)
+        {
+            return;
+        }
+
+        _missing++;
+        _isWorthRetry |= entry.Kind is not (MissingKind.Skipped or MissingKind.Empty);
+        if (_list is null)
+        {
+            // On a terminal, it takes the place of the progress.
+            Console.Error.WriteLine($"{(Console.IsErrorRedirected ? "" : "\r\e[K")}ww: missing {entry.Url}: {Printable.Of(entry.Reason)}");
+        }
+        else
+        {
+            _list.Write(
+                CsvText.Row([entry.Url, $"{entry.Status}", entry.Kind.ToString().ToLowerInvariant(), entry.Reason, entry.Referrer])
+            );
+        }
+    }
 }

@@ -1,8 +1,8 @@
-using System.Text.Json.Nodes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -27,20 +27,20 @@ internal sealed class CrawlGaps
         [PageReport.Explain(FetchProblem.ProxyFailed)] = "--proxy",
         [PageReport.Explain(FetchProblem.SignIn)] = "--cookie, --cookie-file",
         [PageReport.Explain(FetchProblem.HostDown)] = "--host-wait",
+        [PageReport.Explain(FetchProblem.Challenge)] = "--delay, --host-wait",
         ["status 401"] = "--user, --bearer, --cookie",
         ["status 403"] = "--cookie, --header, --user-agent",
         ["status 429"] = "--delay",
         ["language not wanted"] = "--language",
         ["trap: nearly the same as another page"] = "--skip-similar",
-        ["the page says noindex"] = "--ignore-robots",
-        ["the body is cut, so its items could be wrong"] = "--max-body",
+        [PageReport.NoIndex] = "--ignore-robots",
+        [SelectorProcessor.BodyCut] = "--max-body",
     };
 
     private readonly Dictionary<(string Reason, string Option), ulong> _counts = [];
 
-    /// <summary>The fields that had no value in any item, which suggests a wrong selector; null before the first item.</summary>
-    private List<string>? _emptyFields;
-    private ulong _items;
+    /// <summary>The rows, and their values by field.</summary>
+    public FieldCounts Fields { get; } = new();
 
     public ulong Results { get; private set; }
 
@@ -51,7 +51,8 @@ internal sealed class CrawlGaps
         select (one.Value, one.Key.Reason, one.Key.Option);
 
     public IEnumerable<string> Lines =>
-        All.Select(static one => $"{one.Count, 9}  {Printable.Of(one.Reason)}{(one.Option.Length > 0 ? $" ({one.Option})" : "")}");
+        All.Select(static one => $"{one.Count, 9}  {Printable.Of(one.Reason)}{(one.Option.Length > 0 ? $" ({one.Option})" : "")}")
+            .Concat(Fields.Lines);
 
     /// <summary>Adds the results that were not taken yet, and what only the status of a crawl knows.</summary>
     public async Task CompleteAsync(CrawlClient crawls, CrawlStatus status, TimeSpan timeout, CancellationToken cancellationToken)
@@ -67,10 +68,10 @@ internal sealed class CrawlGaps
 
         Add(status.Results - Math.Min(Results, status.Results), "further results that this summary has not read", "");
         Add(status.OverBudget, "links over the limit of pages", "--pages, --host-pages");
-        Add(status.Fields.Count > 0 && _items == 0 ? status.Pages : 0, "pages, and none has an item", "--each, --extract-on");
-        foreach (var name in status.Fields.Intersect(_emptyFields ?? [], StringComparer.Ordinal))
+        Add(status.Fields.Count > 0 && Fields.Rows == 0 ? status.Pages : 0, "pages, and none has an item", "--each, --extract-on");
+        foreach (var name in status.Fields.Where(name => Fields.Values.GetValueOrDefault(name) == 0))
         {
-            Add(_items, $"items, and none has a value for '{name}'", "--extract, --with");
+            Add(Fields.Rows, $"items, and none has a value for '{name}'", "--extract, --with");
         }
     }
 
@@ -78,14 +79,7 @@ internal sealed class CrawlGaps
     public void Take(PageItem item)
     {
         Results++;
-        _items += (ulong)item.Items.Count;
-        for (var i = 0; i < item.Items.Count && _emptyFields is not []; i++)
-        {
-            var fields = JsonNode.Parse(item.Items[i]) as JsonObject ?? [];
-            _emptyFields ??= [.. fields.Select(static one => one.Key)];
-            _emptyFields.RemoveAll(name => fields[name] is not (null or JsonArray { Count: 0 }));
-        }
-
+        Fields.Take(item);
         Add(item.Error.Length > 0 ? 1u : 0, item.Outcome == PageOutcome.Failed ? "URLs failed" : "URLs refused", item.Error, item);
         Add(item.ExtractError.Length > 0 ? 1u : 0, "pages with an item error", item.ExtractError, item);
         Add(item.NoFollow ? 1u : 0, "pages say nofollow, so their links were not followed", "--ignore-robots");

@@ -20,8 +20,26 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
     public CrawlGaps Gaps { get; } = new();
 
-    /// <summary>Takes a result of the run that is retried.</summary>
-    public void TakeEarlier(PageItem item) => Take(item, isRetried: files.Missing.Judge(item) is { Kind: not MissingRows.Kind.Skipped });
+    /// <summary>Takes the results of the run that is retried. It reads them twice, because some are in doubt only in the light of all.</summary>
+    public void TakeEarlier(Action<Action<PageItem>> read)
+    {
+        var (audit, listed) = (new RowAudit(plan, files.Replaced), new HashSet<string>(StringComparer.Ordinal));
+        read(item => Note(audit.Take(item, isLoginLost: false)));
+        audit.Finish().ForEach(Note);
+        listed.UnionWith(audit.Doubted);
+
+        // If the rows fail a check and no URL is to blame, any page can be wrong.
+        var isAll = audit is { Lost: 0, Faults.Count: > 0 };
+        read(item => Take(item, isRetried: isAll || listed.Contains(item.Url)));
+
+        void Note(MissingUrl? entry)
+        {
+            if (entry is { Kind: not MissingKind.Skipped })
+            {
+                listed.Add(entry.Url);
+            }
+        }
+    }
 
     /// <summary>Starts a crawl of the URLs that wait for a better result.</summary>
     public async Task<ulong> StartRetryAsync(CrawlClient crawls, CancellationToken stop)
@@ -78,6 +96,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
             files.Take(item, isLoginLost);
         }
 
+        files.Finish(status);
         if (plan.NeedsResponses)
         {
             await WriteArchivesAsync(watch, ids, stop).ConfigureAwait(false);
@@ -85,7 +104,10 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
         var notes = files.Commit(status, IsBrokenOff(status));
         var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
-        return (files.HasLostPages && !IsBrokenOff(status) ? ExitCode.Incomplete : code, notes);
+        return (
+            !files.Audit.IsPassed && (status.Pages > 0 || files.Audit.Lost > 0) && !IsBrokenOff(status) ? ExitCode.Incomplete : code,
+            notes
+        );
     }
 
     private async Task<(int Code, List<string> Notes)> CheckAsync(
@@ -126,9 +148,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
     /// <summary>A link check asks again for each broken target, which may have been repaired.</summary>
     private bool WasLostBefore(PageItem item) =>
-        isResumed
-        && item.FetchedAt < _began
-        && (_report?.IsBroken(item) ?? (_login.IsDenied(item) || files.Missing.Judge(item) is { IsLost: true }));
+        isResumed && item.FetchedAt < _began && (_report?.IsBroken(item) ?? (files.Audit.Judge(item) is { IsLost: true }));
 
     private void Take(PageItem item, bool isRetried)
     {
@@ -201,12 +221,17 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
                 .ConfigureAwait(false);
         }
 
+        files.Audit.AddLoss(_mirror?.Unreadable ?? 0, "files of the mirror cannot be decoded");
         Gaps.Add(_mirror?.Incomplete ?? 0, "files are not in the mirror, because they are cut or cannot be decoded", "--max-body");
         Gaps.Add(_mirror?.RemoteAssets ?? 0, "references to styles, scripts and images lead out of the mirror", "--host, --exclude");
 
         async ValueTask<(ulong, ArchivedResponse)> SaveAsync((ulong, ArchivedResponse Response) one, CancellationToken token)
         {
-            await (_mirror?.WriteAsync(one.Response, token) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (_mirror is not null && _retries?.IsReplaced(one.Response) != true)
+            {
+                await _mirror.WriteAsync(one.Response, token).ConfigureAwait(false);
+            }
+
             return one;
         }
 

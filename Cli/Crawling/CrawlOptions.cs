@@ -15,6 +15,9 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The options of a crawl on the command line: its start, its limits and its speed.</summary>
 internal sealed class CrawlOptions
 {
+    /// <summary>URLs of a crawl whose command sets no budget.</summary>
+    public const ulong PagesByDefault = 1_000_000;
+
     /// <summary>Bytes of the file of a schema: twice what the cluster stores, for UTF-16.</summary>
     private const int SchemaBytesMax = 512 << 10;
 
@@ -74,7 +77,7 @@ internal sealed class CrawlOptions
     {
         Description = "Largest number of distinct URLs; 0 for as many as fit.",
         HelpName = "count",
-        DefaultValueFactory = _ => 1_000_000,
+        DefaultValueFactory = _ => PagesByDefault,
     };
 
     private readonly Option<ulong> _hostPages = new("--host-pages")

@@ -14,6 +14,7 @@ internal sealed class CrawlOutput
         HelpName = "jsonl|csv|warc",
     };
     private readonly CsvOption _csv = new();
+    private readonly RowRuleFlags _rules = new();
     private readonly Option<bool> _retry = new("--retry")
     {
         Description = "Fetch only the URLs that the last run of this command has left without a row, and complete its file.",
@@ -47,7 +48,7 @@ internal sealed class CrawlOutput
 
     public Option[] Checks => [CheckLinks, _fragments];
 
-    public Option[] Options => [OutFile, _format, _csv, _retry, MirrorFolder, .. Checks];
+    public Option[] Options => [OutFile, _format, _csv, _retry, .. _rules.Options, MirrorFolder, .. Checks];
 
     /// <summary>Reads the options, and adds what the output needs to a request.</summary>
     /// <param name="parsed">The command line.</param>
@@ -77,7 +78,12 @@ internal sealed class CrawlOutput
             : plan is { IsRetry: true, Stem: null }
                 ? "--retry completes a file or a mirror; for standard output or a link check, repeat the command"
             : null;
-        return conflict is null ? plan : throw new WetwareOptionsException(conflict);
+        return conflict is null
+            ? plan with
+            {
+                Rules = _rules.Read(parsed, plan.KeepsSomething && !checks, plan.HasRows, request),
+            }
+            : throw new WetwareOptionsException(conflict);
     }
 
     private ResultFormat FormatOf(ParseResult parsed) =>
@@ -102,6 +108,8 @@ internal sealed class CrawlOutput
     /// <summary>A crawl with its outputs.</summary>
     internal sealed record Plan(CrawlRequest Request, string? File, ResultFormat Format, CsvMode Csv, string? Mirror, bool IsRetry)
     {
+        public RowRules Rules { get; init; } = new();
+
         public bool KeepsSomething => (File ?? Mirror) is not null || Request.CheckLinks;
 
         /// <summary>The path after which the list of missing URLs and the retry file are named; null if the output has neither.</summary>

@@ -74,6 +74,10 @@ internal static class CrawlText
                     reason = one.Reason,
                     option = one.Option,
                 }),
+                rows = gaps?.Fields.Rows,
+                fields = gaps?.Fields.Values,
+                emptyRows = gaps?.Fields.EmptyRows,
+                emptyRowUrls = gaps?.Fields.EmptyUrls,
                 hostCount = status.HostCount,
                 hosts = status.Hosts.Select(static host => new
                 {

@@ -5,61 +5,102 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Says why a URL is not in the output of its crawl.</summary>
+/// <summary>
+/// Says from a result alone why its URL is not in the output, or not whole.
+/// Invariant: only the harmless reasons are listed here. Any other one, also one that a later release adds, loses the URL.
+/// </summary>
 internal sealed class MissingRows(CrawlRequest request)
 {
     private readonly CrawlScope _scope = new(request, []);
     private readonly bool _hasFields = request.Extract.Names.Count > 0;
 
-    public enum Kind
+    /// <summary>Returns null if the URL has all that it should give.</summary>
+    public MissingUrl? Judge(PageItem item) =>
+        item.Outcome is PageOutcome.Failed or PageOutcome.Refused ? JudgeError(item) : JudgeGaps(item) ?? JudgeItems(item);
+
+    /// <summary>Whether the user wants rows of a URL.</summary>
+    public bool Extracts(string url) => !CanonicalUrl.TryParse(url, out var parsed) || _scope.Extracts(parsed);
+
+    private MissingUrl? JudgeError(PageItem item)
     {
-        /// <summary>It needs no row: it only leads to other pages.</summary>
-        Skipped,
-
-        /// <summary>The site or a rule has given a final answer, such as 404.</summary>
-        Answered,
-
-        /// <summary>It is lost to a failure that may be temporary.</summary>
-        Outage,
-
-        /// <summary>It is lost, because the site did not accept the login.</summary>
-        Login,
+        var entry = new MissingUrl(item, KindOf(item), item.FinalUrl == item.Url ? item.Error : $"{item.Error}, at {item.FinalUrl}");
+        return _hasFields || item.Outcome == PageOutcome.Failed || entry.IsLost ? entry : null;
     }
 
-    /// <summary>Returns null if the URL has its rows.</summary>
-    public Entry? Judge(PageItem item)
-    {
-        if (item.Outcome is PageOutcome.Failed or PageOutcome.Refused)
-        {
-            var reason = item.FinalUrl == item.Url ? item.Error : $"{item.Error}, at {item.FinalUrl}";
-            return _hasFields || item.Outcome == PageOutcome.Failed ? new(KindOf(item), reason) : null;
-        }
-
-        return !_hasFields || item.Items.Count > 0 ? null
-            : CanonicalUrl.TryParse(item.FinalUrl, out var url) && !_scope.Extracts(url)
-                ? new(Kind.Skipped, "it does not match --extract-on")
-            : item.ExtractError.StartsWith(SelectorProcessor.TooSlow, StringComparison.Ordinal)
-            || item.ExtractError == SelectorProcessor.OutOfMemory
-                ? new(Kind.Outage, item.ExtractError)
-            : item.ExtractError.Length > 0 ? new(Kind.Answered, item.ExtractError)
-            : !ContentType.IsHtml(item.ContentType) ? new(Kind.Answered, $"it is {item.ContentType}, not HTML")
-            : new(Kind.Answered, request.Extract.Each.Length > 0 ? "no element matches --each" : "it is a sitemap");
-    }
-
-    private Kind KindOf(PageItem item) =>
+    private MissingKind KindOf(PageItem item) =>
         PageReport.ProblemOf(item) switch
         {
-            FetchProblem.RedirectKnown => Kind.Skipped,
-            FetchProblem.SignIn => Kind.Login,
-            _ when item.Outcome == PageOutcome.Refused || request.AcceptedStatuses.Contains((ushort)item.Status) => Kind.Answered,
-            FetchProblem.None when item.Status == 401 && Login.IsGiven(request.Fetch) => Kind.Login,
+            FetchProblem.SignIn => MissingKind.Login,
+            FetchProblem.RedirectKnown or FetchProblem.OutOfScope when IsDiverted(item) => MissingKind.Failed,
+            FetchProblem.RedirectKnown => MissingKind.Skipped,
+            FetchProblem.OutOfScope
+            or FetchProblem.RobotsDisallow
+            or FetchProblem.Duplicate
+            or FetchProblem.SignOut
+            or FetchProblem.ContentTypeUnwanted => MissingKind.Answered,
+            // A trap, or another language.
+            FetchProblem.None when item.Outcome == PageOutcome.Refused => MissingKind.Answered,
+            _ when request.AcceptedStatuses.Contains((ushort)item.Status) => MissingKind.Answered,
+            FetchProblem.None when item.Status is 404 or 410 => MissingKind.Answered,
+            FetchProblem.None when item.Status == 401 && Login.IsGiven(request.Fetch) => MissingKind.Login,
             // No node has finished it.
-            FetchProblem.None when item.Status == 0 => Kind.Outage,
-            var problem => RetryPolicy.MayPass(problem, item.Status) ? Kind.Outage : Kind.Answered,
+            FetchProblem.None when item.Status == 0 => MissingKind.Outage,
+            var problem when RetryPolicy.MayPass(problem, item.Status) => MissingKind.Outage,
+            // Many sites answer 403, or their home page, for a file that they do not have.
+            _ when item.IsGuess => MissingKind.Answered,
+            _ => MissingKind.Failed,
         };
 
-    internal sealed record Entry(Kind Kind, string Reason)
+    /// <summary>
+    /// Whether a temporary redirect leads from a URL that the user has asked for to one that gives no row, such as a waiting room.
+    /// </summary>
+    private bool IsDiverted(PageItem item) =>
+        item is { IsRedirectTemporary: true, IsGuess: false }
+        && (
+            (PageReport.ProblemOf(item) == FetchProblem.OutOfScope && (item.Depth == 0 || IsNamed(item.Url)))
+            || (IsNamed(item.Url) && !Extracts(item.FinalUrl))
+        );
+
+    private bool IsNamed(string url) => request.Extract.Pages.Count > 0 && Extracts(url);
+
+    /// <summary>A limit that the user has set excludes what is beyond it. A default limit does not.</summary>
+    private MissingUrl? JudgeGaps(PageItem item)
     {
-        public bool IsLost => Kind is Kind.Outage or Kind.Login;
+        var (fetch, usual) = (request.Fetch, FetchSettings.Default);
+        return item.IsBodyCut && item.Length < (ulong)fetch.BodyBytesMax
+                ? new(item, MissingKind.Outage, "the body breaks off, or unpacks to too much")
+            : item.IsBodyCut && (fetch.BodyBytesMax == usual.BodyBytesMax || item.ExtractError == SelectorProcessor.BodyCut)
+                ? new(item, MissingKind.Failed, "the body is larger than --max-body")
+            : item.LinksCut > 0 && fetch.LinksMax >= usual.LinksMax && item.Depth < request.DepthMax
+                ? new(item, MissingKind.Failed, "the page has more links than --max-links, or too long ones")
+            : item.Skipped.Sitemaps > 0 ? new(item, MissingKind.Failed, "its sitemaps are beyond the limits of their number and nesting")
+            : IsDiverted(item) ? new(item, MissingKind.Failed, $"redirected for now to {item.FinalUrl}, which does not match --extract-on")
+            : null;
+    }
+
+    private MissingUrl? JudgeItems(PageItem item)
+    {
+        var error = item.ExtractError;
+        if (item.Items.Count > 0 || item.Extracted.Length > 0)
+        {
+            return null;
+        }
+
+        if (error is not ("" or PageReport.NoIndex))
+        {
+            var mayPass =
+                error is SelectorProcessor.OutOfMemory or SelectorProcessor.NoBody
+                || error.StartsWith(SelectorProcessor.TooSlow, StringComparison.Ordinal);
+            return new(item, mayPass ? MissingKind.Outage : MissingKind.Failed, error);
+        }
+
+        // An API gateway says "try again" in JSON or plain text.
+        var isMessage = item.ContentType is "text/plain" or "application/json" && request.Extract.Each.Length == 0;
+        return !_hasFields ? null
+            : !Extracts(item.FinalUrl) ? new(item, MissingKind.Skipped, "it does not match --extract-on")
+            : error.Length > 0 ? new(item, MissingKind.Answered, error)
+            : request.Extract.Each.Length > 0 ? new(item, MissingKind.Answered, "nothing matches --each")
+            : ContentType.IsHtml(item.ContentType) ? new(item, MissingKind.Answered, "it is a sitemap")
+            : new(item, isMessage && IsNamed(item.Url) ? MissingKind.Failed : MissingKind.Answered, $"it is {item.ContentType}, not HTML");
     }
 }

@@ -12,8 +12,8 @@ internal sealed class RetrySet
     private readonly HashSet<string> _pages = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PageItem> _open = new(StringComparer.Ordinal);
 
-    /// <summary>The URLs of the results that were replaced, with their times.</summary>
-    private readonly Dictionary<string, ulong> _replaced = new(StringComparer.Ordinal);
+    /// <summary>The URLs of the results that were replaced, with their times, and whether they had a body of their own.</summary>
+    private readonly Dictionary<string, (ulong Time, bool HasBody)> _replaced = new(StringComparer.Ordinal);
 
     /// <summary>The results that wait for a better one.</summary>
     public IReadOnlyCollection<PageItem> Open => _open.Values;
@@ -30,9 +30,9 @@ internal sealed class RetrySet
         return _open.Values.Select(SeedOf).Concat(request.DepthMax > 0 || request.CheckLinks || request.PageRequisites ? _done.Values : []);
     }
 
-    /// <summary>Whether a response belongs to a failure that has a later result.</summary>
+    /// <summary>Whether a response belongs to a result that a later one has replaced.</summary>
     public bool IsReplaced(ArchivedResponse response) =>
-        response.Status >= 300 && _replaced.TryGetValue(response.Url, out var time) && response.FetchedAt <= time;
+        _replaced.TryGetValue(response.Url, out var old) && (response.Status >= 300 || old.HasBody) && response.FetchedAt <= old.Time;
 
     /// <summary>Takes a result, and returns whether it is final and new.</summary>
     public bool Take(PageItem item, bool isRetried)
@@ -51,8 +51,8 @@ internal sealed class RetrySet
 
         if (_open.Remove(item.Url, out var earlier))
         {
-            _replaced[earlier.Url] = earlier.FetchedAt;
-            _replaced[earlier.FinalUrl] = earlier.FetchedAt;
+            _replaced[earlier.Url] = (earlier.FetchedAt, false);
+            _replaced[earlier.FinalUrl] = (earlier.FetchedAt, earlier.Outcome != PageOutcome.Refused);
         }
 
         _done[item.Url] = SeedOf(item) with { IsDone = true };

@@ -18,6 +18,9 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
+    /// <summary>Those of them whose results show no fault.</summary>
+    public ulong Unreadable { get; private set; }
+
     /// <summary>The references that, by their extensions, name assets which the mirror lacks.</summary>
     public ulong RemoteAssets { get; private set; }
 
@@ -59,6 +62,7 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
         if (await ArchivedBody.ReadAsync(response, cancellationToken).ConfigureAwait(false) is not { } body)
         {
             Incomplete++;
+            Unreadable++;
             return;
         }
 

@@ -26,7 +26,7 @@ internal sealed class ResultWriter(ResultFormat format, CsvMode csv, IReadOnlyLi
         isItems ? string.Concat(page.Items.Select(item => Line(page, item))) : ResultLines.Of(format, csv, offset, page);
 
     /// <summary>A list is JSON in its cell, so that its values stay apart whatever they contain.</summary>
-    private static string Cell(JsonNode? value) =>
+    public static string Cell(JsonNode? value) =>
         value is JsonObject or JsonArray ? value.ToJsonString(ResultLines.Readable) : value?.ToString() ?? "";
 
     private string Line(PageItem page, string json)

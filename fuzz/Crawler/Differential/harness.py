@@ -28,7 +28,7 @@ MANUALS = {"python": Path("/usr/share/doc/python3.11/html"), "sqlite": Path("/us
 PAGE_BYTES_MAX = 800_000
 
 type Element = etree._Element
-type Answer = Callable[[str, Message], tuple[list[tuple[str, str]], str]]
+type Answer = Callable[[str, Message], tuple[list[tuple[str, str]], str | bytes]]
 
 
 @dataclass(frozen=True)
@@ -87,9 +87,10 @@ def serve(answer: Answer) -> Iterator[str]:
 
         def do_GET(self) -> None:
             headers, text = answer(self.path, self.headers)
-            body = text.encode()
+            body = text if isinstance(text, bytes) else text.encode()
+            media_type = [] if "Content-Type" in dict(headers) else [("Content-Type", "text/html; charset=utf-8")]
             self.send_response(302 if "Location" in dict(headers) else 200)
-            for name, value in [*headers, ("Content-Type", "text/html; charset=utf-8"), ("Content-Length", str(len(body)))]:
+            for name, value in [*headers, *media_type, ("Content-Length", str(len(body)))]:
                 self.send_header(name, value)
             self.end_headers()
             self.wfile.write(body)
@@ -108,11 +109,13 @@ def serve(answer: Answer) -> Iterator[str]:
 
 def crawl(arguments: Sequence[str]) -> list[dict[str, Any]]:
     with tempfile.TemporaryDirectory() as data:
-        ended = subprocess.run([WW, "crawl", "--data", data, "--ignore-robots", "--out", "-", *arguments], capture_output=True, timeout=1800)
+        # A lost page is printed, and its caller finds no item for it.
+        command = [WW, "crawl", "--data", data, "--ignore-robots", "--accept-loss=100%", "--out", "-", *arguments]
+        ended = subprocess.run(command, capture_output=True, timeout=1800)
     if ended.returncode != 0:
         raise SystemExit(ended.stderr.decode())
     for line in ended.stderr.decode().splitlines():
-        if line.startswith("ww: missing") and not line.endswith("--each"):
+        if line.startswith("ww: missing") and not line.endswith(("--each", "has no value")):
             print(line)
     return [json.loads(line) for line in ended.stdout.splitlines()]
 

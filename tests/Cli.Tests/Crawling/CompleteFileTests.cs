@@ -158,7 +158,7 @@ public sealed class CompleteFileTests : IDisposable
     [InlineData(403, 0, "login")]
     [InlineData(403, 3, "login")]
     [InlineData(401, 3, "login")]
-    [InlineData(403, 100, "answered")]
+    [InlineData(403, 100, "failed")]
     public async Task A_lost_login_is_told_from_a_forbidden_page(int status, int lifetime, string kind)
     {
         await using var site = await StartAsync(
@@ -175,10 +175,76 @@ public sealed class CompleteFileTests : IDisposable
 
         var ended = await Ww.RunAsync([.. command, "--cookie", "sid=old"]);
 
-        Assert.True(ended.Code == (kind == "login" ? ExitCode.Incomplete : ExitCode.Success), ended.ToString());
+        Assert.True(ended.Code == ExitCode.Incomplete, ended.ToString());
         Assert.Equal($"/p/4,{status},{kind},status {status},/", Rows(Csv + ".missing", site).Last());
         (await Ww.RunAsync([.. command, "--cookie", "sid=new", "--retry"])).Succeeded();
         Assert.Equal(5, Rows(Csv, site).Count());
+    }
+
+    [Fact]
+    public async Task Rows_that_fall_keep_the_earlier_file_until_the_change_is_accepted()
+    {
+        var count = 10;
+        await using var site = await StartAsync(
+            (path, _) =>
+                path == "/" ? Links(Enumerable.Range(0, Volatile.Read(ref count)).Select(static i => $"p/{i}")) : $"<h1>{path}</h1>"
+        );
+        var command = Scrape(site.Root, "--extract-on", "/p/");
+        (await Ww.RunAsync([.. command, "--require", "price"])).Refused(2, "--require");
+        (await Ww.RunAsync([.. command, "--require", "title", "--min-rows", "10"])).Succeeded();
+        Volatile.Write(ref count, 4);
+
+        var ended = await Ww.RunAsync(command);
+
+        Assert.True(ended.Code == ExitCode.Incomplete, ended.ToString());
+        Assert.Contains("the rows fell from 10 to 4 (--accept-drop", ended.Error, StringComparison.Ordinal);
+        Assert.Equal(10, Rows(Csv, site).Count());
+        Assert.Equal(ExitCode.Incomplete, (await Ww.RunAsync([.. command, "--retry"])).Code);
+        (await Ww.RunAsync([.. command, "--accept-drop", "100%", "--retry"])).Succeeded();
+        Assert.Equal(4, Rows(Csv, site).Count());
+    }
+
+    [Theory]
+    [InlineData(202)]
+    [InlineData(200)]
+    public async Task A_retry_replaces_the_response_of_a_challenge_in_a_mirror(int status)
+    {
+        var isOpen = false;
+        await using var site = await StartAsync(
+            (path, context) =>
+                path switch
+                {
+                    "/" => Links("/a.html") + "<img src=data:, data-src=/lazy.png>",
+                    "/lazy.png" => Results.Text("png", "image/png"),
+                    "/a.html" when Volatile.Read(ref isOpen) => "page",
+                    "/a.html" when context.Response.Headers.TryAdd("x-amzn-waf-action", "challenge") => Results.Text(
+                        "wall",
+                        "text/html",
+                        statusCode: status
+                    ),
+                    _ => null,
+                }
+        );
+        string[] command =
+        [
+            "crawl",
+            site.Root,
+            "--mirror",
+            _folder.File("site"),
+            "--out",
+            _folder.File("a.warc"),
+            "--data",
+            _folder.File("data"),
+        ];
+        Assert.Equal(ExitCode.Incomplete, (await Ww.RunAsync(command)).Code);
+        Volatile.Write(ref isOpen, true);
+
+        (await Ww.RunAsync([.. command, "--retry"])).Succeeded();
+
+        var host = Assert.Single(Directory.GetDirectories(_folder.File("site")));
+        Assert.Equal("page", await File.ReadAllTextAsync(Path.Join(host, "a.html")));
+        Assert.True(File.Exists(Path.Join(host, "lazy.png")));
+        Assert.DoesNotContain("wall", await File.ReadAllTextAsync(_folder.File("a.warc")), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -47,7 +47,7 @@ public sealed class ScrapeCommandTests : IDisposable
         }
 
         Volatile.Write(ref isOpen, true);
-        var ended = (await Ww.RunAsync(command)).Succeeded();
+        var ended = (await Ww.RunAsync([.. command, "--accept-loss", "1"])).Succeeded();
 
         var rows = (await File.ReadAllLinesAsync(csv)).Select(row => row.Replace(site.Root, "", StringComparison.Ordinal)).ToArray();
         Assert.Equal("url,title,price,author", rows[0]);

@@ -1,0 +1,101 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Wetware.Cli.Export;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>What the file of an earlier run has, in all and for each URL. It holds digests, so its size does not depend on the values.</summary>
+internal sealed class EarlierRows
+{
+    /// <summary>Characters of a record of CSV, more than the items of a page have. A longer one shows that a quote is not closed.</summary>
+    private const int RecordCharactersMax = 16 << 20;
+
+    private readonly Dictionary<long, PageRows> _pages = [];
+    private readonly IReadOnlyList<string> _fields;
+
+    private EarlierRows(IReadOnlyList<string> fields) => (_fields, Totals) = (fields, new(Row.NamesOf(fields)));
+
+    public RowTotals Totals { get; }
+
+    /// <summary>The number of URLs with rows. It is 0 if a field has taken the place of the URL.</summary>
+    public int Pages => _pages.Count;
+
+    /// <summary>Returns null if the file is not one of rows in this format.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="format">CSV or JSON Lines.</param>
+    /// <param name="fields">The fields of the present crawl. Others are ignored.</param>
+    public static EarlierRows? Read(string path, ResultFormat format, IReadOnlyList<string> fields)
+    {
+        var (rows, lines) = (new EarlierRows(fields), File.ReadLines(path));
+        try
+        {
+            foreach (var record in format == ResultFormat.Csv ? CsvRecords(lines) : JsonRecords(lines))
+            {
+                rows.Add(record);
+            }
+
+            return rows;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidDataException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The rows of a URL; null if it has none.</summary>
+    public PageRows? Of(string url) => _pages.TryGetValue(Row.DigestOf(url), out var rows) ? rows : null;
+
+    private static IEnumerable<Func<string, string>> JsonRecords(IEnumerable<string> lines) =>
+        from line in lines
+        where !string.IsNullOrWhiteSpace(line)
+        let record = JsonNode.Parse(line) as JsonObject ?? throw new InvalidDataException()
+        select new Func<string, string>(name => ResultWriter.Cell(record[name]));
+
+    /// <summary>A spreadsheet may have saved the file with another separator.</summary>
+    private static IEnumerable<Func<string, string>> CsvRecords(IEnumerable<string> lines)
+    {
+        var (text, quotes, separator) = (new StringBuilder(), 0, "");
+        List<string>? header = null;
+        foreach (var line in lines)
+        {
+            text.Append(line).Append('\n');
+            quotes += line.AsSpan().Count('"');
+            if (quotes % 2 == 1)
+            {
+                _ = text.Length <= RecordCharactersMax ? 0 : throw new InvalidDataException();
+                continue;
+            }
+
+            if (header is null)
+            {
+                separator = line.AsSpan().IndexOfAny(",;\t") is >= 0 and var at ? line[at..(at + 1)] : ",";
+                header = CsvCells.Split(line, separator);
+                _ = header.Contains("url") ? 0 : throw new InvalidDataException();
+            }
+            else if (text.Length > 1)
+            {
+                var cells = CsvCells.Split(text.ToString(), separator);
+                yield return name => cells.ElementAtOrDefault(header.IndexOf(name)) ?? "";
+            }
+
+            (text.Length, quotes) = (0, 0);
+        }
+    }
+
+    private void Add(Func<string, string> cell)
+    {
+        if (_fields.Count == 0 && cell("outcome") is "Failed" or "Refused")
+        {
+            return;
+        }
+
+        var row = new Row(Row.NamesOf(_fields).Select(cell));
+        Totals.Add(row);
+        if (!_fields.Contains("url", StringComparer.Ordinal))
+        {
+            var key = Row.DigestOf(cell(_fields.Count == 0 ? "finalUrl" : "url"));
+            _pages[key] = _pages.GetValueOrDefault(key).With(row);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Wetware.Cli.Export;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The values of a row in the order of its fields, as a result or a file has them. One that is missing or blank is empty.</summary>
+internal sealed class Row(IEnumerable<string> cells)
+{
+    public string[] Values { get; } = [.. cells.Select(static cell => IsBlank(cell) ? "" : CsvCells.Trim(cell))];
+
+    public long Digest => DigestOf(string.Join('\0', Values));
+
+    /// <summary>The fields that count. Without any, a row is a page, of which its title and the item of a program count.</summary>
+    public static IReadOnlyList<string> NamesOf(IReadOnlyList<string> fields) => fields.Count > 0 ? fields : ["title", "item"];
+
+    public static List<Row> Of(PageItem page, IReadOnlyList<string> fields) =>
+        fields.Count > 0
+            ?
+            [
+                .. page
+                    .Items.Select(static item => JsonNode.Parse(item)!)
+                    .Select(item => new Row(fields.Select(name => ResultWriter.Cell(item[name])))),
+            ]
+        : page.Outcome is PageOutcome.Page or PageOutcome.Unchanged ? [new([page.Title, page.Extracted])]
+        : [];
+
+    /// <summary>Whether a cell has only white space, or a list or an object without content.</summary>
+    public static bool IsBlank(string cell) =>
+        string.IsNullOrWhiteSpace(cell) || (cell is ['[', .., ']'] or "{}" && cell.AsSpan().Trim("[]{}\", ").IsEmpty);
+
+    /// <summary>Equal values have equal digests, also if CSV has guarded one with an apostrophe.</summary>
+    public static long DigestOf(string text) =>
+        BitConverter.ToInt64(SHA256.HashData(MemoryMarshal.AsBytes(text.Replace("'", "", StringComparison.Ordinal).AsSpan())));
+}

@@ -1,0 +1,140 @@
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Decides whether the output of a run is complete: by its results, by the rules of the user, and by the file that it would replace.</summary>
+internal sealed class RowAudit
+{
+    private readonly RowRules _rules;
+    private readonly IReadOnlyList<string> _fields;
+    private readonly MissingRows _missing;
+    private readonly EarlierRows? _earlier;
+    private readonly PageChanges? _changes;
+    private readonly WaitingRooms _rooms = new();
+    private readonly RowTotals _totals;
+    private readonly int[] _required;
+    private readonly SortedDictionary<MissingKind, ulong> _lost = [];
+    private readonly List<(ulong Count, string Reason)> _unlisted = [];
+
+    /// <summary>The URLs that have rows, or are lost.</summary>
+    private ulong _expected;
+
+    public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier)
+    {
+        (_rules, _fields, _earlier) = (plan.Rules, plan.Request.Extract.Names, earlier);
+        _missing = new(plan.Request);
+        _totals = new(Row.NamesOf(_fields));
+        _required = [.. Row.NamesOf(_fields).Index().Where(one => _rules.Required.Contains(one.Item)).Select(static one => one.Index)];
+
+        // With a fall of the user's choice, single pages count only towards that.
+        _changes = earlier is null || _rules.Drop is not null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
+    }
+
+    /// <summary>The number of lost URLs that the list names.</summary>
+    public ulong Lost => _lost.Values.Aggregate(0UL, static (sum, one) => sum + one);
+
+    /// <summary>The checks that the rows as a whole have failed.</summary>
+    public List<string> Faults { get; } = [];
+
+    public bool IsPassed => Faults.Count == 0 && IsLossAccepted;
+
+    /// <inheritdoc cref="PageChanges.Doubted"/>
+    public IEnumerable<string> Doubted => _changes?.Doubted ?? [];
+
+    /// <summary>What the user must know, with the options that accept it.</summary>
+    public IEnumerable<string> Notes =>
+        _lost
+            .Select(one => $"lost {Urls(one.Value)}{Explain(one.Key)}")
+            .Concat(_unlisted.Select(static one => $"{one.Count} {one.Reason}"))
+            .Select(loss => $"{(IsLossAccepted ? "accepted" : "incomplete")}: {loss}")
+            .Concat(Faults.Select(static fault => $"incomplete: {fault}"));
+
+    private ulong Unlisted => _unlisted.Aggregate(0UL, static (sum, one) => sum + one.Count);
+
+    private bool IsLossAccepted => _rules.Loss.Covers(Lost + Unlisted, _expected + Unlisted);
+
+    public static string Urls(ulong count) => count == 1 ? "1 URL" : $"{count} URLs";
+
+    /// <summary>Judges a result without taking it. Returns null if the URL has all that it should give.</summary>
+    public MissingUrl? Judge(PageItem item) => Judge(item, Row.Of(item, _fields)).Entry;
+
+    /// <summary>Takes the final result of a URL, and returns its entry; null if it has none, or none yet.</summary>
+    public MissingUrl? Take(PageItem item, bool isLoginLost)
+    {
+        var rows = Row.Of(item, _fields);
+        rows.ForEach(_totals.Add);
+        var (entry, sum) = Judge(item, rows);
+        entry = isLoginLost && entry is not null ? entry with { Kind = MissingKind.Login } : entry;
+        _expected += rows.Count > 0 || entry is { IsLost: true } ? 1u : 0;
+        _changes?.Reach(item);
+        var isHeld =
+            (_fields.Count > 0 && sum.Values == 0 && entry is not null && _rooms.Holds(item, entry))
+            || _changes?.Holds(item, sum, entry) == true;
+        return isHeld ? null : Count(entry);
+    }
+
+    /// <summary>Takes a loss that no result shows.</summary>
+    public void AddLoss(ulong count, string reason)
+    {
+        if (count > 0)
+        {
+            _unlisted.Add((count, reason));
+        }
+    }
+
+    /// <summary>Checks the rows as a whole, after the last result. Returns the entries that had to wait for it.</summary>
+    public List<MissingUrl> Finish()
+    {
+        if (_totals.Rows < _rules.RowsMin)
+        {
+            Faults.Add($"the run has {_totals.Rows} rows, and --min-rows is {_rules.RowsMin}");
+        }
+
+        if (_earlier is not null && _totals.FallFrom(_earlier.Totals, _rules.Drop) is { } fall)
+        {
+            Faults.Add($"against the earlier file, {fall} (--accept-drop 100% accepts the change)");
+        }
+
+        List<MissingUrl> held = [.. _rooms.Finish(), .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows) ?? []];
+        held.ForEach(entry => Count(entry));
+        _expected = Math.Max(_expected, Lost);
+        return held;
+    }
+
+    private static string Explain(MissingKind kind) =>
+        kind switch
+        {
+            MissingKind.Outage => " to outages (--host-wait, --accept-status, --accept-loss)",
+            MissingKind.Login => ", because the site did not accept the login; sign in again (--accept-status, if they are forbidden)",
+            MissingKind.Invalid => " whose rows lack a field of --require (--accept-loss)",
+            MissingKind.Changed => " that gave less than for the earlier file (--accept-drop 100% accepts the change)",
+            _ => " to other failures, which the site has not called final (--accept-status, --exclude, --accept-loss)",
+        };
+
+    private (MissingUrl? Entry, PageRows Sum) Judge(PageItem item, List<Row> rows)
+    {
+        var (entry, sum) = (_missing.Judge(item), rows.Aggregate(default(PageRows), static (all, row) => all.With(row)));
+        if (entry is { IsLost: true })
+        {
+            return (entry, sum);
+        }
+
+        var lacking = _required.Where(i => rows.Exists(row => row.Values[i].Length == 0)).Select(i => Row.NamesOf(_fields)[i]).ToList();
+        var isEmpty = _fields.Count > 0 && rows.Count > 0 && sum.Values == 0;
+        entry =
+            lacking.Count > 0
+                ? new(item, MissingKind.Invalid, $"a row lacks {string.Join(", ", lacking)}")
+                : _changes?.Judge(item, sum) ?? (isEmpty ? new(item, MissingKind.Empty, "its row has no value") : entry);
+        return (entry, sum);
+    }
+
+    private MissingUrl? Count(MissingUrl? entry)
+    {
+        if (entry is { IsLost: true })
+        {
+            _lost[entry.Kind] = _lost.GetValueOrDefault(entry.Kind) + 1;
+        }
+
+        return entry;
+    }
+}

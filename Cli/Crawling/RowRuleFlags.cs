@@ -1,0 +1,54 @@
+using System.CommandLine;
+using Wetware.Cli.Parsing;
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The options of <c>ww crawl</c> that say when its output counts as complete.</summary>
+internal sealed class RowRuleFlags
+{
+    private readonly ListOption _require = new("--require")
+    {
+        Description = "A field that needs a value in every row. A page without it counts as lost. Repeat for several.",
+        HelpName = "field",
+    };
+    private readonly Option<ulong> _rows = new("--min-rows") { Description = "Fail with fewer rows than this.", HelpName = "count" };
+    private readonly Option<string?> _loss = new("--accept-loss")
+    {
+        Description = "Succeed although so many URLs are lost, such as 3 or 2%. [default: 0]",
+        HelpName = "count|share",
+    };
+    private readonly Option<string?> _drop = new("--accept-drop")
+    {
+        Description = "Replace the earlier file although its rows or values fall by this much; 100% for any change. [default: 20%]",
+        HelpName = "count|share",
+    };
+
+    public Option[] Options => [_require, _rows, _loss, _drop];
+
+    /// <exception cref="WetwareOptionsException">An option is invalid, or has no output to judge.</exception>
+    public RowRules Read(ParseResult parsed, bool hasOutput, bool hasRows, CrawlRequest request)
+    {
+        foreach (var option in Options.Where(option => parsed.GetResult(option) is { Implicit: false }))
+        {
+            if (!hasOutput || (!hasRows && option != _loss))
+            {
+                throw new WetwareOptionsException(
+                    $"{option.Name} needs {(option == _loss ? "--out or --mirror" : "--out with CSV or JSON Lines")}, and no link check"
+                );
+            }
+        }
+
+        var (required, names) = (parsed.GetValue(_require) ?? [], Row.NamesOf(request.Extract.Names));
+        return required.Except(names, StringComparer.Ordinal).FirstOrDefault() is { } unknown
+            ? throw new WetwareOptionsException($"--require takes one of the fields {string.Join(", ", names)}, not '{unknown}'")
+            : new()
+            {
+                Required = required,
+                RowsMin = parsed.GetValue(_rows),
+                Loss = parsed.GetValue(_loss) is { } loss ? Allowance.Parse(_loss.Name, loss) : default,
+                Drop = parsed.GetValue(_drop) is { } drop ? Allowance.Parse(_drop.Name, drop) : null,
+            };
+    }
+}

@@ -1,0 +1,72 @@
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Measures the rows of a file, so that a run can be compared with the one before it.</summary>
+internal sealed class RowTotals(IReadOnlyList<string> names)
+{
+    /// <summary>By default, a fall of up to this many rows is no sharp one, because small files vary more.</summary>
+    private const ulong NoiseRowsMax = 2;
+
+    /// <summary>Characters of a field from which their sum says something.</summary>
+    private const ulong CharactersMin = 2000;
+
+    private static readonly Allowance s_usual = new(20, IsPercent: true);
+    private readonly ulong[] _values = new ulong[names.Count];
+    private readonly ulong[] _characters = new ulong[names.Count];
+    private readonly HashSet<long> _distinct = [];
+
+    public ulong Rows { get; private set; }
+
+    public void Add(Row row)
+    {
+        Rows++;
+        _distinct.Add(row.Digest);
+        foreach (var (i, value) in row.Values.Index())
+        {
+            _values[i] += value.Length > 0 ? 1u : 0;
+            _characters[i] += (ulong)value.Length;
+        }
+    }
+
+    /// <summary>Says what has fallen sharply; null if nothing has.</summary>
+    /// <param name="earlier">The earlier file, with the same fields.</param>
+    /// <param name="accepted">The fall that the user accepts; null for the default.</param>
+    public string? FallFrom(RowTotals earlier, Allowance? accepted)
+    {
+        if (IsSharp(earlier.Rows, Rows))
+        {
+            return $"the rows fell from {earlier.Rows} to {Rows}";
+        }
+
+        foreach (var (i, name) in names.Index())
+        {
+            if (IsSharp(earlier._values[i], _values[i]))
+            {
+                return $"the rows with '{name}' fell from {earlier._values[i]} to {_values[i]}";
+            }
+        }
+
+        // A wall that has a heading gives values, but the same ones for every page.
+        if (IsSharp((ulong)earlier._distinct.Count, (ulong)_distinct.Count))
+        {
+            return $"the distinct rows fell from {earlier._distinct.Count} to {_distinct.Count}";
+        }
+
+        // Texts vary more than counts do.
+        foreach (var (i, name) in names.Index())
+        {
+            var (before, now) = (earlier._characters[i], _characters[i]);
+            if (before >= CharactersMin && 2 * now < before && IsSharp(earlier.Rows, earlier.Rows * now / before))
+            {
+                return $"the characters of '{name}' fell from {before} to {now}";
+            }
+        }
+
+        return null;
+
+        // By default, a rare field can vanish: 30 discounts among 1,000 products say nothing about the other rows.
+        bool IsSharp(ulong before, ulong now) =>
+            now < before
+            && !(accepted ?? s_usual).Covers(before - now, before)
+            && (accepted is not null || before - now > Math.Max(now == 0 ? 0 : NoiseRowsMax, earlier.Rows / 20));
+    }
+}

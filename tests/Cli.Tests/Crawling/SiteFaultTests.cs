@@ -1,0 +1,102 @@
+using System.Globalization;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Testing;
+using static Wetware.Cli.Tests.Crawling.FaultyShop;
+
+namespace Wetware.Cli.Tests.Crawling;
+
+/// <summary>
+/// A site goes through generated outages, walls, redirects and cut responses. Each run gives the rows of a clean run, or fails and keeps
+/// the earlier file. After the site has healed, one retry gives the clean rows.
+/// </summary>
+[Long]
+public sealed class SiteFaultTests
+{
+    private static readonly int[] s_statuses = [400, 401, 403, 405, 406, 409, 418, 423, 429, 451, 500, 501, 503, 507, 525, 530, 999];
+
+    [Fact]
+    public async Task A_run_gives_the_clean_rows_or_keeps_the_earlier_file_and_a_retry_heals_it()
+    {
+        var (seed, kinds) = (Property.Seed(), Enum.GetValues<Fault>());
+        var cases = int.Parse(Environment.GetEnvironmentVariable("WW_CASES") ?? $"{kinds.Length + 3}", CultureInfo.InvariantCulture);
+
+        // Most of a case is waiting for the attempts of its URLs.
+        await Parallel.ForAsync(0, cases, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (number, _) =>
+        {
+            // Each kind comes alone first, so that no other one can give it away.
+            var faults = Generate(new Random(unchecked((int)seed + number)), number < kinds.Length ? [kinds[number]] : kinds);
+            if (await FindViolationAsync(faults) is not { } violation)
+            {
+                return;
+            }
+
+            foreach (var path in faults.Keys.Take(8).ToList())
+            {
+                var fewer = faults.Where(one => one.Key != path).ToDictionary();
+                if (await FindViolationAsync(fewer) is { } smaller)
+                {
+                    (faults, violation) = (fewer, smaller);
+                }
+            }
+
+            Assert.Fail($"WW_SEED={seed}, case {number}: {string.Join(", ", faults)}\n{violation}");
+        });
+    }
+
+    /// <summary>A few pages anywhere, or a ban from some product on.</summary>
+    private static Dictionary<string, (Fault, int)> Generate(Random random, Fault[] kinds)
+    {
+        var paths =
+            random.Next(4) == 0
+                ? Paths.TakeLast(random.Next(1, Products))
+                : Enumerable
+                    .Range(0, random.Next(1, 4))
+                    .Select(_ => Paths[random.Next(random.Next(2) == 0 ? Paths.Count - Products : Paths.Count)]);
+        return paths
+            .Distinct()
+            .ToDictionary(static path => path, _ => (kinds[random.Next(kinds.Length)], s_statuses[random.Next(s_statuses.Length)]));
+    }
+
+    private static async Task<string?> FindViolationAsync(Dictionary<string, (Fault, int)> faults)
+    {
+        using var folder = new Folder();
+        var (shop, csv) = (new FaultyShop { Faults = faults }, folder.File("items.csv"));
+        await using var site = await ScriptedSite.StartAsync(shop.Answer);
+        string[] clean = ["url,name,price", .. Enumerable.Range(0, Products).Select(i => $"{site.Root}/p/{i},Item {i},{i}.50")];
+
+        // Its line ends tell the earlier file from one that a run has written.
+        var earlier = string.Join('\n', clean);
+        await File.WriteAllTextAsync(csv, earlier);
+        string[] command =
+        [
+            "crawl",
+            site.Root + "/list/0",
+            site.Root + "/sitemap.xml",
+            "--extract-on=/p/",
+            "--extract=name=h1",
+            "--extract=price=.price",
+            "--host-wait=0",
+            "--out",
+            csv,
+        ];
+
+        var ended = await Ww.RunAsync([.. command, "--data", folder.File("first")]);
+        if (ended.Code == ExitCode.Success)
+        {
+            return IsClean() ? null : $"it succeeded with other rows: {ended}";
+        }
+
+        if (await File.ReadAllTextAsync(csv) != earlier)
+        {
+            return $"it failed, and changed the earlier file: {ended}";
+        }
+
+        shop.Faults = new Dictionary<string, (Fault, int)>();
+        var retried = await Ww.RunAsync([.. command, "--data", folder.File("second"), "--retry"]);
+        return retried.Code == ExitCode.Success && IsClean() && await File.ReadAllTextAsync(csv) != earlier
+            ? null
+            : $"the retry has not given the clean rows: {ended}\n{retried}";
+
+        bool IsClean() => File.ReadAllLines(csv).Order(StringComparer.Ordinal).SequenceEqual(clean.Order(StringComparer.Ordinal));
+    }
+}
