@@ -15,6 +15,12 @@ public interface IPayloadFiles : IDisposable
     /// <param name="bytes">The content. It must not change until the write has ended, and is not used after that.</param>
     void Write(long write, ReadOnlyMemory<byte> bytes);
 
+    /// <summary>The same for a file that can refer to some ranges in the log, instead of writing them again.</summary>
+    /// <param name="write">A new number for this write.</param>
+    /// <param name="bytes">The content.</param>
+    /// <param name="logged">The ranges in their order. They are borrowed like the content.</param>
+    internal void Write(long write, ReadOnlyMemory<byte> bytes, List<LogExtent> logged) => Write(write, bytes);
+
     /// <summary>Returns a write that has ended.</summary>
     /// <param name="write">Its number.</param>
     /// <param name="file">Its file, which the caller disposes of; null if it failed.</param>

@@ -30,6 +30,9 @@ internal static class Limits
     /// </summary>
     internal const long PayloadBytesCopied = 32 << 20;
 
+    /// <summary>Bytes of a part of a snapshot's index: nearly twice as much as its messages take if each has all fields.</summary>
+    internal const int IndexPartBytesMax = 8 << 20;
+
     /// <summary>Chunks that are written at once before their memory is needed: few enough that the machine does not wait.</summary>
     internal const int EarlyWritesMax = 8;
 

@@ -104,6 +104,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public bool IsServing => Phase == QueuePhase.Serving;
 
+    /// <summary>Whether it takes every message without a key, and keeps it in a page.</summary>
+    public bool IsPlain => Options is { Dedupe: false, AcceptedMax: 0 } && Lanes is null && Backlog is null;
+
     /// <summary>New leases have higher numbers. So the token of a lease that a recovery has lost acks no message with the same offset.</summary>
     public uint LeaseFloor => Recovery.Count << 24;
 

@@ -2,7 +2,6 @@ using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
 using Wetware.Queue.Messages;
-using Wetware.Queue.Repair;
 using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
@@ -31,7 +30,43 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
 
         var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
-        return Enqueue(queue, stored, !added.Headers.IsEmpty, added);
+        return Enqueue(queue, stored, !added.Headers.IsEmpty, owner.HashOf(stored), added);
+    }
+
+    /// <summary>
+    /// Adds the messages of a run to a queue that <see cref="LiveQueue.IsPlain"/>, a page at a time. The state is the same as after an
+    /// <see cref="Enqueue(LiveQueue, in NewMessage)"/> of each.
+    /// </summary>
+    /// <returns>The offset of the first.</returns>
+    public ulong Enqueue(LiveQueue queue, in RunReader run)
+    {
+        Invariant.Check(queue.IsPlain && owner.HasRuns);
+        var first = queue.NextOffset;
+        var rest = run.Bytes;
+        queue.Timeline.Add(owner.Clock, first);
+        for (var done = 0; done < run.Count; )
+        {
+            var messages = queue.Index.Add(queue.NextOffset, run.Count - done, out var slot);
+            foreach (ref var message in messages)
+            {
+                var stored = rest[..run.SizeOf(done)];
+                message.Payload = _payloads.Add(queue.Number, queue.NextOffset++, stored, run.HasHeaders(done));
+                message.PayloadHash = Crc32C.Of(stored);
+                message.Priority = run.Priority;
+                message.State = MessageState.Ready;
+                message.SortKey = queue.NextOrder++;
+                rest = rest[stored.Length..];
+                done++;
+            }
+
+            _messages.SealPlain(slot, messages);
+            queue.Line.Append(slot, messages);
+        }
+
+        queue.Ready += (uint)run.Count;
+        queue.Bytes += (uint)run.Bytes.Length;
+        _dirty.Add(queue);
+        return first;
     }
 
     /// <summary>The slot of the message that is leased next, which leaves the backlog for this; 0 if there is none.</summary>
@@ -41,7 +76,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         if (queue.Backlog is { } backlog && _messages.Count < Limits.SlotsMax && queue.Lanes?.Unpack() is > 0 and int lane)
         {
             var message = backlog.Take(lane);
-            Enqueue(queue, message.Payload, hasHeaders: false, message);
+            Enqueue(queue, message.Payload, hasHeaders: false, owner.HashOf(message.Payload), message);
         }
 
         return queue.First;
@@ -209,10 +244,11 @@ internal sealed class MessageLifecycle(QueueState owner)
             Group = _messages.GroupOf(slot),
         };
         var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
-        var offset = Enqueue(other, stored, message.Payload.HasHeaders, moved);
+        // It keeps its hash. A replica with a damaged copy could not compute another one.
+        var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, moved);
         if (health != PayloadHealth.Sound)
         {
-            PayloadOwner.InheritDamage(owner, other.Index.Find(offset), message.PayloadHash);
+            _payloads.MarkLost(_messages.Read(other.Index.Find(offset)).Payload);
         }
 
         Discard(queue, slot);
@@ -253,14 +289,14 @@ internal sealed class MessageLifecycle(QueueState owner)
         EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, "the lease expired"u8);
     }
 
-    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
+    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added)
     {
         Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (ulong)stored.Length <= queue.BytesMax);
         var offset = queue.NextOffset++;
         var slot = queue.Index.Add(offset);
         ref var message = ref _messages[slot];
         message.Payload = _payloads.Add(queue.Number, offset, stored, hasHeaders);
-        message.PayloadHash = (uint)StateHash.Of(stored);
+        message.PayloadHash = hash;
         message.Priority = added.Priority;
         queue.Bytes += (uint)stored.Length;
         queue.Timeline.Add(owner.Clock, offset);

@@ -44,6 +44,12 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// </summary>
     internal bool IsLastCopy { get; init; }
 
+    /// <summary>Bytes of the smallest payload that a file can leave in the log. A reference to a smaller one would save little.</summary>
+    internal int LoggedPayloadBytesMin { get; init; } = 96;
+
+    /// <summary>The base 2 logarithm of the offsets that one part of a snapshot's index covers. Such a part takes 0.6 to 4.2 MiB.</summary>
+    internal int IndexPartOffsetsLog { get; init; } = 16;
+
     /// <summary>Each machine sets its own.</summary>
     internal Storage.QueryReads? Queries { get; init; }
 

@@ -86,7 +86,8 @@ public sealed class QueueMachine : IDisposable
     public long SnapshotBytes => QueueSnapshot.Measure(_state, _sessions);
 
     /// <summary>The part of <see cref="SnapshotBytes"/> that an <see cref="IPartWriter"/> refers to, and does not write again.</summary>
-    public long SharedBytes => _state.Payloads.IsLarge ? _state.Payloads.BytesStored : 0;
+    public long SharedBytes =>
+        _state.Payloads.IsLarge ? _state.Payloads.BytesStored + (_state.Messages.Parts.Count * SavedMessageFormat.BytesUsual) : 0;
 
     /// <summary>
     /// Bytes of memory that the machine uses for messages, keys and replies, including free blocks. A machine that is restored from a
@@ -149,30 +150,35 @@ public sealed class QueueMachine : IDisposable
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         ArgumentNullException.ThrowIfNull(reply);
-        Invariant.Check(index > Applied);
-        Applied = index;
-        if (TryOpen(command, out var reader) && time <= QueueLimits.TimeMillisecondsMax)
+        Apply(new CommittedCommand(index, time, Copy(command)), reply);
+    }
+
+    /// <summary>Applies a command without copying it.</summary>
+    internal void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
+    {
+        Invariant.Check(command.Index > Applied);
+        Applied = command.Index;
+        _state.Payloads.Applying = command;
+        if (TryOpen(command.Bytes, out var reader) && command.Time <= QueueLimits.TimeMillisecondsMax)
         {
             if (ClockChanges.IsAllowed(_state, reader))
             {
-                ClockChanges.SetDate(_state, time, reader);
+                ClockChanges.SetDate(_state, command.Time, reader);
             }
 
-            var step = TimerProcessor.Advance(_state, time, isTick: reader.Kind == CommandKind.Tick);
+            var step = TimerProcessor.Advance(_state, command.Time, isTick: reader.Kind == CommandKind.Tick);
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
-            _commands.Execute(reader);
+            _commands.Execute(reader, command.IsAwaited);
             // A transaction makes room for as many messages as it can add.
-            Retention.Run(
-                _state,
-                step + (reader.Kind == CommandKind.Transact ? Math.Min(reader.Operations.Count, QueueLimits.OperationsMax) : 0)
-            );
+            Retention.Run(_state, step + (_state.Queues.Retaining.Count == 0 ? 0 : reader.CountOperations(_state.HasRuns)));
         }
         else
         {
             _commands.Refuse(QueueStatus.Malformed);
         }
 
+        _state.Payloads.Applying = default;
         Close();
         _state.Seal();
         Compaction.Run(_state);
@@ -186,7 +192,7 @@ public sealed class QueueMachine : IDisposable
     /// Returns what the next command is likely to wait for. The caller fetches that and asks again, until nothing is left. It can also
     /// apply the command at any time, with the same result.
     /// </summary>
-    internal ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command)
+    internal ColdRead[] Prefetch(in CommittedCommand command)
     {
         if (!_prefetched.IsActive)
         {
@@ -196,12 +202,12 @@ public sealed class QueueMachine : IDisposable
         Prefetcher.CompactEarly(_state);
         try
         {
-            _incoming.Open(command);
+            _incoming.Open(command.Bytes);
             var reader = CommandReader.Read(_incoming, _state.Level);
-            Prefetcher.RequestMessages(_state, reader);
+            Prefetcher.RequestMessages(_state, reader, command.IsAwaited);
             if (_prefetched.WantsBlocks)
             {
-                Prefetcher.RequestKeys(_state, time, reader);
+                Prefetcher.RequestKeys(_state, command.Time, reader);
             }
         }
         catch (Exception failure) when (failure is DecodeException or IOException)
@@ -225,7 +231,7 @@ public sealed class QueueMachine : IDisposable
         ArgumentNullException.ThrowIfNull(answer);
         try
         {
-            Open(query);
+            Open(Copy(query));
             answer.Write(_queries.Answer(_state, _incoming.GetRoot<Wire.Query.Reader>()));
         }
         catch (DecodeException)
@@ -451,7 +457,7 @@ public sealed class QueueMachine : IDisposable
         _sessions.Trim();
     }
 
-    private bool TryOpen(ReadOnlySpan<byte> command, out CommandReader reader)
+    private bool TryOpen(ReadOnlyMemory<byte> command, out CommandReader reader)
     {
         reader = default;
         try
@@ -476,17 +482,30 @@ public sealed class QueueMachine : IDisposable
         }
     }
 
-    /// <summary>Copies a message and opens the copy, because the reader keeps a reference to its memory.</summary>
-    private void Open(ReadOnlySpan<byte> message)
+    private void Open(ReadOnlyMemory<byte> message)
     {
         if (message.Length > QueueLimits.CommandBytesMax)
         {
             throw new DecodeException("the message exceeds the limit for commands");
         }
 
+        _incoming.Open(message);
+    }
+
+    /// <summary>
+    /// Copies a message until <see cref="Close"/>, because the reader keeps a reference to its memory. One that is too large becomes empty,
+    /// which is malformed too.
+    /// </summary>
+    private ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> message)
+    {
+        if (message.Length > QueueLimits.CommandBytesMax)
+        {
+            return default;
+        }
+
         // A node can have thousands of machines, which must not each keep room for the largest command.
         var copy = message.Length <= _small.Length ? _small : _large = ByteArrays.Rent(message.Length);
         message.CopyTo(copy);
-        _incoming.Open(copy.AsMemory(0, message.Length));
+        return copy.AsMemory(0, message.Length);
     }
 }

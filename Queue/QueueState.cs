@@ -32,7 +32,10 @@ internal sealed class QueueState : IDisposable
     public QueueState(PayloadOptions payloads)
     {
         (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
-        Messages = new MessageStore(new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
+        Messages = new MessageStore(
+            new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart),
+            new IndexParts(payloads.IndexPartOffsetsLog)
+        );
 
         // Keys can also take the memory that payloads leave.
         var leaves = new LeafCache(Cold, Math.Min(Limits.LeafBytes, payloads.ChunkBytes), () =>
@@ -83,6 +86,9 @@ internal sealed class QueueState : IDisposable
     /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
     public bool IsBounded => Level >= ClusterLevel.Second;
 
+    /// <summary>Whether transactions can have runs and ranges, and new messages get a CRC-32C as their hash.</summary>
+    public bool HasRuns => Level >= ClusterLevel.Eighth;
+
     /// <summary>The items of due work and of purges that this replica has done. Not replicated.</summary>
     public long Work { get; set; }
 
@@ -108,6 +114,7 @@ internal sealed class QueueState : IDisposable
     {
         Payloads.Dispose();
         Cold.Dispose();
+        Messages.Parts.Dispose();
     }
 
     /// <summary>Moves some of the indexes out of memory, and frees some of their files. It changes no replicated state.</summary>
@@ -135,6 +142,9 @@ internal sealed class QueueState : IDisposable
             lanes.Advance(Clock, IsBounded ? Math.Max(1, most / _lanes.Count) : int.MaxValue);
         }
     }
+
+    /// <summary>The hash of a new message, as it is stored.</summary>
+    public uint HashOf(ReadOnlySpan<byte> stored) => HasRuns ? Crc32C.Of(stored) : (uint)StateHash.Of(stored);
 
     /// <summary>A message as it is stored. Valid until the next payload is read or added.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>

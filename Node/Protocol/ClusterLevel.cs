@@ -27,9 +27,12 @@ public static class ClusterLevel
     /// <summary>Every group records the requests that manage its queues, and the data folder has format 9.</summary>
     internal const int Seventh = 7;
 
+    /// <summary>Transactions have runs, snapshots share their index, and the data folder has format 10.</summary>
+    internal const int Eighth = 8;
+
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Seventh;
+    public static int Max => Eighth;
 }

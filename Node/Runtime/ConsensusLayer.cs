@@ -63,7 +63,12 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
         );
         _peerQueues = new(Links);
 
-        var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, env.Logger, options.Budget);
+        var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, env.Logger, options.Budget, Loop.Readers);
+        if (options.HasSmallChunks)
+        {
+            payloads = payloads with { CacheBytes = 256 << 10, ChunkBytes = 32 << 10, CopiedBytesMax = 32 << 10, IndexPartOffsetsLog = 8 };
+        }
+
         States = new(payloads, Tune, NewSettings, new StateMemory(options.Budget), env.Heap)
         {
             Catalog = new(options.Machines, env.Time, env.Logger),

@@ -45,6 +45,9 @@ public record RuntimeOptions
     /// <summary>False where a test moves the replicated clock, which then is the date.</summary>
     internal bool KeepsDates { get; init; } = true;
 
+    /// <summary>Whether a few hundred messages make a state that is stored like a large one. For simulations.</summary>
+    internal bool HasSmallChunks { get; init; }
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";

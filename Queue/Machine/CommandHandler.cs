@@ -14,7 +14,7 @@ namespace Wetware.Queue.Machine;
 /// <param name="incoming">The message that contains the command.</param>
 internal sealed class CommandHandler(QueueState state, SessionTable sessions, ReplyWriter reply, MessageReader incoming)
 {
-    private readonly TransactHandler _transact = new(state, reply, incoming);
+    private readonly TransactHandler _transact = new(state, reply, incoming, new Transaction(state));
     private readonly LeaseHandler _lease = new(state, reply);
     private readonly IdempotencyRecords _records = new(state);
 
@@ -22,7 +22,9 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     public int UnsupportedLevel { get; private set; }
 
     /// <summary>Executes a command, or repeats the reply if the session has sent the command before.</summary>
-    public void Execute(scoped in CommandReader command)
+    /// <param name="command">The command.</param>
+    /// <param name="isAwaited">Whether anyone reads the reply. Otherwise, that of a lease can lack its payloads.</param>
+    public void Execute(scoped in CommandReader command, bool isAwaited)
     {
         if (command.Session == 0)
         {
@@ -60,7 +62,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 sessions.Keep(session, command.Sequence, reply.Bytes);
             }
 
-            _lease.AddPayloads();
+            _lease.AddPayloads(isAwaited);
         }
     }
 

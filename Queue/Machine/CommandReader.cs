@@ -69,6 +69,19 @@ internal readonly ref struct CommandReader
     /// <summary>For the kinds that are checked when they are read.</summary>
     public Wire.Command.Reader Raw => _raw;
 
+    /// <summary>The number of single operations of a transaction, up to their limit; 0 for other commands.</summary>
+    public int CountOperations(bool hasRuns)
+    {
+        var count = Math.Min(Operations.Count, QueueLimits.OperationsMax);
+        var joined = 0;
+        for (var i = 0; hasRuns && i < count; i++)
+        {
+            joined += Math.Max(0, new OperationReader(Operations[i]).Count - 1);
+        }
+
+        return Math.Min(count + joined, QueueLimits.OperationsMax);
+    }
+
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static CommandReader Read(MessageReader message, int level)
     {

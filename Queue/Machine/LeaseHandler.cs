@@ -89,13 +89,15 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     }
 
     /// <summary>Adds the payloads to the reply of the last command if they were left out for its session, which has kept it.</summary>
-    public void AddPayloads()
+    /// <param name="isAwaited">False on the replicas that have not proposed the command, which so read no payload.</param>
+    public void AddPayloads(bool isAwaited)
     {
-        if (_pending > 0)
+        if (_pending > 0 && isAwaited)
         {
             Write(_pending, isBare: false);
-            _pending = 0;
         }
+
+        _pending = 0;
     }
 
     /// <summary>Repeats the reply that a session has kept, with the payloads of the messages that still exist.</summary>

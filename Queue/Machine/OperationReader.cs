@@ -12,10 +12,24 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public QueueId Queue => new(raw.Queue);
 
+    public bool IsRun => raw.Which == Wire.Operation.Which.Run;
+
+    public bool IsAckRange => raw.Which == Wire.Operation.Which.AckRange;
+
+    /// <summary>The number of single operations that it stands for.</summary>
+    public int Count =>
+        IsRun ? raw.Run.Count
+        : IsAckRange ? raw.AckRange.Count
+        : 1;
+
+    /// <exception cref="Capnp.DecodeException">The run is malformed.</exception>
+    public RunReader Run => new(raw.Run);
+
     public LeaseToken Token =>
         raw.Which switch
         {
             Wire.Operation.Which.Ack => new LeaseToken(raw.Ack.Offset, raw.Ack.Lease),
+            Wire.Operation.Which.AckRange => new LeaseToken(raw.AckRange.Offset, raw.AckRange.Lease),
             Wire.Operation.Which.Nack => new LeaseToken(raw.Nack.Offset, raw.Nack.Lease),
             Wire.Operation.Which.Extend => new LeaseToken(raw.Extend.Offset, raw.Extend.Lease),
             Wire.Operation.Which.Revive => new LeaseToken(raw.Revive, 0),

@@ -21,7 +21,7 @@ internal static class Prefetcher
     }
 
     /// <summary>Requests the pages and the payloads of the messages that a lease takes.</summary>
-    public static void RequestMessages(QueueState state, scoped in CommandReader command)
+    public static void RequestMessages(QueueState state, scoped in CommandReader command, bool needsPayloads)
     {
         if (command.Kind != CommandKind.Lease || state.Queues.Find(command.LeaseQueue) is not { Lanes: null } queue)
         {
@@ -35,7 +35,7 @@ internal static class Prefetcher
         for (var slot = queue.First; slot != 0 && state.Messages.Prefetch(slot) && count > 0 && room > 0; count--)
         {
             var message = state.Messages.Read(slot);
-            if (message.Payload.Length is > 0 and <= QueueLimits.InlineBytesMax)
+            if (needsPayloads && message.Payload.Length is > 0 and <= QueueLimits.InlineBytesMax)
             {
                 state.Payloads.Prefetch(message.Payload);
             }

@@ -54,6 +54,15 @@ internal static class TimerProcessor
         }
     }
 
+    /// <summary>The same as a <see cref="CatchUp"/> of one item for each of some messages.</summary>
+    public static void CatchUpEach(QueueState state, LiveQueue queue, int messages)
+    {
+        for (var left = messages; left > 0 && HasOverdueTimer(state, queue); left--)
+        {
+            CatchUp(state, queue, 1);
+        }
+    }
+
     /// <summary>Whether a message is gone as soon as its overdue timers have run, so that nobody may receive it.</summary>
     public static bool HasExpired(QueueState state, int slot) =>
         state.IsBounded

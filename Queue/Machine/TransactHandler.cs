@@ -12,9 +12,11 @@ namespace Wetware.Queue.Machine;
 /// <param name="state">The queues and messages.</param>
 /// <param name="reply">Receives the outcomes.</param>
 /// <param name="incoming">The message that contains the operations.</param>
-internal sealed class TransactHandler(QueueState state, ReplyWriter reply, MessageReader incoming)
+/// <param name="transaction">Checks and adds the messages.</param>
+internal sealed class TransactHandler(QueueState state, ReplyWriter reply, MessageReader incoming, Transaction transaction)
 {
-    private readonly Transaction _transaction = new(state);
+    private readonly Transaction _transaction = transaction;
+    private readonly RunOperations _runs = new(state, transaction);
     private readonly KeyOperations _keys = new(state, KeyLimits.Account);
 
     /// <summary>Whether the transaction has keys of clients that stay in this group.</summary>
@@ -40,8 +42,22 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         for (var i = 0; i < operations.Count; i++)
         {
             var operation = new OperationReader(operations[i]);
-            var outcome = Perform(operation, out var offset);
-            reply.Outcome(i, outcome, offset);
+            if (operation.IsRun)
+            {
+                var stored = _runs.Enqueue(operation.Queue, operation.Run, out var first);
+                reply.Outcomes(i, operation.Count, stored, first, OperationOutcome.LimitReached);
+            }
+            else if (operation.IsAckRange)
+            {
+                _runs.Ack(operation.Queue, operation.Token.Offset, operation.Count);
+                reply.Outcomes(i, operation.Count, stored: 0, first: 0, OperationOutcome.Done);
+            }
+            else
+            {
+                var outcome = Perform(operation, out var offset);
+                reply.Outcome(i, outcome, offset);
+            }
+
             if (_hasKeys || (operation.IsTied && state.Level >= ClusterLevel.Fifth))
             {
                 state.Queues.Find(operation.Queue)?.IsUsedWithKeys = true;
@@ -66,21 +82,17 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         var isWhole = false;
         try
         {
-            for (; failed < operations.Count; failed++)
+            foreach (var raw in operations)
             {
-                var operation = new OperationReader(operations[failed]);
-                var status = Check(operation);
+                var operation = new OperationReader(raw);
+                var status = Check(operation, ref failed, out var beyond);
                 if (status != QueueStatus.Ok)
                 {
                     return status;
                 }
 
-                isWhole |= operation.Kind == OperationKind.Ack;
-                if (operation.Kind == OperationKind.Enqueue && _transaction.IsBeyondAccepted)
-                {
-                    refused ??= failed;
-                    isWhole |= operation.IsRequired;
-                }
+                refused ??= beyond;
+                isWhole |= operation.Kind == OperationKind.Ack || operation.IsAckRange || (beyond is not null && operation.IsRequired);
             }
         }
         catch (DecodeException)
@@ -100,6 +112,37 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
 
         failed = 0;
         return _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
+    }
+
+    /// <param name="operation">The operation.</param>
+    /// <param name="place">Counts the single operations that have passed.</param>
+    /// <param name="beyond">The place of its first message that exceeds what the queue accepts in its life; null for none.</param>
+    private QueueStatus Check(in OperationReader operation, ref int place, out int? beyond)
+    {
+        beyond = null;
+        if (state.HasRuns && (operation.Count == 0 || place + operation.Count > QueueLimits.OperationsMax))
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if (state.HasRuns && operation.IsRun)
+        {
+            return _runs.CheckEnqueue(operation.Queue, operation.Run, ref place, out beyond);
+        }
+
+        if (state.HasRuns && operation.IsAckRange)
+        {
+            return _runs.CheckAck(operation.Queue, operation.Token, operation.Count, ref place);
+        }
+
+        var status = Check(operation);
+        if (status == QueueStatus.Ok)
+        {
+            beyond = operation.Kind == OperationKind.Enqueue && _transaction.IsBeyondAccepted ? place : null;
+            place++;
+        }
+
+        return status;
     }
 
     private QueueStatus Check(in OperationReader operation) =>

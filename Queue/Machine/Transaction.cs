@@ -102,6 +102,28 @@ internal sealed class Transaction(QueueState state)
         return QueueStatus.Ok;
     }
 
+    /// <summary>Checks a whole run at once, if its queue <see cref="LiveQueue.IsPlain"/> and no message breaks a limit.</summary>
+    /// <returns>False if it has done nothing, so that each message needs a <see cref="CheckEnqueue"/>.</returns>
+    public bool TryCheckRun(QueueId id, in RunReader run)
+    {
+        if (
+            state.Queues.Find(id) is not { IsPlain: true } queue
+            || run.Priority > QueueLimits.PriorityMax
+            || (ulong)run.LongestBytes > Math.Min(QueueLimits.PayloadBytesMax, queue.BytesMax)
+        )
+        {
+            return false;
+        }
+
+        TimerProcessor.CatchUpEach(state, queue, run.Count);
+        Touch(queue);
+        queue.PendingAdded += (uint)run.Count;
+        queue.PendingBytesAdded += (uint)run.Bytes.Length;
+        _added += run.Count;
+        _bytesAdded += run.Bytes.Length;
+        return true;
+    }
+
     /// <summary>Checks an ack, which removes the message.</summary>
     public QueueStatus CheckAck(QueueId id, LeaseToken token) => CheckLease(id, token, leaves: true);
 

@@ -25,6 +25,9 @@ internal sealed class MessagePage
     /// <summary>Its handle in the list of the <see cref="MessagePager"/>. A copy takes it over.</summary>
     public int LruHandle;
 
+    /// <summary>The <see cref="MessageStore"/>'s generation at its last change; 0 if it has not changed since it was begun or loaded.</summary>
+    public long Generation;
+
     private Message[] _messages = new Message[Length];
     private ulong[]? _expiries;
     private GroupLink[]? _links;
@@ -62,12 +65,16 @@ internal sealed class MessagePage
     /// <summary>Whether <see cref="Thin"/> would save an eighth of its room.</summary>
     public bool IsLoose => IsClosed && Count + 1 < _messages.Length - (_messages.Length / ThinPart);
 
+    /// <summary>The places from an index on, if the page is whole and no message of it has an expiry or a group; otherwise empty.</summary>
+    public Span<Message> PlainFrom(int index) => IsWhole && _expiries is null && _links is null ? _messages.AsSpan(index) : default;
+
     public ref Message this[int index] => ref _messages[PlaceOf(index)];
 
     public void Begin(int queue, ulong first, int epoch)
     {
         Invariant.Check(Count == 0 && _places is null);
         (Queue, First, Epoch, IsClosed, _least) = (queue, first, epoch, false, 0);
+        Generation = 0;
     }
 
     public MessagePage Copy(int epoch)
@@ -80,6 +87,14 @@ internal sealed class MessagePage
     }
 
     public void Add() => Count++;
+
+    /// <summary>Adds messages at consecutive places of a page that is not closed.</summary>
+    public Span<Message> Add(int index, int count)
+    {
+        Invariant.Check(IsWhole && _messages[index].State == MessageState.None);
+        Count += count;
+        return _messages.AsSpan(index, count);
+    }
 
     public ulong ExpiryOf(int index) => _expiries?[PlaceOf(index)] ?? 0;
 

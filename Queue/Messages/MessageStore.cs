@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Storage;
@@ -10,7 +11,8 @@ namespace Wetware.Queue.Messages;
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
 /// </summary>
 /// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
-internal sealed class MessageStore(MessagePager cache)
+/// <param name="parts">Learns which pages change.</param>
+internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 {
     private const int IndexMask = MessagePage.Length - 1;
     private const int SpareMax = 1024;
@@ -23,6 +25,9 @@ internal sealed class MessageStore(MessagePager cache)
     private readonly PagedArray<MessagePage?> _freezable = new(0);
     private MessagePage?[] _pages = new MessagePage?[16];
     private int _lastPage;
+
+    /// <summary>Counts the freezes and loads, so that only the first change of a page after each takes more than a comparison.</summary>
+    private long _generation = 1;
 
     /// <summary>The page that <see cref="Compact"/> has seen last, and the number of pages that it has still to see.</summary>
     private int _swept;
@@ -37,6 +42,8 @@ internal sealed class MessageStore(MessagePager cache)
 
     public MessagePager Cache => cache;
 
+    public IndexParts Parts => parts;
+
     /// <summary>A message, for reading and writing. The reference is valid until the next freeze or removal.</summary>
     public ref Message this[int slot] => ref Own(slot >> MessagePage.LengthLog)[slot & IndexMask];
 
@@ -45,6 +52,12 @@ internal sealed class MessageStore(MessagePager cache)
 
     /// <summary>Requests the page of a message. Returns whether it can be read without a wait.</summary>
     public bool Prefetch(int slot) => _pages[slot >> MessagePage.LengthLog] is not null || cache.Prefetch(slot >> MessagePage.LengthLog);
+
+    /// <summary>
+    /// The places from a slot to the end of its page, for writing; empty if a message of that page may have an expiry or a group. Valid
+    /// until the next freeze or removal.
+    /// </summary>
+    public Span<Message> PlainFrom(int slot) => Own(slot >> MessagePage.LengthLog).PlainFrom(slot & IndexMask);
 
     public int QueueOf(int slot) => PageOf(slot).Queue;
 
@@ -91,6 +104,14 @@ internal sealed class MessageStore(MessagePager cache)
         owned.Add();
         Count++;
         return (page << MessagePage.LengthLog) | index;
+    }
+
+    /// <summary>Adds messages in consecutive slots of a page. They have no part in the digest until <see cref="SealPlain"/>.</summary>
+    public Span<Message> AddRange(int slot, int count)
+    {
+        Invariant.Check(Count <= Limits.SlotsMax - count);
+        Count += count;
+        return Own(slot >> MessagePage.LengthLog).Add(slot & IndexMask, count);
     }
 
     /// <summary>Removes a message.</summary>
@@ -199,6 +220,16 @@ internal sealed class MessageStore(MessagePager cache)
         return _unswept > 0 || cache.Victim != 0;
     }
 
+    /// <summary>Lists the parts from which the messages were just loaded.</summary>
+    public void Adopt(IEnumerable<(IndexRange Range, IndexPart Part)> loaded)
+    {
+        _generation++;
+        foreach (var (range, part) in loaded)
+        {
+            parts.Add(range, part);
+        }
+    }
+
     /// <summary>Releases the empty pages that wait for the next messages.</summary>
     public void Trim() => _spare.Clear();
 
@@ -208,10 +239,25 @@ internal sealed class MessageStore(MessagePager cache)
     /// <summary>Adds a message to the digest after it has changed.</summary>
     public void Seal(int slot) => HashSum += HashOf(slot);
 
+    /// <summary>Adds the messages from <see cref="AddRange"/> to the digest. None may have a <see cref="Delivery"/>.</summary>
+    public void SealPlain(int slot, ReadOnlySpan<Message> messages)
+    {
+        var queue = QueueOf(slot);
+        var offset = OffsetOf(slot);
+        var sum = HashSum;
+        foreach (ref readonly var message in messages)
+        {
+            sum += HashOf(queue, offset++, message, expires: 0, group: 0, tries: default);
+        }
+
+        HashSum = sum;
+    }
+
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
     public PagedArray<MessagePage?> Freeze()
     {
         _owner.Freeze();
+        _generation++;
         return _freezable.Freeze();
     }
 
@@ -255,31 +301,43 @@ internal sealed class MessageStore(MessagePager cache)
 
     private void Set(int number, MessagePage? page) => _pages[number] = _freezable.OwnOrGrow(number) = page;
 
-    private MessagePage Own(int number)
+    private MessagePage Own(int number) => Page(number) is var page && page.Generation == _generation ? page : BeginChange(number, page);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private MessagePage BeginChange(int number, MessagePage page)
     {
-        var page = Page(number);
+        parts.Change(page.Queue, page.First);
         if (_owner.IsShared(page.Epoch))
         {
             page = page.Copy(_owner.Epoch);
             Set(number, page);
         }
 
+        page.Generation = _generation;
         return page;
     }
 
     private ulong HashOf(int slot)
     {
         var page = PageOf(slot);
-        ref readonly var message = ref page[slot & IndexMask];
-        var (expires, group, tries) = (
-            page.ExpiryOf(slot & IndexMask),
-            page.ReadLink(slot & IndexMask).Group,
-            page.TriesOf(slot & IndexMask)
+        var index = slot & IndexMask;
+        return HashOf(
+            page.Queue,
+            page.First + (uint)index,
+            page[index],
+            page.ExpiryOf(index),
+            page.ReadLink(index).Group,
+            page.TriesOf(index)
         );
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong HashOf(int queue, ulong offset, in Message message, ulong expires, ulong group, DeliveryCount tries)
+    {
         var (order, at) = message.HasOrder ? (message.SortKey, expires) : (0, message.SortKey);
         var attempts = ((ulong)tries.Lease << 32) | tries.Packed;
         var kind = (uint)message.State | ((uint)message.Priority << 8) | (message.Payload.HasHeaders ? 1u << 16 : 0);
-        var hash = StateHash.Mix(((ulong)(uint)page.Queue << 32) | kind, page.First + (uint)(slot & IndexMask));
+        var hash = StateHash.Mix(((ulong)(uint)queue << 32) | kind, offset);
         hash = StateHash.Mix(hash ^ order, at);
         hash = group == 0 ? hash : StateHash.Mix(hash, group);
         return StateHash.Mix(hash ^ attempts, message.PayloadHash | (expires << 32)) ^ (expires >> 32);

@@ -20,24 +20,18 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
 
     /// <summary>Adds a message. Offsets must be ascending.</summary>
     /// <returns>Its slot.</returns>
-    public int Add(ulong offset)
+    public int Add(ulong offset) => messages.Add(OpenPage(offset), (int)(offset % PageLength));
+
+    /// <summary>Adds messages at consecutive offsets, as far as the page of the first one reaches.</summary>
+    /// <param name="offset">The offset of the first.</param>
+    /// <param name="most">How many there are.</param>
+    /// <param name="slot">The slot of the first. The others follow it.</param>
+    /// <returns>The messages, at least one, whose fields are cleared.</returns>
+    public Span<Message> Add(ulong offset, int most, out int slot)
     {
-        var number = offset / PageLength;
-        if (_pages == 0 || (_pages == 1 && PageAt(_firstPage) == 0))
-        {
-            _firstPage = number;
-            _pages = 0;
-        }
-
-        Invariant.Check(number >= _firstPage);
-        if (number - _firstPage >= (ulong)_pages)
-        {
-            Extend(number);
-        }
-
-        ref var page = ref PageAt(number);
-        page = page == 0 ? messages.BeginPage(queue, number * PageLength) : page;
-        return messages.Add(page, (int)(offset % PageLength));
+        var index = (int)(offset % PageLength);
+        slot = (OpenPage(offset) * PageLength) + index;
+        return messages.AddRange(slot, Math.Min(most, PageLength - index));
     }
 
     /// <summary>The first offset of the oldest message's page, or <paramref name="next"/> if the queue is empty.</summary>
@@ -102,6 +96,27 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
     }
 
     private ref int PageAt(ulong number) => ref _ring[number & (ulong)(_ring.Length - 1)];
+
+    /// <summary>The number of the page for a new offset.</summary>
+    private int OpenPage(ulong offset)
+    {
+        var number = offset / PageLength;
+        if (_pages == 0 || (_pages == 1 && PageAt(_firstPage) == 0))
+        {
+            _firstPage = number;
+            _pages = 0;
+        }
+
+        Invariant.Check(number >= _firstPage);
+        if (number - _firstPage >= (ulong)_pages)
+        {
+            Extend(number);
+        }
+
+        ref var page = ref PageAt(number);
+        page = page == 0 ? messages.BeginPage(queue, number * PageLength) : page;
+        return page;
+    }
 
     private void Extend(ulong number)
     {

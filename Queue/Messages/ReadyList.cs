@@ -38,6 +38,20 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
         last = slot;
     }
 
+    /// <summary>Appends messages of one priority that are in consecutive slots, to a list that prefers none.</summary>
+    public void Append(int slot, Span<Message> range)
+    {
+        Invariant.Check(!prefersReturned);
+        Append(slot);
+        for (var i = 1; i < range.Length; i++)
+        {
+            range[i - 1].Next = slot + i;
+            range[i].Previous = slot + i - 1;
+        }
+
+        _lasts[RankOf(slot)] = slot + range.Length - 1;
+    }
+
     public void Remove(int slot)
     {
         ref var message = ref messages[slot];

@@ -77,6 +77,20 @@ internal sealed class ReplyWriter : IDisposable
         entry.Offset = offset;
     }
 
+    /// <summary>Writes the outcome of a run or a range.</summary>
+    /// <param name="index">The operation.</param>
+    /// <param name="count">The number of its single operations.</param>
+    /// <param name="stored">How many of them have stored a message.</param>
+    /// <param name="first">The offset of the first message.</param>
+    /// <param name="others">The outcome of the others.</param>
+    public void Outcomes(int index, int count, int stored, ulong first, OperationOutcome others)
+    {
+        Outcome(index, others, first);
+        var entry = _outcomes[index];
+        entry.Count = (ushort)count;
+        entry.Stored = (ushort)stored;
+    }
+
     public void BeginMessages(int count, ulong clock)
     {
         _leased = _output.Begin<Wire.Reply.Builder>();

@@ -16,6 +16,8 @@ internal sealed class FrozenQueue(LiveQueue queue)
 
     public readonly IReadOnlyCollection<KeyValuePair<ulong, DeadLetterRecord>> Letters = queue.Letters;
 
+    public readonly ulong NextOffset = queue.NextOffset;
+
     public readonly uint Live = (uint)queue.Live;
     public readonly LaneProgress LaneProgress = queue.Lanes?.Progress ?? default;
 

@@ -12,6 +12,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="Queues">The queues in the order of their numbers.</param>
 /// <param name="Messages">The pages of messages in memory, by their numbers.</param>
 /// <param name="ColdPages">The other pages.</param>
+/// <param name="IndexParts">The ranges of messages that an earlier snapshot has stored.</param>
 /// <param name="Revision">The revision of the last change of a key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
 /// <param name="HasLargeValues">Whether a value is among the payloads.</param>
@@ -26,6 +27,7 @@ internal sealed record FrozenState(
     FrozenQueue[] Queues,
     PagedArray<MessagePage?> Messages,
     PagedArray<ColdPage> ColdPages,
+    IndexParts.Frozen IndexParts,
     ulong Revision,
     int KeyCount,
     bool HasLargeValues,
@@ -38,7 +40,7 @@ internal sealed record FrozenState(
         field ??= Enumerable
             .Range(0, Messages.Length)
             .Where(number => Messages[number] is not null || (number < ColdPages.Length && ColdPages[number].Block != 0))
-            .OrderBy(number => Messages[number]?.First ?? ColdPages[number].First)
+            .OrderBy(FirstOf)
             .ToLookup(number => Messages[number]?.Queue ?? ColdPages[number].Queue);
 
     /// <summary>Copies a state. There can be one copy at a time.</summary>
@@ -53,6 +55,7 @@ internal sealed record FrozenState(
             [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],
             pages,
             state.Messages.Cache.Freeze(),
+            state.Messages.Parts.Freeze(),
             state.Keys.Revision,
             state.Keys.Count,
             state.Keys.Large.Count > 0,
@@ -62,12 +65,18 @@ internal sealed record FrozenState(
         );
     }
 
-    /// <summary>The pages of a queue in the order of their offsets, each valid until the next. Blocks have the negative number.</summary>
+    /// <summary>The numbers of a queue's pages in the order of their offsets. Blocks have the negative number.</summary>
+    public IEnumerable<int> NumbersOf(int queue) => PageNumbers[queue];
+
+    /// <summary>The first offset of a page.</summary>
+    public ulong FirstOf(int page) => Messages[page]?.First ?? ColdPages[page].First;
+
+    /// <summary>Some pages, each valid until the next.</summary>
     /// <exception cref="IOException">One cannot be read from the disk.</exception>
-    public IEnumerable<MessagePage> PagesOf(int queue)
+    public IEnumerable<MessagePage> Read(IEnumerable<int> numbers)
     {
         MessagePage? loaded = null;
-        foreach (var number in PageNumbers[queue])
+        foreach (var number in numbers)
         {
             if (Messages[number] is null)
             {
@@ -85,6 +94,7 @@ internal sealed record FrozenState(
     {
         state.Messages.Release();
         state.Messages.Cache.Release();
+        state.Messages.Parts.Release();
         state.Keys.Leaves.Release();
         state.Cold.Release();
         state.Payloads.Release();

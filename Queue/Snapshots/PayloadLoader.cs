@@ -7,31 +7,42 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="state">The state, to which the snapshot is attached.</param>
 internal sealed class PayloadLoader(QueueState state)
 {
-    private readonly List<Chunk> _chunks = [];
+    private readonly Dictionary<uint, Chunk> _chunks = [];
     private Chunk? _previous;
 
     /// <summary>Where the next chunk or copied record is.</summary>
     private long _position = sizeof(uint);
 
-    /// <summary>Reads the lengths of the whole chunks.</summary>
+    /// <summary>Where the parts of the index are.</summary>
+    public (long Start, long End) IndexParts { get; private set; }
+
+    /// <summary>Reads the lengths of the whole chunks, and from level 8 on their labels and the length of the parts of the index.</summary>
     public void LoadChunks(SnapshotReader reader)
     {
+        var hasLabels = state.Level >= Protocol.ClusterLevel.Eighth;
         var bytesMax = Math.Max(Limits.PayloadChunkBytes, PayloadRecord.Bytes(QueueLimits.StoredBytesMax));
         for (var left = reader.Count(Limits.PayloadChunksMax, sizeof(uint)); left > 0; left--)
         {
             var bytes = reader.UInt32();
             SnapshotReader.Require(bytes > 0 && bytes <= bytesMax, "the snapshot exceeds a limit");
-            var chunk = state.Payloads.AddChunk(_position, (int)bytes);
+            var name = hasLabels ? reader.UInt32() : (uint)_chunks.Count + 1;
+            SnapshotReader.Require(name > 0 && !_chunks.ContainsKey(name), "the snapshot has two chunks with one label");
+            var chunk = state.Payloads.AddChunk(_position, (int)bytes, name);
             SnapshotReader.Require(chunk.File is null || chunk.File.Length == bytes, "the snapshot refers to a wrong file");
-            _chunks.Add(chunk);
+            _chunks.Add(name, chunk);
             _position += bytes;
         }
+
+        var indexBytes = hasLabels ? reader.UInt64() : 0;
+        SnapshotReader.Require(indexBytes <= (ulong)Limits.SlotsMax * 2 * SavedMessageFormat.BytesMax, "the snapshot exceeds a limit");
+        IndexParts = (_position, _position + (long)indexBytes);
+        _position = IndexParts.End;
     }
 
     /// <summary>Adds the payload of the next message.</summary>
     public PayloadLocation Add(RecordLocation place, bool hasHeaders)
     {
-        SnapshotReader.Require(place.Length <= QueueLimits.StoredBytesMax && place.Chunk <= _chunks.Count, "the snapshot exceeds a limit");
+        SnapshotReader.Require(place.Length <= QueueLimits.StoredBytesMax, "the snapshot exceeds a limit");
         var bytes = PayloadRecord.Bytes((int)place.Length);
         if (place.Chunk == 0)
         {
@@ -39,9 +50,10 @@ internal sealed class PayloadLoader(QueueState state)
             return state.Payloads.AddStored(_position - bytes, (int)place.Length, hasHeaders);
         }
 
-        var chunk = _chunks[(int)place.Chunk - 1];
+        var chunk = _previous?.Label == place.Chunk ? _previous : _chunks.GetValueOrDefault(place.Chunk);
         SnapshotReader.Require(
-            bytes > 0
+            chunk is not null
+                && bytes > 0
                 && place.Start < Limits.PayloadChunkBytes
                 && place.Start % PayloadRecord.Alignment == 0
                 && Math.Max(place.Start, chunk.Live) + bytes <= chunk.Used,
@@ -61,7 +73,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// <param name="cacheBytes">Bytes of payloads that fit in memory.</param>
     public void End(long end, long cacheBytes)
     {
-        SnapshotReader.Require(_position == end && _chunks.TrueForAll(static chunk => chunk.Live > 0), "the snapshot lacks payloads");
+        SnapshotReader.Require(_position == end && _chunks.Values.All(static chunk => chunk.Live > 0), "the snapshot lacks payloads");
         if (state.Payloads.BytesStored > Limits.PayloadBytesCopied)
         {
             return;

@@ -46,20 +46,50 @@ internal sealed class QueueIndexBuilder
     /// <exception cref="QueueSnapshotException">The messages do not fit together. This object must not be used again.</exception>
     public void Advance(ulong items)
     {
-        for (; items > 0; items--, Done++)
+        while (items > 0)
         {
-            if (Next != 0)
-            {
-                Visit(Next);
-            }
-            else
-            {
-                Merge(_least ?? _runs.Dequeue());
-            }
+            var most = (int)Math.Min(items, MessagePage.Length);
+            var done = (uint)(Next != 0 ? Visit(most) : Merge(_least ?? _runs.Dequeue(), most));
+            items -= done;
+            Done += done;
         }
     }
 
-    private void Visit(int slot)
+    /// <summary>The places from a slot to the end of its page, if a ready message there needs only a place in the line.</summary>
+    private Span<Message> PlainFrom(int slot) => _queue.Lanes is null ? _messages.PlainFrom(slot) : default;
+
+    /// <summary>Visits the next message, and the ready ones that follow it in a plain page.</summary>
+    /// <returns>Their number.</returns>
+    private int Visit(int most)
+    {
+        var first = Next;
+        var plain = PlainFrom(first);
+        var count = 0;
+        for (; count < Math.Min(most, plain.Length) && _count < _slots.Length && plain[count].State == MessageState.Ready; count++)
+        {
+            ref var message = ref plain[count];
+            message.Next = 0;
+            message.Previous = 0;
+            _slots[_count] = first + count;
+            _orders[_count++] = message.SortKey;
+        }
+
+        if (count == 0)
+        {
+            VisitOne(first);
+            count = 1;
+        }
+
+        Next = _queue.Index.After(first + count - 1);
+        if (_count > 0 && (_count == _slots.Length || Next == 0))
+        {
+            EndRun();
+        }
+
+        return count;
+    }
+
+    private void VisitOne(int slot)
     {
         ref var message = ref _messages[slot];
         (message.Next, message.Previous) = (0, 0);
@@ -78,12 +108,6 @@ internal sealed class QueueIndexBuilder
         if (_messages.DueOf(slot) > 0)
         {
             _queue.Timers.Add(slot);
-        }
-
-        Next = _queue.Index.After(slot);
-        if (_count > 0 && (_count == _slots.Length || Next == 0))
-        {
-            EndRun();
         }
     }
 
@@ -110,13 +134,34 @@ internal sealed class QueueIndexBuilder
         return i >= _count;
     }
 
-    private void Merge(Run run)
+    /// <summary>Takes the first message of a run, and the ready ones that follow it both there and in a plain page.</summary>
+    /// <returns>Their number.</returns>
+    private int Merge(Run run, int most)
     {
-        var slot = run.Slots[run.Taken++];
+        var slot = run.Slots[run.Taken];
         var (order, state) = (_messages.Read(slot).Order, _messages.Read(slot).State);
         SnapshotReader.Require(order > _lastOrder, SamePlace);
+        var plain = state == MessageState.Ready ? PlainFrom(slot) : default;
+        var until = _runs.TryPeek(out _, out var other) ? other.Order : ulong.MaxValue;
+        var count = 1;
+        while (
+            count < Math.Min(Math.Min(most, plain.Length), run.Slots.Length - run.Taken)
+            && run.Slots[run.Taken + count] == slot + count
+            && plain[count] is { State: MessageState.Ready } next
+            && next.Priority == plain[0].Priority
+            && next.SortKey < until
+        )
+        {
+            order = plain[count++].SortKey;
+        }
+
+        run.Taken += count;
         _lastOrder = order;
-        if (state == MessageState.Ready)
+        if (count > 1)
+        {
+            _queue.Line.Append(slot, plain[..count]);
+        }
+        else if (state == MessageState.Ready)
         {
             _queue.Append(slot);
         }
@@ -127,6 +172,7 @@ internal sealed class QueueIndexBuilder
         }
 
         _least = run.Taken == run.Slots.Length ? null : _runs.EnqueueDequeue(run, (_messages.Read(run.Slots[run.Taken]).Order, run.Number));
+        return count;
     }
 
     /// <summary>Adds a message to its group.</summary>

@@ -10,7 +10,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, and then all other
+/// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, like the ranges of
+/// the index that follow them (<see cref="IndexWriter"/>), and then all other
 /// payloads as records, queue by queue in the order of their offsets, and the other large values. Then follow the lengths of those
 /// chunks, clock, queues with their keys and messages, keys with values, sessions with their replies, the position where these fields
 /// start, and their checksum. So a machine can be loaded without its payloads.
@@ -42,9 +43,13 @@ internal static class QueueSnapshot
         var hasLevel = state.Level > ClusterLevel.First;
         ReadOnlySpan<byte> magic = [.. "WWQ"u8, (byte)('0' + (hasLevel ? FormatWithLevel : Format))];
         writer.Unchecked(magic);
-        var lengths = new List<int>();
-        var chunks = state.Payloads.WriteChunks(output as IPartWriter, lengths);
-        var start = magic.Length + lengths.Sum(static length => (long)length) + SaveRecords(writer, state, chunks);
+        var hasLabels = state.Level >= ClusterLevel.Eighth;
+        var appended = new List<(uint Name, int Bytes)>();
+        var chunks = state.Payloads.WriteChunks(output as IPartWriter, appended, hasLabels);
+        var index = new IndexWriter(state, chunks);
+        index.WriteParts(output as IPartWriter);
+        var start = magic.Length + appended.Sum(static chunk => (long)chunk.Bytes) + index.PartBytes;
+        start += SaveRecords(writer, state, index, chunks);
         writer.UInt64(applied.Value);
         writer.UInt64(digest);
         if (hasLevel)
@@ -52,10 +57,19 @@ internal static class QueueSnapshot
             writer.UInt32((uint)state.Level);
         }
 
-        writer.UInt32((uint)lengths.Count);
-        foreach (var length in lengths)
+        writer.UInt32((uint)appended.Count);
+        foreach (var (name, bytes) in appended)
         {
-            writer.UInt32((uint)length);
+            writer.UInt32((uint)bytes);
+            if (hasLabels)
+            {
+                writer.UInt32(name);
+            }
+        }
+
+        if (hasLabels)
+        {
+            writer.UInt64((ulong)index.PartBytes);
         }
 
         writer.UInt64(state.Clock);
@@ -72,7 +86,7 @@ internal static class QueueSnapshot
         writer.UInt32((uint)state.Queues.Length);
         foreach (var queue in state.Queues)
         {
-            SaveQueue(ref writer, state, queue, chunks);
+            SaveQueue(ref writer, state, queue, index);
         }
 
         SaveKeys(ref writer, state, chunks);
@@ -103,14 +117,16 @@ internal static class QueueSnapshot
     }
 
     /// <summary>Copies the payloads that are not in whole chunks. Returns the number of written bytes.</summary>
-    private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
+    private static long SaveRecords(SnapshotWriter writer, FrozenState state, IndexWriter index, uint[] chunks)
     {
         var written = 0L;
-        foreach (var page in state.Queues.SelectMany(queue => state.PagesOf(queue.Number).Concat(state.PagesOf(-queue.Number))))
+        foreach (
+            var page in state.Queues.SelectMany(queue => index.UnsharedPagesOf(queue.Number).Concat(index.UnsharedPagesOf(-queue.Number)))
+        )
         {
             for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
-                if (Locate(page[i].Payload, chunks).Chunk == 0)
+                if (RecordLocation.Of(page[i].Payload, chunks).Chunk == 0)
                 {
                     var record = state.Payloads.Read(page[i], page.Queue, page.First + (uint)i);
                     writer.Unchecked(record);
@@ -123,7 +139,7 @@ internal static class QueueSnapshot
         {
             foreach (var entry in state.Leaves.Read(leaf, state.Cold))
             {
-                if (Locate(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
+                if (RecordLocation.Of(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
                 {
                     var record = state.Payloads.Read(entry.Record.AsMessage, LargeValues.Queue, entry.Revision);
                     writer.Unchecked(record);
@@ -135,12 +151,7 @@ internal static class QueueSnapshot
         return written;
     }
 
-    private static RecordLocation Locate(PayloadLocation place, int[] chunks) =>
-        place.Length > 0 && chunks[place.Chunk] is > 0 and var number
-            ? new((uint)number, (uint)place.Start, (uint)place.Length)
-            : new(0, 0, (uint)place.Length);
-
-    private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
+    private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, IndexWriter index)
     {
         queue.Head.SaveOptions(ref writer);
         queue.Head.SaveCounters(ref writer);
@@ -156,7 +167,7 @@ internal static class QueueSnapshot
             writer.UInt64(queue.Opened);
         }
 
-        SaveMessages(ref writer, state, queue.Live, queue.Number, chunks);
+        index.Write(ref writer, queue.Number, queue.Live);
         if (state.Level > ClusterLevel.First)
         {
             DeadLetterSnapshot.Save(ref writer, queue.Letters);
@@ -164,23 +175,8 @@ internal static class QueueSnapshot
 
         if (queue.Backlog is { } backlog)
         {
-            SaveMessages(ref writer, state, backlog.BlockCount, -queue.Number, chunks);
+            index.Write(ref writer, -queue.Number, backlog.BlockCount);
             backlog.Save(ref writer);
-        }
-    }
-
-    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, uint count, int queue, int[] chunks)
-    {
-        var format = default(SavedMessageFormat);
-        writer.UInt32(count);
-        foreach (var page in state.PagesOf(queue))
-        {
-            for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
-            {
-                ref readonly var message = ref page[i];
-                var saved = SavedMessage.Of(page.First + (uint)i, message, page.DeliveryOf(i));
-                writer.Message(ref format, saved, Locate(message.Payload, chunks));
-            }
         }
     }
 
@@ -198,7 +194,7 @@ internal static class QueueSnapshot
         }
     }
 
-    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state, int[] chunks)
+    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state, uint[] chunks)
     {
         writer.UInt64(state.Revision);
         writer.UInt32((uint)state.KeyCount);
@@ -213,7 +209,7 @@ internal static class QueueSnapshot
                 writer.UInt64(record.Expires);
                 writer.UInt32(record.Account);
                 writer.UInt32((uint)record.Large.Length);
-                if (Locate(record.Large, chunks) is { Length: > 0 } place)
+                if (RecordLocation.Of(record.Large, chunks) is { Length: > 0 } place)
                 {
                     writer.UInt32(place.Chunk);
                     writer.UInt32(place.Start);

@@ -3,11 +3,19 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>Where a snapshot has the payload of a message.</summary>
-/// <param name="Chunk">The number of a whole chunk in the snapshot, from 1 on; 0 for the next one of the copied records.</param>
+/// <param name="Chunk">The name of a whole chunk in the snapshot; 0 for the next one of the copied records.</param>
 /// <param name="Start">The position of the record in that chunk; 0 without a chunk.</param>
 /// <param name="Length">Bytes of the payload with its headers.</param>
 internal readonly record struct RecordLocation(uint Chunk, uint Start, uint Length)
 {
+    /// <summary>Where a snapshot has a payload.</summary>
+    /// <param name="place">Where the state has it.</param>
+    /// <param name="chunks">For each chunk of the state, its name in the snapshot; 0 if it is not there.</param>
+    public static RecordLocation Of(PayloadLocation place, uint[] chunks) =>
+        place.Length > 0 && chunks[place.Chunk] is > 0 and var name
+            ? new(name, (uint)place.Start, (uint)place.Length)
+            : new(0, 0, (uint)place.Length);
+
     /// <summary>The place of a record that follows this one.</summary>
     public RecordLocation Next(uint length) => new(Chunk, Chunk == 0 ? 0 : Start + (uint)PayloadRecord.Bytes((int)Length), length);
 }

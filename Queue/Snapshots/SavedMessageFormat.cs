@@ -90,6 +90,33 @@ internal struct SavedMessageFormat
         return message;
     }
 
+    /// <summary>
+    /// Counts the leading messages that only continue a backlog: each is ready, was never leased, and has the next offset, order and place.
+    /// </summary>
+    /// <param name="fields">The next messages, from the sixth format on.</param>
+    /// <param name="priority">The priority that they must have.</param>
+    /// <param name="most">Where to stop.</param>
+    public static int CountFollowing(ReadOnlySpan<byte> fields, int priority, int most)
+    {
+        var kind = (int)MessageState.Ready | (priority << PriorityShift);
+        var count = 0;
+        for (; count < most && fields.Length >= BytesMin && fields[0] == 0 && (fields[1] & ~HasHeaders) == kind; count++)
+        {
+            fields = fields[BytesMin..];
+        }
+
+        return count;
+    }
+
+    /// <summary>Reads one of the messages that <see cref="CountFollowing"/> has counted, from its <see cref="BytesMin"/> bytes.</summary>
+    public (uint PayloadHash, RecordLocation Place, bool HasHeaders) ReadFollowing(ReadOnlySpan<byte> field)
+    {
+        _offset++;
+        _order++;
+        _place = _place.Next(BinaryPrimitives.ReadUInt32LittleEndian(field[6..]));
+        return (BinaryPrimitives.ReadUInt32LittleEndian(field[2..]), _place, (field[1] & HasHeaders) != 0);
+    }
+
     private static int Put(Span<byte> field, int at, ulong value, bool isPresent = true)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(field[at..], value);

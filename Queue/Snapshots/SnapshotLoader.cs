@@ -17,9 +17,6 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="cacheBytes">Bytes of payloads that fit in memory.</param>
 internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, SessionTable sessions, long cacheBytes)
 {
-    private const int OldMessageBytesMin = 41;
-
-    private readonly StateBuilder _builder = new(state);
     private readonly PayloadLoader _payloads = new(state);
     private SnapshotReader _reader = new(bytes, bytes.Length);
 
@@ -73,6 +70,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var isFirst = _format == 1;
         var lastNumber = isFirst ? QueueLimits.QueuesMax : _reader.UInt32();
         SnapshotReader.Require(lastNumber <= int.MaxValue, "the snapshot's queue numbers are out of range");
+        using var index = new IndexLoader(bytes, _reader, _format, state, _payloads);
         var queues = _reader.Count(QueueLimits.QueuesMax, QueueSnapshot.QueueBytesMin);
         for (var i = 0; i < queues; i++)
         {
@@ -82,9 +80,10 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
                 number > (uint)state.Queues.LastNumber && number <= lastNumber && state.Queues.IsFree((int)number),
                 "the snapshot's queue numbers are out of order"
             );
-            LoadQueue((int)number);
+            LoadQueue((int)number, index);
         }
 
+        index.End();
         if (!isFirst)
         {
             state.Queues.RestoreLastNumber((int)lastNumber);
@@ -142,7 +141,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     private uint ReadAccount() => HasAccounts ? _reader.UInt32() : 0;
 
-    private void LoadQueue(int number)
+    private void LoadQueue(int number, IndexLoader index)
     {
         var queue = QueueHeader.LoadOptions(_reader, _format, state, number);
         QueueHeader.LoadCounters(_reader, _format, state, queue);
@@ -160,7 +159,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             opened = _reader.UInt64();
         }
 
-        LoadMessages(queue);
+        index.Load(queue);
         if (_format >= QueueSnapshot.FormatWithLevel)
         {
             DeadLetterSnapshot.Load(_reader, state, queue);
@@ -192,57 +191,6 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             SnapshotReader.Require(key != UInt128.Zero, "the snapshot contains an impossible key");
             keys!.Add(key);
         }
-    }
-
-    private void LoadMessages(LiveQueue queue)
-    {
-        var count = _reader.Count(
-            Limits.SlotsMax - state.Messages.Count,
-            HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin
-        );
-        var (format, least, first) = (default(SavedMessageFormat), 0UL, ulong.MaxValue);
-        for (var i = 0; i < count; i++)
-        {
-            var place = default(RecordLocation);
-            var saved = HasPayloadsFirst ? format.Read(_reader, _format, out place) : ReadOldMessage();
-            first = Math.Min(first, saved.Offset);
-            SnapshotReader.Require(!queue.IsServing || queue.Timeline.Covers(first), "the snapshot lacks the time of a message");
-            SnapshotReader.Require(saved.Offset >= least && saved.Offset < queue.NextOffset, "the snapshot's messages are out of order");
-            SnapshotReader.Require(saved.Offset - first <= QueueLimits.OffsetSpanMax, "the snapshot's messages are too far apart");
-            SnapshotReader.Require(
-                queue.IsServing ? saved.IsConsistent(queue, state.Clock, state.IsBounded) : saved.HasState,
-                "the snapshot contains a message in an impossible state"
-            );
-            least = saved.Offset + 1;
-            AddMessage(queue, saved, place);
-        }
-
-        if (queue.IsServing)
-        {
-            _builder.Serve(queue);
-        }
-    }
-
-    private SavedMessage ReadOldMessage()
-    {
-        var offset = _reader.UInt64();
-        var messageState = (MessageState)_reader.Byte();
-        var (order, at) = (_reader.UInt64(), _reader.UInt64());
-        return new SavedMessage(offset, messageState, order, at, _reader.UInt32(), _reader.UInt32(), PayloadHash: 0);
-    }
-
-    private void AddMessage(LiveQueue queue, in SavedMessage saved, RecordLocation place)
-    {
-        if (HasPayloadsFirst)
-        {
-            _builder.AddMessage(queue, saved, _payloads.Add(place, saved.HasHeaders));
-        }
-        else
-        {
-            _builder.AddPayload(queue, _builder.AddMessage(queue, saved), _reader.Bytes(QueueLimits.InlineBytesMax));
-        }
-
-        SnapshotReader.Require(state.Payloads.BytesUsed <= QueueLimits.PayloadBytesTotalMax, "the snapshot exceeds a limit");
     }
 
     private void LoadKeys()

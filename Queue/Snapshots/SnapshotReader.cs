@@ -21,12 +21,24 @@ internal sealed class SnapshotReader(IStoredBytes bytes, long from)
     private int _filled;
     private uint _crc = Crc32C.Empty;
 
+    /// <summary>Reads fields that are in memory. The caller has compared their checksum.</summary>
+    public SnapshotReader(IStoredBytes source, byte[] fields, int start, int end)
+        : this(source, source.Length)
+    {
+        _buffer = fields;
+        _at = start;
+        _filled = end;
+    }
+
     /// <summary>Whether there are further fields.</summary>
     public bool HasMore => Remaining > 0;
 
+    /// <summary>The next bytes, as far as they have been read. Valid until the next field is read.</summary>
+    public ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_at, _filled - _at);
+
     private long Remaining => _end - _read + _filled - _at;
 
-    public static void Require(bool condition, string message)
+    public static void Require([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool condition, string message)
     {
         if (!condition)
         {

@@ -40,7 +40,7 @@ internal sealed class StateBuilder(QueueState state)
         state.Messages.Unseal(slot);
         ref var message = ref state.Messages[slot];
         message.Payload = state.Payloads.Add(state.Messages.QueueOf(slot), state.Messages.OffsetOf(slot), payload, hasHeaders);
-        message.PayloadHash = (uint)StateHash.Of(payload);
+        message.PayloadHash = state.HashOf(payload);
         queue.Bytes += (uint)payload.Length;
         state.Messages.Seal(slot);
     }

@@ -20,6 +20,15 @@ internal sealed class Chunk(int number)
     /// <summary>The content, if it is in memory.</summary>
     public byte[]? Bytes;
 
+    /// <summary>The payloads of which the log has a copy, while the chunk has no file; null for none.</summary>
+    public List<LogExtent>? Logged;
+
+    /// <summary>
+    /// Its name in snapshots from level 8 on, which it keeps while it is in use, also across a start. Invariant: no other chunk in use has
+    /// the same, and none has 0.
+    /// </summary>
+    public uint Label;
+
     /// <summary>The file with the content; null if there is none.</summary>
     public IStoredBytes? File;
 

@@ -11,8 +11,10 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 {
     private readonly PageCache<Chunk> _pages = new(options.ChunkBytes);
     private readonly List<Chunk> _writing = [];
+    private readonly Stack<List<LogExtent>> _spareExtents = new();
     private long _writingBytes;
     private long _lastWrite;
+    private long _bytesSinceRead;
     private bool _isFailing;
 
     /// <summary>The files; null if everything stays in memory.</summary>
@@ -29,6 +31,12 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public Action? Damaged => options.Damaged;
+
+    /// <summary>
+    /// While nobody reads, the cache stays at half its size. A backlog that outgrows it loses its oldest chunks, which consumers would
+    /// read first, so more memory would save no read. Followers never read.
+    /// </summary>
+    private long BytesWanted => _bytesSinceRead > BytesMax / 2 ? BytesMax / 2 : BytesMax;
 
     private bool CanWriteEarly =>
         Files is not null
@@ -56,6 +64,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: false, Used: 0, Live: 0 });
         Hold(chunk, _pages.Rent(bytes));
+        _bytesSinceRead += bytes;
         Shrink(chunk, filling);
     }
 
@@ -80,9 +89,20 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         BytesMax = Math.Min(BytesMax, options.CacheBytes);
         Shrink(filling, null);
         _pages.Trim();
+        _spareExtents.Clear();
     }
 
-    public void Use(Chunk chunk) => _pages.Touch(chunk.LruHandle);
+    /// <summary>Notes that the log has a copy of the last payload of a chunk.</summary>
+    public void NoteLogged(Chunk chunk, in LogExtent extent) =>
+        (chunk.Logged ??= _spareExtents.TryPop(out var spare) ? spare : []).Add(extent);
+
+    public void NoteWrite(Chunk chunk) => _pages.Touch(chunk.LruHandle);
+
+    public void NoteRead(Chunk chunk)
+    {
+        _pages.Touch(chunk.LruHandle);
+        _bytesSinceRead = 0;
+    }
 
     /// <summary>Reads a chunk from the disk.</summary>
     /// <param name="chunk">The chunk.</param>
@@ -176,6 +196,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             {
                 EndWriting(chunk);
                 chunk.File ??= file;
+                ForgetLogged(chunk);
             }
 
             if (chunk?.File != file)
@@ -206,8 +227,20 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         _pages.Add(ref chunk.LruHandle, chunk, bytes.Length);
     }
 
+    private void ForgetLogged(Chunk chunk)
+    {
+        if (chunk is { Logged: { } logged, IsWriting: false } && _spareExtents.Count < Limits.EarlyWritesMax)
+        {
+            logged.Clear();
+            _spareExtents.Push(logged);
+        }
+
+        chunk.Logged = null;
+    }
+
     private void Evict(Chunk chunk)
     {
+        ForgetLogged(chunk);
         if (!chunk.IsWriting && !chunk.IsShared)
         {
             _pages.Return(chunk.Bytes!, options.Sharers());
@@ -223,7 +256,14 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         chunk.Write = ++_lastWrite;
         _writing.Add(chunk);
         _writingBytes += chunk.Used;
-        Files!.Write(chunk.Write, chunk.Bytes.AsMemory(0, chunk.Used));
+        if (chunk.Logged is { } logged)
+        {
+            Files!.Write(chunk.Write, chunk.Bytes.AsMemory(0, chunk.Used), logged);
+        }
+        else
+        {
+            Files!.Write(chunk.Write, chunk.Bytes.AsMemory(0, chunk.Used));
+        }
     }
 
     private void EndWriting(Chunk chunk)
@@ -242,7 +282,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             Files is null ? 0
             : _isFailing ? 1
             : int.MaxValue;
-        while (BytesHeld - _writingBytes > BytesMax && FindVictim(kept, alsoKept) is { } victim)
+        while (BytesHeld - _writingBytes > BytesWanted && FindVictim(kept, alsoKept) is { } victim)
         {
             if (victim.IsStored)
             {

@@ -6,8 +6,10 @@ namespace Wetware.Queue.Storage;
 internal sealed class ChunkTable
 {
     private readonly Stack<Chunk> _free = new();
+    private readonly HashSet<uint> _labels = [];
     private AppendList<Chunk> _all;
     private int _freezes;
+    private uint _lastLabel;
 
     /// <summary>All chunks, also unused ones.</summary>
     public IEnumerable<Chunk> All => Enumerable.Range(0, _all.Count).Select(number => this[number]);
@@ -16,8 +18,16 @@ internal sealed class ChunkTable
 
     public Chunk this[int number] => _all.Items[number];
 
-    public Chunk Take()
+    /// <summary>Takes an unused chunk.</summary>
+    /// <param name="label">Its <see cref="Chunk.Label"/>, which must be free; 0 for a new one.</param>
+    public Chunk Take(uint label = 0)
     {
+        while (label == 0)
+        {
+            label = _labels.Contains(++_lastLabel) ? 0 : _lastLabel;
+        }
+
+        Invariant.Check(_labels.Add(label));
         if (!_free.TryPop(out var chunk))
         {
             Invariant.Check(_all.Count < Limits.PayloadChunksMax);
@@ -25,6 +35,7 @@ internal sealed class ChunkTable
             _all.Add(chunk);
         }
 
+        chunk.Label = label;
         chunk.UsedSince = _freezes;
         chunk.IsUnread = false;
         return chunk;
@@ -33,6 +44,7 @@ internal sealed class ChunkTable
     public void Return(Chunk chunk)
     {
         Invariant.Check(chunk.UsedSince <= _freezes && chunk is { Bytes: null, IsStored: false });
+        Invariant.Check(_labels.Remove(chunk.Label));
         chunk.UsedSince = int.MaxValue;
         _free.Push(chunk);
     }

@@ -44,7 +44,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         ref var entry = ref _entries.OwnOrGrow((int)number);
         Invariant.Check(entry.Place.Length == 0);
         (_free, _added) = (entry.NextFree, _added + bytes.Length);
-        entry = new(_payloads.Add(Queue, number, bytes, hasHeaders: false), PayloadRecord.HashOf(bytes, Queue), NextFree: 0);
+        entry = new(_payloads.Add(Queue, number, bytes, hasHeaders: false), Crc32C.Of(bytes), NextFree: 0);
         return number;
     }
 

@@ -39,17 +39,21 @@ internal sealed class FrozenPayloads
     /// <summary>The files that <see cref="WriteChunks"/> has created. The chunks take them when this copy is released.</summary>
     public List<(int Chunk, IStoredBytes File)> Written { get; } = [];
 
+    /// <summary>Whether a snapshot should refer to whole chunks.</summary>
+    public bool IsLarge => _isLarge;
+
     /// <summary>Whether a small state can have records that are marked as lost. A release of level 1 could not load its snapshot.</summary>
     public bool AllowsLost { get; set; }
 
     /// <summary>Appends the full chunks of a large state to a snapshot. Only those without a file are written.</summary>
     /// <param name="output">The snapshot; null if it can have no parts.</param>
-    /// <param name="lengths">Receives the length of each appended chunk.</param>
-    /// <returns>For each chunk, its number in the snapshot, from 1 on; 0 if it was not appended.</returns>
+    /// <param name="appended">Receives the name and the length of each appended chunk.</param>
+    /// <param name="usesLabels">Whether the snapshot names chunks by their labels. Otherwise, it counts them from 1 on.</param>
+    /// <returns>For each chunk, its name in the snapshot; 0 if it was not appended.</returns>
     /// <exception cref="IOException">A chunk cannot be read or written.</exception>
-    public int[] WriteChunks(IPartWriter? output, List<int> lengths)
+    public uint[] WriteChunks(IPartWriter? output, List<(uint Name, int Bytes)> appended, bool usesLabels)
     {
-        var numbers = new int[_chunks.Count];
+        var names = new uint[_chunks.Count];
         for (var i = 0; i < _chunks.Count && output is not null; i++)
         {
             var (bytes, source, _, used, isWhole) = ViewOf(i);
@@ -63,11 +67,11 @@ internal sealed class FrozenPayloads
                 Written.Add((i, output.WritePart(bytes is null ? Fill(i, 0, used) : bytes.AsSpan(0, used))));
             }
 
-            lengths.Add(used);
-            numbers[i] = lengths.Count;
+            names[i] = usesLabels ? _chunks.Items[i].Label : (uint)appended.Count + 1;
+            appended.Add((names[i], used));
         }
 
-        return numbers;
+        return names;
     }
 
     /// <summary>The record of a payload. Valid until the next call.</summary>

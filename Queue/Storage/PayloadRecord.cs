@@ -37,17 +37,17 @@ internal static class PayloadRecord
         Span<byte> header = stackalloc byte[HeaderBytes];
         WriteHeader(header, queue, offset, message.Payload.Length);
         return record.StartsWith(header)
-            && Matches(record.Slice(HeaderBytes, message.Payload.Length), message, queue)
+            && Matches(record.Slice(HeaderBytes, message.Payload.Length), message)
             && !record[(HeaderBytes + message.Payload.Length)..].ContainsAnyExcept((byte)0);
     }
 
-    /// <summary>Whether bytes are the payload of a message.</summary>
-    public static bool Matches(ReadOnlySpan<byte> payload, scoped in Message message, int queue = ValuesQueue) =>
-        payload.Length == message.Payload.Length && HashOf(payload, queue) == message.PayloadHash;
-
-    /// <summary>Blocks of the cold index are in no digest and no snapshot, so they can have the faster checksum.</summary>
-    public static uint HashOf(ReadOnlySpan<byte> payload, int queue) =>
-        queue == ColdStore.Queue ? Crc32C.Of(payload) : (uint)StateHash.Of(payload);
+    /// <summary>
+    /// Whether bytes are the payload of a message. Its hash is a CRC-32C if it is a message from level 8 on or a block of the cold index,
+    /// and otherwise a part of a <see cref="StateHash"/>. A queue can have both kinds, and does not record which is which.
+    /// </summary>
+    public static bool Matches(ReadOnlySpan<byte> payload, scoped in Message message) =>
+        payload.Length == message.Payload.Length
+        && (Crc32C.Of(payload) == message.PayloadHash || (uint)StateHash.Of(payload) == message.PayloadHash);
 
     /// <summary>Whether a record with a payload of this length is marked as lost.</summary>
     public static bool IsLost(ReadOnlySpan<byte> record, int length) => MemoryMarshal.Read<int>(record[LengthAt..]) == ~length;

@@ -54,6 +54,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>Whether <see cref="Damaged"/> takes no more.</summary>
     public bool IsDamagedFull => _damaged.Count >= DamagedMax;
 
+    /// <summary>The command that is being applied. A file can refer to those of its payloads that are a part of it.</summary>
+    public CommittedCommand Applying { get; set; }
+
     private bool IsFrozen => _frozen is not null;
 
     /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
@@ -87,10 +90,10 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public void Attach(IStoredBytes snapshot) => _cache.Snapshot = snapshot;
 
     /// <summary>Adds a whole chunk of the attached snapshot. Its records count as freed until <see cref="Claim"/>.</summary>
-    public Chunk AddChunk(long position, int bytes)
+    public Chunk AddChunk(long position, int bytes, uint label)
     {
         Invariant.Check(bytes > 0 && _attached is null);
-        var chunk = _chunks.Take();
+        var chunk = _chunks.Take(label);
         (chunk.File, chunk.Used) = (_cache.Snapshot!.OpenPart(position), bytes);
         chunk.IsUnread = true;
         _recordBytes += bytes;
@@ -166,7 +169,16 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         chunk.Used += bytes;
         _recordBytes += bytes;
         Count(chunk, bytes, payload.Length);
-        _cache.Use(chunk);
+        _cache.NoteWrite(chunk);
+        if (
+            Applying.Position.IsKnown
+            && payload.Length >= options.LoggedPayloadBytesMin
+            && Applying.Bytes.Span.Overlaps(payload, out var at)
+        )
+        {
+            _cache.NoteLogged(chunk, new(place.Start + PayloadRecord.HeaderBytes, payload.Length, Applying.Position.Plus(at)));
+        }
+
         return place;
     }
 
@@ -205,7 +217,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return InspectRemains(message, queue, offset, out payload);
         }
 
-        _cache.Use(chunk);
+        _cache.NoteRead(chunk);
         var record = chunk.Bytes.AsSpan(place.Start, PayloadRecord.Bytes(place.Length));
         payload = record.Slice(PayloadRecord.HeaderBytes, place.Length);
         return PayloadRecord.IsLost(record, place.Length) ? Note(new(queue, offset, place, PayloadHealth.Lost))
@@ -416,7 +428,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return Note(new(queue, offset, place, PayloadHealth.Missing));
         }
 
-        return PayloadRecord.Matches(payload, message, queue)
+        return PayloadRecord.Matches(payload, message)
             ? PayloadHealth.Sound
             : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
     }
@@ -486,6 +498,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         {
             _recordBytes -= chunk.Used;
             chunk.Used = 0;
+            chunk.Logged?.Clear();
         }
         else
         {

@@ -18,6 +18,8 @@ internal static class FileNames
 
     private const string PartSuffix = ".part";
     private const string SegmentSuffix = ".log";
+    private const string MapSuffix = ".map";
+    private const string RetainedSuffix = ".retained";
     private const string SnapshotSuffix = ".snapshot";
     private const string PartialSuffix = ".partial";
 
@@ -28,6 +30,26 @@ internal static class FileNames
     public static string Part(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{PartSuffix}");
 
     public static bool TryPart(string name, out ulong number) => TryNumbered(name, PartSuffix, out number);
+
+    /// <summary>The name of a part whose bytes are mostly in a segment.</summary>
+    public static string Map(ulong part, ulong segment) =>
+        string.Create(CultureInfo.InvariantCulture, $"{part:x16}-{segment:x16}{MapSuffix}");
+
+    public static bool TryMap(string name, out ulong part, out ulong segment)
+    {
+        part = 0;
+        segment = 0;
+        return name.Length > 17
+            && name[16] == '-'
+            && TryHex(name.AsSpan(0, 16), out part)
+            && part > 0
+            && TryNumbered(name[17..], MapSuffix, out segment);
+    }
+
+    /// <summary>The name of a segment that only parts still need.</summary>
+    public static string Retained(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{RetainedSuffix}");
+
+    public static bool TryRetained(string name, out ulong number) => TryNumbered(name, RetainedSuffix, out number);
 
     public static string Snapshot(GroupId group, LogIndex index, Term term) =>
         string.Create(CultureInfo.InvariantCulture, $"{group.Value:x16}-{index.Value:x16}-{term.Value:x16}{SnapshotSuffix}");

@@ -335,6 +335,16 @@ public sealed class GroupLog : IRaftStorage
         _log.Snapshots.Completed(Id, snapshot);
     }
 
+    /// <summary>Where the payload of an entry lies, if it is durable and a part can refer to it.</summary>
+    internal LogPosition PositionOf(LogIndex index) =>
+        index > _entries.Offset
+        && index <= DurableIndex
+        && _entries[index] is { State: EntryState.Known, Offset: not 0 } position
+        && position.Length >= _log.LentEntryBytesMin
+        && _log.LendsSegments
+            ? new(_log.SegmentOf(position).Number, position.Offset + RecordHeader.Bytes)
+            : default;
+
     /// <summary>Called before the group's first change since the last flush started.</summary>
     internal void Settle()
     {

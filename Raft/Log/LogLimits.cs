@@ -51,6 +51,15 @@ public static class LogLimits
     /// <summary>If the disk has room for fewer segments than this, the log keeps ballast. No program writes so much between two looks.</summary>
     internal const int BallastSegments = 64;
 
+    /// <summary>If the disk has room for fewer segments than this, new parts copy their bytes from the log, and keep no segment.</summary>
+    internal const int LendingSegmentsMin = 16;
+
+    /// <summary>The first format of a data folder in which parts can refer to segments.</summary>
+    internal const int MapFormatMin = 10;
+
+    /// <summary>Sectors of the smallest entry to which parts refer. A batch has up to two more, so its segment would be half empty.</summary>
+    internal const int LentEntrySectorsMin = 3;
+
     /// <summary>Mean bytes of a batch above which the next segment is not filled with zeros, because that would halve the rate.</summary>
     internal const int BulkBatchBytes = 48 << 10;
 

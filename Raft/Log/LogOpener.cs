@@ -87,6 +87,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         log.Snapshots.Load(names, _garbage);
+        var parts = log.Snapshots.Parts.Files;
         var replay = new Replayer(log);
         var last = Replay(replay, out var report);
         var next = Math.Max(1, Math.Max(last.NextSequence, Highest(static slot => slot.Batch + 1)));
@@ -131,7 +132,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             }
         }
 
-        var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
+        var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full && !parts.Segments.Contains(NumberOf(name)))
+            ? _sizes.Full
+            : 0;
         var free = files.FreeBytes;
         free -= kept <= free ? kept : 0;
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
@@ -148,8 +151,14 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
         return log;
 
-        // A small file reserves too little, and a young log has no use for a large one.
-        void Free(string name) => log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
+        void Free(string name)
+        {
+            if (!parts.TryRetain(NumberOf(name)))
+            {
+                // A small file reserves too little, and a young log has no use for a large one.
+                log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
+            }
+        }
     }
 
     /// <summary>
@@ -212,6 +221,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, bytes, records);
         }
     }
+
+    private static ulong NumberOf(string segment) => FileNames.TrySegment(segment, out var number) ? number : 0;
 
     private bool IsLater(string name) => FileNames.TrySegment(name, out var number) && number > _chain[0].Segment.Number;
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 
 namespace Wetware.Raft.Log;
 
@@ -19,6 +20,7 @@ public sealed class LogRoom
 
     private readonly SegmentMaker _maker;
     private readonly Recycling _recycling;
+    private readonly PartFiles _parts;
     private int _freed;
     private bool _hasFailed;
 
@@ -36,11 +38,13 @@ public sealed class LogRoom
         Checkpoint checkpoint,
         IReadOnlyCollection<GroupLog> groups,
         SegmentSizes sizes,
-        SegmentMaker maker
+        SegmentMaker maker,
+        PartFiles parts
     )
     {
+        _parts = parts;
         _maker = maker;
-        _recycling = new(segments, tail, sizes);
+        _recycling = new(segments, tail, sizes, parts.Segments);
         (_files, _segments, _tail, _health) = (files, segments, tail, health);
         (_checkpoint, _groups, _segmentBytes) = (checkpoint, groups, sizes.Full);
     }
@@ -248,12 +252,13 @@ public sealed class LogRoom
             _tail.ReleaseBallast();
         }
 
+        _parts.Segments.CloseBefore(kept.Number);
         _reused =
             _recycling.IsRunning
             && _maker.ForState.Bytes == 0
             && !_tail.IsTight(_tail.RoomBytes)
             && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
-                ? _leaving.Find(segment => segment.Bytes == _segmentBytes)
+                ? _leaving.Find(segment => segment.Bytes == _segmentBytes && !_parts.Segments.Contains(segment.Number))
                 : null;
         _checkpoint.Prepare(_groups, _tail.Durable, _segments.Oldest.Number, kept.Number);
         return true;
@@ -270,7 +275,7 @@ public sealed class LogRoom
         try
         {
             _checkpoint.Write();
-            foreach (var segment in _leaving.Where(segment => segment != _reused))
+            foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number)))
             {
                 _files.Delete(FileNames.Segment(segment.Number));
             }

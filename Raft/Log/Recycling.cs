@@ -1,10 +1,12 @@
+using Wetware.Raft.Log.Files;
+
 namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Plans how a log goes on without more disk space. Small batches are mostly padding, but only the oldest segment can be freed. So a pass
 /// copies the needed entries of one segment after another to the end of the log, and each freed segment takes those of the next.
 /// </summary>
-internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSizes sizes)
+internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSizes sizes, SegmentUses uses)
 {
     // The last segment that the pass frees, and the first one that it has begun.
     private ulong _through;
@@ -34,7 +36,12 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
         {
             (_through, _firstWritten) = (through, tail.Active.Number + 1);
         }
-        else if (through > 0 && segments.Count > 1 && segments.Oldest.LiveBytes < Math.Min(segments.Oldest.Bytes, tail.ReserveBytes) / 2)
+        else if (
+            through > 0
+            && segments.Count > 1
+            && !uses.Contains(segments.Oldest.Number)
+            && segments.Oldest.LiveBytes < Math.Min(segments.Oldest.Bytes, tail.ReserveBytes) / 2
+        )
         {
             // The disk may be full only because of this segment.
             (_through, _firstWritten) = (segments.Oldest.Number, tail.Active.Number + 1);
@@ -73,8 +80,10 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
                 break;
             }
 
-            room += segment.Bytes - live;
-            gain += GarbageOf(segment) - segment.SlackBytes;
+            // A segment in which parts lie leaves the log, but stays on the disk.
+            var isRetained = uses.Contains(segment.Number);
+            room += (isRetained ? 0 : segment.Bytes) - live;
+            gain += isRetained ? -live : GarbageOf(segment) - segment.SlackBytes;
             through = segment.Number;
         }
 

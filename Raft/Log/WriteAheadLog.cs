@@ -44,8 +44,8 @@ public sealed class WriteAheadLog : IDisposable
         _maker = new(files, options.Identity, sizes, options.SectorBytes);
         _health = new(files);
         _tail = new(options, segments, sizes, _maker, _health);
-        Room = new(files, segments, _tail, _health, new(state), _groups.Values, sizes, _maker);
         Snapshots = new(files, _maker.ForState);
+        Room = new(files, segments, _tail, _health, new(state), _groups.Values, sizes, _maker, Snapshots.Parts.Files);
         _metadata = new(files, options, sizes, state, Room, _health);
     }
 
@@ -83,6 +83,12 @@ public sealed class WriteAheadLog : IDisposable
     /// Whether an entry that was readable when the log was opened has become unreadable. Opening the log again shows what is missing.
     /// </summary>
     public bool IsDamaged { get; internal set; }
+
+    /// <summary>Whether new parts can leave their bytes in segments. The log of a disk that is filling needs each one back.</summary>
+    internal bool LendsSegments => Format >= LogLimits.MapFormatMin && _tail.FreeBytes >= (long)LogLimits.LendingSegmentsMin * _sizes.Full;
+
+    /// <inheritdoc cref="LogLimits.LentEntrySectorsMin"/>
+    internal int LentEntryBytesMin => LogLimits.LentEntrySectorsMin * _options.SectorBytes;
 
     internal PositionPages PositionPages { get; } = new();
 

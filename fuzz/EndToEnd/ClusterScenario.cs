@@ -18,6 +18,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
     /// <summary>TCP can take as long to notice that a link works as the link was cut.</summary>
     private static readonly TimeSpan s_recoveryMax = TimeSpan.FromMinutes(2);
 
+    private readonly BulkStream _bulk = new();
     private int _version = 1;
     private int _level = setup.Level;
 
@@ -47,6 +48,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
             await cluster.RestoreAsync(await cluster.BackUpAsync());
             await using var restored = await cluster.ConnectAsync();
             await EventuallyAsync(() => workload.AuditAsync(restored.Session));
+            await EventuallyAsync(AuditBulkAsync);
             await ServeAsync(workload, Entry.Embedded);
         }
 
@@ -103,6 +105,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
 
     private async Task ExerciseAsync(Workload workload, Watchers watchers, WetwareSession session)
     {
+        var bulk = setup.HasBulk ? _bulk.RunAsync(await session.Queues.OpenAsync(BulkStream.Name), s_duration) : Task.CompletedTask;
         var faults = cluster.InjectFaultsAsync(s_duration, setup.Faults);
         var calls = cluster
             .Generate(Call.Any(s_duration, setup), Calls)
@@ -111,7 +114,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
                 await Task.Delay(call.AtMilliseconds);
                 await workload.RunAsync(call);
             });
-        await foreach (var ended in Task.WhenEach([faults, .. calls]))
+        await foreach (var ended in Task.WhenEach([faults, bulk, .. calls]))
         {
             await ended;
         }
@@ -121,6 +124,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
         await EventuallyAsync(async () => (numbers = await CountNumbersAsync(session)) > 0 ? null : "the singleton has never run");
         await Task.WhenAll(Enum.GetValues<Entry>().Select(entry => ServeAsync(workload, entry)));
         await EventuallyAsync(async () => await workload.AuditAsync(session) ?? watchers.Audit() ?? await FindErrorAsync());
+        await EventuallyAsync(AuditBulkAsync);
         await EventuallyAsync(async () => await CountNumbersAsync(session) > numbers ? null : "the singleton does not run");
     }
 
@@ -135,6 +139,17 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
                 await EventuallyAsync(async () => await workload.RunAsync(call) ? null : $"{kind} through {entry} fails");
             }
         }
+    }
+
+    /// <summary>Each replica has its own files, so each is read.</summary>
+    private async Task<string?> AuditBulkAsync()
+    {
+        foreach (var host in setup.HasBulk ? cluster.Nodes : [])
+        {
+            await host.RunAsync(node => _bulk.AuditAsync(node.Session));
+        }
+
+        return null;
     }
 
     private static async Task<int> CountNumbersAsync(WetwareSession session)

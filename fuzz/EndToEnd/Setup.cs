@@ -30,6 +30,9 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
 
     public bool Restores { get; init; }
 
+    /// <summary>Whether a <see cref="BulkStream"/> runs, on nodes that store its backlog like a large one.</summary>
+    public bool HasBulk { get; init; }
+
     /// <param name="seed">The seed of the run.</param>
     /// <param name="faults">The names of the only faults; empty for a mix.</param>
     public static Setup Draw(ulong seed, string faults)
@@ -49,6 +52,7 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
             HasTls = random.Chance(0.15),
             Focus = Pick(CallKind.Put, CallKind.Swap, CallKind.Publish, CallKind.Add, CallKind.Add),
             BurstIntervalMilliseconds = Pick(100, 500, 3_000),
+            HasBulk = random.Chance(0.5),
         };
 
         T Pick<T>(params T[] choices) => choices[random.Below((ulong)choices.Length)];

@@ -34,6 +34,11 @@ internal static class Worlds
             throw new SimulationFailure($"a member alone: {broken}");
         }
 
+        if (kind == World.Mix && Storage.StorageTrial.Try(seed) is { } lost)
+        {
+            throw new SimulationFailure($"the storage of a replica alone: {lost}");
+        }
+
         var agenda = new Agenda(seed);
         var drawn = Draw(kind == World.Mix ? s_mix[seed % (ulong)s_mix.Length] : kind, ref agenda.Random);
         var detectsCrashes = kind == World.Mix && drawn is { ReadMode: ReadMode.Safe, PreVote: true } && new Prng(~seed).Chance(0.5);

@@ -22,7 +22,7 @@ public class StaticStateTests
             "OutgoingCall",
             "PageBuffers",
             "Pool",
-            "PooledCommand",
+            "OperationList",
             "RpcMessage",
             "SmallArrays",
             "StreamGate",

@@ -42,7 +42,7 @@ internal sealed class Replica(QueueMachine? machine = null)
     public QueueReply Apply(ReadOnlySpan<byte> command)
     {
         _reply.ResetWrittenCount();
-        while (Prefetches && Machine.Prefetch(Now, command.ToArray()) is { Length: > 0 } reads)
+        while (Prefetches && Machine.Prefetch(new(default, Now, command.ToArray())) is { Length: > 0 } reads)
         {
             Array.ForEach(reads, static read => read.TryFetch());
         }

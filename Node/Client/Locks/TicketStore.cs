@@ -27,8 +27,8 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         var milliseconds = Ticket.MillisecondsOf(options.TimeToLive);
         Ticket.WriteValue(value, token: 0, options.Permits, milliseconds, options.Owner);
         var command = PooledCommand.Transact(2, isStable: true);
-        command.Operations.Add(QueueOperation.Expect(key.Written, 0).In(group));
-        command.Operations.Add(QueueOperation.Put(key.Written, value.Written, milliseconds).In(group));
+        command.Add(QueueOperation.Expect(key.Written, 0).In(group));
+        command.Add(QueueOperation.Put(key.Written, value.Written, milliseconds).In(group));
         var revision = ResultOf(command, await keys.ExecuteAsync(command, CancellationToken.None).ConfigureAwait(false)).Offset;
         key.Return();
         value.Return();

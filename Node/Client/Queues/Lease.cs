@@ -281,7 +281,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         try
         {
             var command = PooledCommand.Of(operation);
-            var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            var commands = Binding.Commands;
+            var status = await commands.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+            status = await commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false);
             command.Return();
             QueueFailures.ThrowUnlessOk(status, Queue.Name);
         }

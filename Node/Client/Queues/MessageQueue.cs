@@ -442,7 +442,14 @@ public sealed class MessageQueue : IMessageQueue
         : new(RebindAsync(cancellationToken));
 
     /// <summary>Learns that a command has found the queue.</summary>
-    internal void Confirm() => _unconfirmed = null;
+    internal void Confirm()
+    {
+        // All publishers share this field, so each write would take its cache line from the others.
+        if (_unconfirmed is not null)
+        {
+            _unconfirmed = null;
+        }
+    }
 
     private async Task<QueueBinding> ReopenAsync(OpenedQueue cached, CancellationToken cancellationToken)
     {

@@ -15,40 +15,28 @@ internal static class Publishing
     /// <param name="owner">The buffer with the payload, whose ownership passes; null if the payload is the caller's.</param>
     /// <param name="options">The options of the message.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    public static async ValueTask<PublishResult> SendAsync(
+    public static ValueTask<PublishResult> SendAsync(
         MessageQueue queue,
         ReadOnlyMemory<byte> payload,
         PooledBuffer? owner,
-        PublishOptions options,
+        in PublishOptions options,
         CancellationToken cancellationToken
     )
     {
         if (options.IdempotencyKey is not null)
         {
-            return (await SendOnceAsync(queue, [payload], options, hasResults: true, cancellationToken).ConfigureAwait(false))[0];
+            return SendOnceAsync(queue, payload, options, cancellationToken);
         }
 
-        // The publish itself confirms a handle from the cache, which saves a read.
-        for (var isGuess = queue.IsUnconfirmed; ; isGuess = false)
+        try
         {
-            var binding = isGuess ? queue.Binding : await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+            var binding = queue.Binding;
             var command = PooledCommand.Of(QueueFailures.Publish(binding, payload, options), isStable: owner is not null);
-            try
-            {
-                Require(await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), queue);
-            }
-            catch (WetwareException failure) when (failure is IncarnationException || (isGuess && failure.Reason == FailureReason.NotFound))
-            {
-                // The command had no effect.
-                continue;
-            }
-
-            queue.Confirm();
-            var result = PublishResult.Of(command.Outcomes[0]);
-            command.Return();
-            owner?.Return();
-            return result;
+            return SendAsync(binding, command, owner, results: default, cancellationToken);
+        }
+        catch (Exception invalid) when (invalid is WetwareException or ArgumentException)
+        {
+            return ValueTask.FromException<PublishResult>(invalid);
         }
     }
 
@@ -70,45 +58,79 @@ internal static class Publishing
             return;
         }
 
-        while (payloads.Count > 0)
+        if (payloads.Count == 0)
         {
-            var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
-            var (command, id) = (PooledCommand.Transact(payloads.Count), binding.Id);
-            for (var i = 0; i < payloads.Count; i++)
+            return;
+        }
+
+        var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        var command = PooledCommand.Transact(payloads.Count);
+        var id = binding.Id;
+        for (var i = 0; i < payloads.Count; i++)
+        {
+            // A split must not separate them. Without results, the caller would not notice one that is left out.
+            command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
+        }
+
+        var last = await SendAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
+        if (results.IsEmpty && last.Outcome == PublishOutcome.LimitReached)
+        {
+            throw QueueFailures.LeftOut(queue.Name);
+        }
+    }
+
+    /// <summary>Submits a transaction of messages, and returns it and the owner of its payload to their pools.</summary>
+    /// <returns>The result of the last message.</returns>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private static async ValueTask<PublishResult> SendAsync(
+        QueueBinding binding,
+        PooledCommand command,
+        PooledBuffer? owner,
+        Memory<PublishResult> results,
+        CancellationToken cancellationToken
+    )
+    {
+        var queue = binding.Queue;
+        // The publish itself confirms a handle from the cache, which saves a read.
+        for (var isGuess = queue.IsUnconfirmed; ; isGuess = false)
+        {
+            if (!isGuess && await queue.BindAsync(cancellationToken).ConfigureAwait(false) is var current && current != binding)
             {
-                // A split must not separate them. Without results, the caller would not notice one that is left out.
-                command.Operations.Add(
-                    QueueFailures.Publish(binding, payloads[i], options).Beside(id) with
-                    {
-                        IsRequired = results.IsEmpty,
-                    }
-                );
+                binding = current;
+                command = command.CopyFor(binding.Id);
             }
 
             try
             {
-                Require(await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), queue);
+                var status = await binding.Commands.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+                Require(await binding.Commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false), queue);
+                break;
             }
-            catch (IncarnationException)
+            catch (WetwareException failure) when (failure is IncarnationException || (isGuess && failure.Reason == FailureReason.NotFound))
             {
                 // The command had no effect.
-                continue;
+                command = command.CopyFor(binding.Id);
             }
-
-            if (results.IsEmpty && command.Outcomes[^1].Outcome == OperationOutcome.LimitReached)
-            {
-                throw QueueFailures.LeftOut(queue.Name);
-            }
-
-            for (var i = 0; !results.IsEmpty && i < payloads.Count; i++)
-            {
-                results.Span[i] = PublishResult.Of(command.Outcomes[i]);
-            }
-
-            command.Return();
-            return;
         }
+
+        queue.Confirm();
+        for (var i = 0; !results.IsEmpty && i < command.Outcomes.Length; i++)
+        {
+            results.Span[i] = PublishResult.Of(command.Outcomes[i]);
+        }
+
+        var last = PublishResult.Of(command.Outcomes[^1]);
+        command.Return();
+        owner?.Return();
+        return last;
     }
+
+    private static async ValueTask<PublishResult> SendOnceAsync(
+        MessageQueue queue,
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options,
+        CancellationToken stop
+    ) => (await SendOnceAsync(queue, [payload], options, hasResults: true, stop).ConfigureAwait(false))[0];
 
     private static ValueTask<IReadOnlyList<PublishResult>> SendOnceAsync(
         MessageQueue queue,

@@ -116,13 +116,13 @@ public sealed class ReplicatedLog
         var command = PooledCommand.Transact(first + count);
         if (expectedOffset is { } expected)
         {
-            command.Operations.Add(QueueOperation.ExpectOffset(id, expected));
+            command.Add(QueueOperation.ExpectOffset(id, expected));
         }
 
         for (var i = 0; i < count; i++)
         {
             var entry = QueueFailures.Publish(binding, batch is null ? single : batch[i], default);
-            command.Operations.Add(entry.Beside(id) with { IsRequired = true, TakesTrace = false });
+            command.Add(entry.Beside(id) with { IsRequired = true, TakesTrace = false });
         }
 
         var status = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);

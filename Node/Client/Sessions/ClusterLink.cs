@@ -62,7 +62,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         OutageMax = outageMax;
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
-        _connected = new Connected(remote, incarnation);
+        _connected = new Connected(remote, incarnation, new(DialLeaderAsync));
         _watching = Task.Run(WatchAsync);
     }
 
@@ -140,6 +140,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _connected.Replaced.TrySetResult();
+        await _connected.Leaders.DisposeAsync().ConfigureAwait(false);
         await _connected.Remote.DisposeAsync(Disposed).ConfigureAwait(false);
         _stop.Dispose();
     }
@@ -154,8 +155,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             // The session is not disposed, because calls may be reading it. The garbage collector frees it after the last of them.
             await connected.Remote.CloseAsync().ConfigureAwait(false);
             connected.Services.IsLost = true;
+            await connected.Leaders.DisposeAsync().ConfigureAwait(false);
             next ??= await RedialAsync(connected.Remote).ConfigureAwait(false);
-            _connected = new Connected(next, connected.Services.Incarnation);
+            _connected = new Connected(next, connected.Services.Incarnation, new(DialLeaderAsync));
             connected.Replaced.TrySetResult();
         }
     }
@@ -175,6 +177,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             }
 
             await pause.ConfigureAwait(false);
+            await _connected.Leaders.SweepAsync().ConfigureAwait(false);
             using var limit = _stop.Token.WithTimeout(s_busyMax);
             try
             {
@@ -273,6 +276,24 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             && leader != NodeId.None
             && leader != before
             && (_dialer.Prefers(found) || !_dialer.Prefers(current));
+    }
+
+    /// <summary>Connects to a leader for <see cref="LeaderLinks"/>; null if no address of it answers or suits.</summary>
+    private async Task<RemoteNode?> DialLeaderAsync(PeerId leader, CancellationToken stop)
+    {
+        var cluster = Current.Incarnation.Id;
+        foreach (var node in KeepsNode ? [] : Learned.Where(node => node.Peer == leader))
+        {
+            if (await TryDialAsync(node, TimeSpan.Zero, s_dialMin, Suits, stop).ConfigureAwait(false) is { } found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+
+        bool Suits(RemoteNode found) =>
+            found is { IsRelayed: false, Directions.Clusters: [var id, ..], Session.Wire.Queue.Capability.IsNull: false } && id == cluster;
     }
 
     private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current) => _nodes.Others(current.Address, current.Peer);
@@ -382,11 +403,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <summary>The connection to one node.</summary>
-    private sealed class Connected(RemoteNode remote, Incarnation before)
+    private sealed class Connected(RemoteNode remote, Incarnation before, LeaderLinks leaders)
     {
+        public LeaderLinks Leaders => leaders;
         public RemoteNode Remote => remote;
 
-        public GrantedServices Services { get; } = new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault()));
+        public GrantedServices Services { get; } =
+            new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault())) { Leaders = leaders };
 
         public bool IsLed { get; set; } = remote.Directions.Leader != NodeId.None;
 

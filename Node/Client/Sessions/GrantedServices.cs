@@ -30,6 +30,9 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     public Incarnation Incarnation => incarnation;
 
+    /// <summary>The further connections to leaders; null unless the session is that of a client.</summary>
+    public LeaderLinks? Leaders { get; init; }
+
     /// <summary>Whether the connection is known to be closed, so that further calls do not reach the node.</summary>
     public bool IsLost
     {

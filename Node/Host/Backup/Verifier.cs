@@ -180,7 +180,7 @@ public sealed class Verifier
         {
             using (part)
             {
-                if (PayloadReader.TryRead(part, 0, new byte[part.Length]) is { } failure)
+                if (AwaitedRead.TryRead(part, 0, new byte[part.Length]) is { } failure)
                 {
                     Complain(failure.Message);
                 }

@@ -63,6 +63,52 @@ public static class QueueCodec
         message.WriteTo(output);
     }
 
+    /// <summary>Encodes a transaction in one group without an allocation.</summary>
+    /// <param name="operations">Its operations.</param>
+    /// <param name="session">The command session; 0 for none.</param>
+    /// <param name="sequence">The number of the command in its session.</param>
+    /// <param name="joins">Whether the group takes runs and ranges.</param>
+    /// <param name="output">Receives the bytes.</param>
+    /// <returns>Whether the bytes have a run or a range.</returns>
+    internal static bool EncodePooled(
+        ReadOnlySpan<QueueOperation> operations,
+        ulong session,
+        ulong sequence,
+        bool joins,
+        PooledBuffer output
+    )
+    {
+        var count = 0;
+        for (var rest = operations; !rest.IsEmpty; count++)
+        {
+            rest = rest[(joins ? RunCodec.CountJoined(rest) : 1)..];
+        }
+
+        using var message = ScratchBuilder.Begin();
+        var wire = message.InitRoot<Generated.Command.Builder>();
+        wire.Session = session;
+        wire.Sequence = sequence;
+        var list = wire.InitTransact(count);
+        var hasRuns = count < operations.Length;
+        for (var i = 0; i < count; i++)
+        {
+            var joined = hasRuns ? RunCodec.CountJoined(operations) : 1;
+            if (joined == 1)
+            {
+                Encode(list[i], operations[0]);
+            }
+            else
+            {
+                RunCodec.Write(list[i], operations[..joined]);
+            }
+
+            operations = operations[joined..];
+        }
+
+        message.WriteTo(output);
+        return hasRuns;
+    }
+
     private static void Encode(Generated.Command.Builder wire, QueueCommand command, ulong session, ulong sequence)
     {
         wire.Session = session;
@@ -376,12 +422,8 @@ public static class QueueCodec
 
     private static OperationResult[] Decode(StructListReader<Generated.Reply.Outcome.Reader> list)
     {
-        var results = new OperationResult[Bounded(list.Count, QueueLimits.OperationsMax)];
-        for (var i = 0; i < results.Length; i++)
-        {
-            results[i] = new OperationResult((OperationOutcome)list[i].Kind, list[i].Offset);
-        }
-
+        var results = new OperationResult[RunCodec.CountOutcomes(list)];
+        RunCodec.ReadOutcomes(list, results);
         return results;
     }
 

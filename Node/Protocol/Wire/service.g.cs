@@ -31,10 +31,16 @@ public static class QueueService
         /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
-        /// <summary>Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.</summary>
+        /// <summary>
+        /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
+        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.QueueService.ProposeParams.Builder, global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader, global::Wetware.Rpc.NoPipeline> ProposeRequest() => new(Capability.NewRequest(TypeId, 0));
 
-        /// <summary>Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.</summary>
+        /// <summary>
+        /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
+        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader, global::Wetware.Rpc.NoPipeline> Propose(global::System.ReadOnlySpan<byte> command, ulong group, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = ProposeRequest();
@@ -153,7 +159,10 @@ public static class QueueService
     /// <summary>Implement this to serve QueueService. Calls of methods that are not implemented fail as unimplemented.</summary>
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
-        /// <summary>Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.</summary>
+        /// <summary>
+        /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
+        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// </summary>
         global::System.Threading.Tasks.ValueTask ProposeAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.QueueService.ProposeParams.Reader, global::Wetware.Protocol.Wire.QueueService.ProposeResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.</summary>
@@ -391,6 +400,15 @@ public static class QueueService
             /// <summary>The field outcome.</summary>
             public global::Wetware.Protocol.Wire.Outcome.Reader Outcome => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Outcome.Reader>();
 
+            /// <summary>The field level.</summary>
+            public ushort Level => _raw.GetUInt16(0);
+
+            /// <summary>Whether leader is set.</summary>
+            public bool HasLeader => _raw.HasPointer(1);
+
+            /// <summary>The field leader.</summary>
+            public global::Wetware.Capnp.DataReader Leader => _raw.GetPointer(1).GetData();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -425,14 +443,39 @@ public static class QueueService
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownOutcome() => _raw.GetPointer(0).Disown();
 
+            /// <summary>The field level.</summary>
+            public ushort Level
+            {
+                get => _raw.GetUInt16(0);
+                set => _raw.SetUInt16(0, value);
+            }
+
+            /// <summary>Whether leader is set.</summary>
+            public bool HasLeader => _raw.HasPointer(1);
+
+            /// <summary>The field leader.</summary>
+            public global::Wetware.Capnp.DataBuilder Leader => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetLeader(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitLeader(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLeader(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLeader() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
         }
     }
 

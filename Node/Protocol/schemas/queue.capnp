@@ -380,6 +380,30 @@ struct Operation {
 
     expectOffset @31 :UInt64;
     # A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.
+
+    run :group {
+      # Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.
+      count @35 :UInt16;
+      # At least 1. Each message counts as an operation, for the limit of a transaction and for `failed`.
+
+      priority @36 :UInt8;
+      sizes @37 :List(UInt32);
+      # The bytes of each message. The highest bit is set if it has headers.
+
+      checksums @38 :List(UInt32);
+      # The CRC-32C of the bytes of each message.
+
+      bytes @39 :Data;
+      # The messages, without gaps. One with headers has their length in 4 little-endian bytes, the headers, and the payload.
+    }
+
+    ackRange :group {
+      # The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.
+      offset @40 :UInt64;
+      lease @41 :UInt32;
+      count @42 :UInt16;
+      # As in `run`.
+    }
   }
 
   isRequired @32 :Bool;
@@ -449,6 +473,12 @@ struct Reply {
   struct Outcome {
     offset @0 :UInt64;
     kind @1 :Kind;
+
+    count @2 :UInt16;
+    # For a `run` or an `ackRange`, the number of outcomes that this one stands for; otherwise 0.
+
+    stored @3 :UInt16;
+    # So many of them are `done`, with consecutive offsets from `offset` on. The others have `kind`, and no offset.
 
     enum Kind {
       done @0;

@@ -33,7 +33,7 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
         {
             using var message = new MessageReader();
             message.Open(data[EntryHeader.Bytes..]);
-            var command = Protocol.Queues.IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
+            var command = IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
             return command.Which == Wire.Command.Which.Transact && command.Transact.Count > 0
                 ? Locate(data.Span, command.Transact, damaged.Syndrome)
                 : null;
@@ -48,16 +48,32 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
     {
         List<(int, QueueId, byte[]?)> all = [];
         List<(int, QueueId, byte[]?)> damaged = [];
-        for (var i = 0; i < operations.Count; i++)
+        var next = 0;
+        foreach (var operation in operations)
         {
-            var operation = operations[i];
+            var place = next;
+            next += new Queue.Machine.OperationReader(operation).Count;
+            if (operation.Which == Wire.Operation.Which.Run)
+            {
+                var run = new RunReader(operation.Run);
+                _ = data.Overlaps(run.Bytes, out var start);
+                for (var i = 0; i < run.Count; start += run.SizeOf(i++))
+                {
+                    all.Add((place + i, new(operation.Queue), null));
+                    if ((run.ChecksumOf(i) ^ Crc32C.Of(data.Slice(start, run.SizeOf(i)))) is not 0 and var difference)
+                    {
+                        syndrome ^= Crc32C.Combine(difference, 0, data.Length - start - run.SizeOf(i));
+                        damaged.Add(all[^1]);
+                    }
+                }
+            }
             var isPut = operation.Which == Wire.Operation.Which.Put;
             if (!isPut && operation.Which != Wire.Operation.Which.Enqueue)
             {
                 continue;
             }
 
-            all.Add((i, new(operation.Queue), isPut ? operation.Put.Key.ToArray() : null));
+            all.Add((place, new(operation.Queue), isPut ? operation.Put.Key.ToArray() : null));
             var payload = isPut ? operation.Put.Value.Span : operation.Enqueue.Payload.Span;
             if (operation.Checksum != 0 && data.Overlaps(payload, out var at))
             {

@@ -24,15 +24,15 @@ internal sealed class ApplyPrefetch(GroupId id, IStateMachine machine, ILogWrite
     public void Tick() => _ticksLeft = Math.Max(0, _ticksLeft - 1);
 
     /// <summary>Starts the reads for the next entry. Returns whether it must wait for them.</summary>
-    public bool TryHold(in Entry entry, LogIndex commit)
+    public bool TryHold(in Entry entry, LogIndex commit, bool isAwaited)
     {
         if (_fetches > 0 || commit - entry.Index > LagMax || entry.Type != EntryType.Normal || entry.Data.Length < EntryHeader.Bytes)
         {
             return false;
         }
 
-        var reads = machine.Prefetch(EntryHeader.TimeOf(entry.Data.Span), entry.Data[EntryHeader.Bytes..]);
-        var shares = Math.Min(reads.Length, PrefetchThreads.CountMax);
+        var reads = machine.Prefetch(EntryHeader.CommandOf(entry) with { IsAwaited = isAwaited });
+        var shares = Math.Min(reads.Length, ReaderPool.CountMax);
         _fetches = shares;
         _ticksLeft = TicksMax;
         for (var share = 0; share < shares; share++)

@@ -455,7 +455,7 @@ internal sealed class RaftGroup
         foreach (ref readonly var entry in ready.CommittedEntries.Span)
         {
             Invariant.Check(entry.Index == _applied.Next);
-            if (_prefetch.TryHold(entry, _node.HardState.Commit))
+            if (_prefetch.TryHold(entry, _node.HardState.Commit, isAwaited: !_pending.IsEmpty))
             {
                 _node.HoldsApply = true;
                 break;
@@ -512,7 +512,12 @@ internal sealed class RaftGroup
         }
 
         _reply.ResetWrittenCount();
-        _machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], _reply);
+        var command = EntryHeader.CommandOf(entry) with
+        {
+            IsAwaited = !_pending.IsEmpty,
+            Position = _log.PositionOf(Id, entry.Index).Plus(EntryHeader.Bytes),
+        };
+        _machine.Apply(command, _reply);
         if (_pending.Applied(entry.Index, header) is { } proposal)
         {
             proposal.Commit(entry.Index, _reply.WrittenSpan);

@@ -7,6 +7,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -41,12 +42,16 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _logger = logger;
         _pace = new TickPace(tick);
         Jobs = jobs;
+        Readers = new ReaderPool(jobs.Guard);
         _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
         _clock = new ClockMonitor(calendar, logger);
     }
 
     /// <summary>Watches the background jobs of the node.</summary>
     public JobSupervisor Jobs { get; }
+
+    /// <summary>Reads cold data for the groups.</summary>
+    public ReaderPool Readers { get; }
 
     /// <summary>The clock of the node.</summary>
     public TimeProvider Time => Jobs.Time;

@@ -26,6 +26,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine mach
             0x986deb6f613850e8,
             0x0b93b7de2008c618,
             0x881127c5f192c070,
+            0x3b83e3b4b0e175a0,
         ];
 
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>

@@ -103,7 +103,7 @@ internal sealed class Scrubber(
         {
             using (part)
             {
-                await ReadAsync(part.Length, () => PayloadReader.TryRead(part, 0, Buffer((int)part.Length)), stop).ConfigureAwait(false);
+                await ReadAsync(part.Length, () => AwaitedRead.TryRead(part, 0, Buffer((int)part.Length)), stop).ConfigureAwait(false);
             }
         }
 

@@ -63,6 +63,13 @@ internal sealed class GroupRouter : IGroupRouter
 
     public LocalGroup? FindLocal(GroupId group) => _local.GetValueOrDefault(group);
 
+    public int LevelOf(GroupId group) => (FindLocal(group) ?? First).Group.Topology.Level;
+
+    public PeerId LeaderOf(GroupId group) =>
+        FindLocal(group)?.Group is { Topology: { IsLeader: false } status } replica && replica.Directory.Find(status.Leader) is { } leader
+            ? leader.Peer
+            : PeerId.None;
+
     public int EpochOf(GroupId group) => _directory.Places.GetValueOrDefault(group)?.Epoch ?? 0;
 
     public ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>

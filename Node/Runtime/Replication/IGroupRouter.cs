@@ -27,6 +27,12 @@ internal interface IGroupRouter
     /// <summary>This node's replica of a group; null if it has none.</summary>
     LocalGroup? FindLocal(GroupId group) => null;
 
+    /// <summary>The cluster level of a group, or that of the first one if this node has no replica; 0 if it is not known.</summary>
+    int LevelOf(GroupId group) => 0;
+
+    /// <summary>The node to which this one forwards the commands of a group; none if it leads the group, or does not know who does.</summary>
+    PeerId LeaderOf(GroupId group) => PeerId.None;
+
     /// <summary>How often a group was recovered, as far as this node knows. It may have lost data each time.</summary>
     int EpochOf(GroupId group) => 0;
 }

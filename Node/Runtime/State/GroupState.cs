@@ -56,23 +56,27 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public string? MemoryRefusal => Queues.MemoryRefusal;
 
-    public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        Apply(new CommittedCommand(index, time, command.ToArray()), reply);
+
+    public void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
     {
-        if (MachineKinds.Of(command) == MachineKind.Application && Level >= Protocol.ClusterLevel.Second)
+        var bytes = command.Bytes.Span;
+        if (MachineKinds.Of(bytes) == MachineKind.Application && Level >= Protocol.ClusterLevel.Second)
         {
-            Application.Append(index, time, command);
+            Application.Append(command.Index, command.Time, bytes);
             return;
         }
 
-        Queues.Apply(index, time, command, reply);
-        if (Application.State is not null && DateEntry.From(command) is { } date)
+        Queues.Apply(command, reply);
+        if (Application.State is not null && DateEntry.From(bytes) is { } date)
         {
-            Application.Append(index, time, date);
+            Application.Append(command.Index, command.Time, date);
         }
     }
 
-    public ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) =>
-        MachineKinds.Of(command.Span) == MachineKind.Application ? [] : Queues.Prefetch(time, command);
+    public ColdRead[] Prefetch(in CommittedCommand command) =>
+        MachineKinds.Of(command.Bytes.Span) == MachineKind.Application ? [] : Queues.Prefetch(command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
         MachineKinds.Of(command.Span) == MachineKind.Application ? SpaceEffect.Fills : Queues.EffectOf(command);

@@ -13,8 +13,6 @@ public sealed class PartStore
     // Never held while the disk is awaited, because the consensus loop takes it.
     private readonly Lock _gate = new();
 
-    // Held while a file is created or deleted, so that neither happens after the folder has passed to the next log.
-    private readonly Lock _names = new();
     private readonly Dictionary<ulong, int> _users = [];
     private readonly Dictionary<string, List<PartReference>> _snapshots = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, PartReference> _known = [];
@@ -23,10 +21,14 @@ public sealed class PartStore
     private HashSet<ulong> _unverified = [];
     private ulong _last;
     private bool _isDeleting;
-    private bool _isClosed;
+    private bool _isCompacting;
 
     /// <summary>Makes a store in an empty folder. A log has its own.</summary>
-    public PartStore(IFileSystem files) => _files = files;
+    public PartStore(IFileSystem files)
+    {
+        _files = files;
+        Files = new PartFiles(files);
+    }
 
     /// <summary>
     /// Called on any thread with the reason, when a part or a snapshot turns out to be damaged. If it is set, damage also sets
@@ -52,12 +54,17 @@ public sealed class PartStore
         }
     }
 
+    internal PartFiles Files { get; }
+
     /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
     /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
     /// <returns>The part. It stays until it is disposed of and no snapshot refers to it.</returns>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="DiskFullException">There is no room.</exception>
-    public IStoredBytes Write(ReadOnlySpan<byte> bytes)
+    public IStoredBytes Write(ReadOnlySpan<byte> bytes) => Write(bytes, logged: []);
+
+    /// <summary>The same for a part that can leave some ranges of its bytes in the log.</summary>
+    internal IStoredBytes Write(ReadOnlySpan<byte> bytes, ReadOnlySpan<LogExtent> logged)
     {
         Invariant.Check(bytes.Length is > 0 and <= LogLimits.PartBytesMax);
         var reference = new PartReference(Interlocked.Increment(ref _last), bytes.Length, Crc32C.Of(bytes));
@@ -68,9 +75,7 @@ public sealed class PartStore
 
         try
         {
-            using var file = Create(FileNames.Part(reference.Number));
-            file.WriteThrottled(bytes, 0);
-            file.Sync();
+            Files.Write(reference, bytes, logged);
             lock (_gate)
             {
                 _known.Add(reference.Number, reference);
@@ -94,13 +99,7 @@ public sealed class PartStore
             _damaged.Clear();
         }
 
-        lock (_names)
-        {
-            if (!_isClosed)
-            {
-                _files.Delete(FileNames.Suspect);
-            }
-        }
+        Files.Change(() => _files.Delete(FileNames.Suspect));
     }
 
     /// <summary>Begins a pass over all parts. A part counts as verified once anyone has read it as a whole, from the disk.</summary>
@@ -142,16 +141,9 @@ public sealed class PartStore
     /// <returns>The files that can be deleted.</returns>
     internal List<string> Load(IReadOnlyList<string> names, Dictionary<string, IReadOnlyList<PartReference>?> snapshots)
     {
-        var (present, unnamed) = (new HashSet<ulong>(), new HashSet<ulong>());
-        foreach (var name in names)
-        {
-            if (FileNames.TryPart(name, out var number) && number > 0)
-            {
-                present.Add(number);
-                unnamed.Add(number);
-                _last = Math.Max(_last, number);
-            }
-        }
+        var present = PartFiles.NumbersIn(names);
+        var unnamed = present.ToHashSet();
+        _last = present.Count == 0 ? 0 : present.Max();
 
         IsSuspect = names.Contains(FileNames.Suspect);
         foreach (var (name, parts) in snapshots)
@@ -166,17 +158,12 @@ public sealed class PartStore
 
         // A damaged snapshot may refer to any file.
         var damaged = snapshots.Keys.Where(name => snapshots[name] is null).ToList();
-        var garbage = new List<string>();
         foreach (var number in unnamed)
         {
             damaged.ForEach(name => Use(name, new PartReference(number, 0, 0)));
-            if (damaged.Count == 0)
-            {
-                garbage.Add(FileNames.Part(number));
-            }
         }
 
-        return garbage;
+        return Files.Load(names, _users.Keys.ToDictionary(number => number, number => _known.GetValueOrDefault(number, new(number, 0, 0))));
 
         void Use(string snapshot, PartReference part)
         {
@@ -284,15 +271,10 @@ public sealed class PartStore
     {
         Invariant.Check(position >= 0 && position + destination.Length <= part.Bytes);
         var (name, trouble) = (FileNames.Part(part.Number), "is damaged");
-        if (destination.Length == part.Bytes && IsUnverified(part))
-        {
-            _files.Evict(name);
-        }
-
         try
         {
-            using var file = _files.Open(name);
-            var isRead = file.ReadAt(destination, position) == destination.Length;
+            var read = Files.Read(part.Number, position, destination, fromDisk: destination.Length == part.Bytes && IsUnverified(part));
+            var isRead = read == PartRead.Complete;
             if (isRead && destination.Length < part.Bytes)
             {
                 return;
@@ -317,7 +299,7 @@ public sealed class PartStore
             throw new IOException(failure.Message, failure);
         }
 
-        var reason = $"file {name} of {_files.Name} {trouble}";
+        var reason = $"file {Files.Describe(part.Number)} of {_files.Name} {trouble}";
         Report(name, reason);
         throw new LogFormatException(reason);
     }
@@ -327,8 +309,7 @@ public sealed class PartStore
     {
         try
         {
-            using var file = _files.Open(FileNames.Part(part.Number));
-            return file.ReadAt(destination, position) == destination.Length;
+            return Files.Read(part.Number, position, destination) != PartRead.Missing;
         }
         catch (IOException failure) when (failure is FileNotFoundException || NativeDisk.IsUnreadable(failure))
         {
@@ -360,7 +341,7 @@ public sealed class PartStore
 
         try
         {
-            Create(FileNames.Suspect).Dispose();
+            Files.Create(FileNames.Suspect).Dispose();
         }
         catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
         {
@@ -371,11 +352,19 @@ public sealed class PartStore
     }
 
     /// <summary>From now on, no file is created or deleted.</summary>
-    public void Close()
+    public void Close() => Files.Close();
+
+    /// <summary>
+    /// Empties a sparse segment that only parts still need, in the background: each gets a file of its own. So one waiting message keeps
+    /// its part on the disk, and not its segment. Call it once a second.
+    /// </summary>
+    /// <param name="isUrgent">Whether the disk is short of room.</param>
+    internal void Compact(bool isUrgent)
     {
-        lock (_names)
+        if (!Volatile.Read(ref _isCompacting) && Files.Segments.Look(isUrgent) is [_, ..] parts)
         {
-            _isClosed = true;
+            _isCompacting = true;
+            _ = _files.Start(() => Detach(parts, isUrgent));
         }
     }
 
@@ -413,11 +402,48 @@ public sealed class PartStore
         }
     }
 
-    private IFile Create(string name)
+    private void Detach(PartReference[] parts, bool isUrgent)
     {
-        lock (_names)
+        for (; parts.Length > 0; parts = Files.Segments.Look(isUrgent))
         {
-            return _isClosed ? throw new IOException("the log is closed") : _files.Create(name, 0);
+            if (!Array.TrueForAll(parts, TryDetach))
+            {
+                break;
+            }
+        }
+
+        Volatile.Write(ref _isCompacting, false);
+    }
+
+    /// <returns>False if the part keeps its segment. Damage has been reported then, and a full disk is noticed by the log.</returns>
+    private bool TryDetach(PartReference reference)
+    {
+        IStoredBytes part;
+        lock (_gate)
+        {
+            if (!_known.ContainsKey(reference.Number))
+            {
+                // It is being deleted, or only a damaged snapshot may refer to it.
+                return !_users.ContainsKey(reference.Number);
+            }
+
+            part = Open(reference);
+        }
+
+        using (part)
+        {
+            try
+            {
+                var buffer = ByteArrays.Rent(reference.Bytes);
+                part.Read(0, buffer.AsSpan(0, reference.Bytes));
+                Files.Detach(reference.Number, buffer.AsSpan(0, reference.Bytes));
+                ByteArrays.Return(buffer);
+                return true;
+            }
+            catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
+            {
+                return false;
+            }
         }
     }
 
@@ -427,13 +453,7 @@ public sealed class PartStore
         {
             try
             {
-                lock (_names)
-                {
-                    if (!_isClosed)
-                    {
-                        _files.Delete(FileNames.Part(number));
-                    }
-                }
+                Files.Delete(number);
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
@@ -485,7 +505,7 @@ public sealed class PartStore
 
         // A whole part is left to Read, which reports its damage.
         public bool TryReadCached(long position, Span<byte> destination) =>
-            destination.Length < Length && store._files.TryReadCached(FileNames.Part(reference.Number), position, destination);
+            destination.Length < Length && store.Files.TryReadCached(reference.Number, position, destination);
 
         public void Dispose()
         {

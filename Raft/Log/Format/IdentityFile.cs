@@ -16,7 +16,7 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
     public const int Version = 3;
 
     /// <summary>The highest format. It has the same layout, and keeps programs out that do not know the content of its entries.</summary>
-    public const int VersionMax = 9;
+    public const int VersionMax = 10;
 
     private const int CopyStride = LogLimits.SectorBytesMax;
     private const int CopyBytes = 48;

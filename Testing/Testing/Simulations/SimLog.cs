@@ -46,6 +46,8 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
 
     public LogIndex FirstCached(GroupId group) => inner.FirstCached(group);
 
+    public LogPosition PositionOf(GroupId group, LogIndex index) => inner.PositionOf(group, index);
+
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load) => inner.ReadSnapshot(group, snapshot, load);
 
     public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load) =>

@@ -223,13 +223,18 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
     ulong IStateMachine.Clock => _machine.Clock;
 
-    void IStateMachine.Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    void IStateMachine.Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        ((IStateMachine)this).Apply(new(index, time, command.ToArray()), reply);
+
+    void IStateMachine.Apply(in Queue.CommittedCommand committed, IBufferWriter<byte> reply)
     {
+        var index = committed.Index;
+        var command = committed.Bytes.Span;
         var number = BinaryPrimitives.ReadUInt64LittleEndian(command);
         _answer.ResetWrittenCount();
         if (number != 0)
         {
-            _machine.Apply(index, time, command[sizeof(ulong)..], _answer);
+            _machine.Apply(OwnPart(committed), _answer);
         }
 
         if (
@@ -243,8 +248,11 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         reply.Write(_answer.WrittenSpan);
     }
 
-    Queue.Storage.ColdRead[] IStateMachine.Prefetch(ulong time, ReadOnlyMemory<byte> command) =>
-        _machine.Prefetch(time, command[sizeof(ulong)..]);
+    /// <summary>A command without the number of the simulator. The oracle compares the replies of all members.</summary>
+    private static Queue.CommittedCommand OwnPart(in Queue.CommittedCommand command) =>
+        new(command.Index, command.Time, command.Bytes[sizeof(ulong)..]) { Position = command.Position.Plus(sizeof(ulong)) };
+
+    Queue.Storage.ColdRead[] IStateMachine.Prefetch(in Queue.CommittedCommand command) => _machine.Prefetch(OwnPart(command));
 
     void IStateMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 

@@ -10,10 +10,10 @@ using Wetware.Host.Placement;
 using Wetware.Host.State;
 using Wetware.Protocol;
 using Wetware.Queue;
-using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Testing.Disks;
 using Wetware.Testing.Simulations;
+using Message = Wetware.Raft.Message;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

@@ -119,7 +119,10 @@ internal sealed class LockLab : IDisposable
             QueueCodec.DecodeReply(await SendAsync(command, cancellationToken).ConfigureAwait(false));
 
         public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
-            command.ReadReply(await SendAsync(command.Command, cancellationToken).ConfigureAwait(false));
+            command.ReadReply(
+                await SendAsync(command.Given ?? QueueCommand.Transact(command.Operations.ToArray()), cancellationToken)
+                    .ConfigureAwait(false)
+            );
 
         public ValueTask<ReadOnlyMemory<byte>> QueryAsync(
             GroupId group,

@@ -34,7 +34,7 @@ public class ConditionalPutTests(QueueNode fixture) : IClassFixture<QueueNode>
         var sender = ScriptedTarget.Sender(async command =>
         {
             await gate.Task;
-            return await Session.Queues.Commands.Current.Calls.ProposeAsync(new(1), command, PooledBuffer.Rent(), Stop);
+            return await new QueueRoute(Session.Queues.Commands.Current.Session).ProposeAsync(new(1), command, PooledBuffer.Rent(), Stop);
         });
         var sending = keys.Split(' ')
             .Select(Encoding.UTF8.GetBytes)

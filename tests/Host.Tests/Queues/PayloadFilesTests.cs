@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -16,7 +18,7 @@ public sealed class PayloadFilesTests : IDisposable
     public PayloadFilesTests()
     {
         _log = WriteAheadLog.Open(new DiskFileSystem(_folder), new LogOptions { Identity = new(1, new(1), 1), SegmentBytes = 1 << 16 });
-        _files = new PayloadFiles(_log.Snapshots.Parts, TimeSpan.FromMilliseconds(10), _hang);
+        _files = new PayloadFiles(_log.Snapshots.Parts, new ReaderPool(Guard.Unowned), TimeSpan.FromMilliseconds(10), _hang);
     }
 
     public void Dispose()

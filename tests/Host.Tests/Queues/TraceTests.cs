@@ -94,7 +94,12 @@ public class TraceTests(QueueNode fixture) : IClassFixture<QueueNode>
         var sender = ScriptedTarget.Sender(async command =>
         {
             await gate.Task;
-            return await Session.Queues.Commands.Current.Calls.ProposeAsync(queue.Group, command, PooledBuffer.Rent(), Stop);
+            return await new QueueRoute(Session.Queues.Commands.Current.Session).ProposeAsync(
+                queue.Group,
+                command,
+                PooledBuffer.Rent(),
+                Stop
+            );
         });
         var sending = Enumerable
             .Range(0, 10)

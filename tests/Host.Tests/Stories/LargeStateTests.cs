@@ -34,10 +34,10 @@ public sealed class LargeStateTests : IDisposable
         {
             await RequireAllAsync(second);
             Assert.Equal(Keys, await CountKeysAsync(second));
-            var part = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9);
+            var part = FilesOf(options, ".map")[9];
             File.WriteAllText(part, "damage");
             var refused = await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, backup));
-            Assert.Contains(".part", refused.Message, StringComparison.Ordinal);
+            Assert.Contains(Path.GetFileName(part), refused.Message, StringComparison.Ordinal);
             await UntilAsync(() => !File.Exists(part));
             await BackUpAsync(first, backup);
             await RequireAllAsync(first);
@@ -70,17 +70,7 @@ public sealed class LargeStateTests : IDisposable
                 await RequireAllAsync(second);
             }
 
-            using (
-                var file = File.OpenHandle(
-                    Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9),
-                    access: FileAccess.Write,
-                    share: FileShare.ReadWrite
-                )
-            )
-            {
-                RandomAccess.Write(file, "damage"u8, 1000);
-            }
-
+            Damage(options, 45);
             await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, Path.Combine(_folder, "backup")));
             await UntilAsync(() => first.Note.Contains("of queue 'jobs'", StringComparison.Ordinal));
         }
@@ -121,21 +111,7 @@ public sealed class LargeStateTests : IDisposable
             }
         }
 
-        var parts = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order(StringComparer.Ordinal).ToArray();
-        foreach (var part in parts)
-        {
-            // The order of the files depends on background writes, and a chunk can have an unused second copy.
-            var bytes = await File.ReadAllBytesAsync(part, Limit);
-            using var file = File.OpenHandle(part, access: FileAccess.Write);
-            foreach (var number in new[] { firstDead, Messages / 2, Messages + (Keys / 3) })
-            {
-                if (bytes.AsSpan().IndexOf(Payload(number).AsSpan(^16)) is > 0 and var end)
-                {
-                    RandomAccess.Write(file, "damage"u8, end - 100_000);
-                }
-            }
-        }
-
+        Damage(options, firstDead, Messages / 2, Messages + (Keys / 3));
         using (var recovery = ClusterRecovery.Open(options.DataFolder, null, options.Namespace))
         {
             Assert.Equal([new("dead", 1), new("jobs", 1)], recovery.LostMessages);
@@ -159,7 +135,7 @@ public sealed class LargeStateTests : IDisposable
         {
             var queue = await node.Session.Queues.OpenAsync("jobs", cancellationToken: Limit);
             await Task.WhenAll(Enumerable.Range(0, Few).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
-            File.Delete(Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Min(StringComparer.Ordinal)!);
+            File.Delete(FilesOf(options, ".map")[0]);
             var scan = QueueQuery.Scan(queue.Id, 0, Few) with { IsStale = isStale };
             var reading = node.Session.Queues.Commands.QueryAsync(scan, Limit);
             await Assert.ThrowsAnyAsync<WetwareException>(() => reading.WaitAsync(s_patience, Limit));
@@ -171,6 +147,32 @@ public sealed class LargeStateTests : IDisposable
     }
 
     private static Task UntilAsync(Func<bool> holds) => Processes.Dialogue.UntilAsync(() => Task.FromResult(holds()));
+
+    private static string[] FilesOf(WetwareOptions options, params string[] extensions) =>
+        [
+            .. Directory
+                .GetFiles(Path.Combine(options.DataFolder, "log"))
+                .Where(path => extensions.Contains(Path.GetExtension(path)))
+                .Order(StringComparer.Ordinal),
+        ];
+
+    /// <summary>Damages each copy of some payloads, in segments of the log and in parts.</summary>
+    private static void Damage(WetwareOptions options, params int[] numbers)
+    {
+        foreach (var path in FilesOf(options, ".log", ".retained", ".part"))
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            var bytes = new byte[RandomAccess.GetLength(file)];
+            RandomAccess.Read(file, bytes, 0);
+            foreach (var number in numbers)
+            {
+                if (bytes.AsSpan().IndexOf(Payload(number).AsSpan(^16)) is > 0 and var end)
+                {
+                    RandomAccess.Write(file, "damage"u8, end - 100_000);
+                }
+            }
+        }
+    }
 
     private static byte[] Payload(int number)
     {

@@ -36,7 +36,11 @@ internal abstract class CommandSender<TStatus>
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
+    /// <summary>Whether a command can be sent without waiting for a session.</summary>
     public bool HasSession => _sessions.IsOpen;
+
+    /// <summary>Whether a command keeps its place behind those in flight. While they wait for a session, they get it in any order.</summary>
+    public bool KeepsOrder => HasSession && !_target.IsRerouting;
 
     /// <summary>What a command waits for, in the message of a timeout.</summary>
     protected abstract string Awaited { get; }
@@ -58,11 +62,31 @@ internal abstract class CommandSender<TStatus>
                 if (bytes.IsEmpty)
                 {
                     place = command.IsIdempotent ? null : await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
+                    command.Level = _target.LevelOf(_group);
                     bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? 0);
                     attempts = new Attempts(this, command.IsIdempotent);
                 }
 
-                var outcome = await AttemptAsync(bytes, command.ReplyBuffer, attempts, cancellationToken).ConfigureAwait(false);
+                Outcome outcome;
+                using (var deadline = new Deadline(attempts.Left + s_lastAnswerMax, cancellationToken))
+                {
+                    try
+                    {
+                        // If this throws, the target may still be using the command and the buffer.
+                        var attempt = _target.ProposeAsync(_group, bytes, command.ReplyBuffer, deadline.Token);
+                        outcome = await attempt.WaitAsync(deadline.Token).ConfigureAwait(false);
+                    }
+                    catch (Exception failure) when (deadline.IsOver && failure is OperationCanceledException or WetwareException)
+                    {
+                        throw attempts.Unanswered(cancellationToken);
+                    }
+                    catch (Exception failure) when (attempts.IsInDoubt && DeniesEffect(failure))
+                    {
+                        // This attempt had no effect, but an earlier one may have had.
+                        throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
+                    }
+                }
+
                 if (outcome.Kind != OutcomeKind.Committed)
                 {
                     attempts.CountFailure(outcome);
@@ -72,6 +96,13 @@ internal abstract class CommandSender<TStatus>
                 }
 
                 var status = command.ReadReply(outcome.Reply);
+                if (command.TryFallBack(status))
+                {
+                    Release(ref place);
+                    bytes = default;
+                    continue;
+                }
+
                 if (place is null || !IsSessionUnknown(status))
                 {
                     return status;
@@ -87,10 +118,7 @@ internal abstract class CommandSender<TStatus>
         }
         finally
         {
-            if (place is { } taken)
-            {
-                _sessions.Release(taken);
-            }
+            Release(ref place);
         }
     }
 
@@ -102,31 +130,15 @@ internal abstract class CommandSender<TStatus>
     /// <summary>The failure of a command that had no effect, because nodes refuse commands until an operator acts.</summary>
     protected virtual WetwareException Refuse(in Outcome outcome) => outcome.ToRefusal();
 
-    /// <summary>Sends a command once. If it throws, the target may still be using the command and the buffer.</summary>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private async ValueTask<Outcome> AttemptAsync(
-        ReadOnlyMemory<byte> command,
-        PooledBuffer reply,
-        Attempts attempts,
-        CancellationToken stop
-    )
+    private static bool DeniesEffect(Exception failure) =>
+        failure is ObjectDisposedException or WetwareException { Reason: not FailureReason.OutcomeUnknown };
+
+    private void Release(ref CommandSessions.Place? place)
     {
-        using var deadline = new Deadline(attempts.Left + s_lastAnswerMax, stop);
-        try
+        if (place is { } taken)
         {
-            return await _target.ProposeAsync(_group, command, reply, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (deadline.IsOver && failure is OperationCanceledException or WetwareException)
-        {
-            stop.ThrowIfCancellationRequested();
-            attempts.IsInDoubt = true;
-            throw attempts.Expire("no node has answered");
-        }
-        catch (Exception failure)
-            when (attempts.IsInDoubt && failure is ObjectDisposedException or WetwareException { Reason: not FailureReason.OutcomeUnknown })
-        {
-            // This attempt had no effect, but an earlier one may have had.
-            throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
+            _sessions.Release(taken);
+            place = null;
         }
     }
 
@@ -169,6 +181,13 @@ internal abstract class CommandSender<TStatus>
             {
                 throw Expire(outcome.Reason);
             }
+        }
+
+        /// <summary>The failure of an attempt that was not answered before its deadline or its cancellation.</summary>
+        public Exception Unanswered(CancellationToken stop)
+        {
+            IsInDoubt = true;
+            return stop.IsCancellationRequested ? new OperationCanceledException(stop) : Expire("no node has answered");
         }
 
         public readonly WetwareException Expire(string reason) => Fail($"waited {Elapsed.TotalSeconds:0} s for {sender.Awaited}: {reason}");

@@ -9,6 +9,12 @@ internal interface ICommandTarget
     /// <inheritdoc cref="SessionOwner.IsRecovering"/>
     bool IsRecovering => false;
 
+    /// <summary>Whether later commands will take another way, and so could overtake those in flight.</summary>
+    bool IsRerouting => false;
+
+    /// <summary>The cluster level that a group is likely to have reached; 0 if it is not known.</summary>
+    int LevelOf(GroupId group) => 0;
+
     /// <summary>Sends a command once.</summary>
     /// <param name="group">The placement group.</param>
     /// <param name="command">The command. Borrowed until the task ends.</param>

@@ -16,6 +16,9 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// <summary>The activity of the caller while the command waits for a batch.</summary>
     public Activity? Trace { get; set; }
 
+    /// <summary>The cluster level for which it is encoded; 0 for any.</summary>
+    public int Level { get; set; }
+
     /// <summary>Memory for the reply of an attempt.</summary>
     public PooledBuffer ReplyBuffer => _replyBuffer ??= PooledBuffer.Rent();
 
@@ -27,6 +30,12 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// <param name="number">Its number there.</param>
     /// <exception cref="Core.WetwareException">It is too large.</exception>
     public abstract ReadOnlyMemory<byte> Encode(ulong session, ulong number);
+
+    /// <summary>
+    /// Called with the status of each reply. Returns true if the group has refused only the encoding, which had no effect. The next
+    /// <see cref="Encode"/> then uses one that every level takes.
+    /// </summary>
+    public virtual bool TryFallBack(TStatus status) => false;
 
     /// <summary>Takes the machine's reply.</summary>
     /// <exception cref="Capnp.DecodeException">It is malformed.</exception>

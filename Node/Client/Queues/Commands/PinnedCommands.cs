@@ -46,15 +46,19 @@ internal sealed class PinnedCommands : IQueueCommands
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken)
     {
-        for (var since = TimeProvider.System.GetTimestamp(); ; command.Follow(Moves))
-        {
-            var status = await SenderOf(command.Command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-            if (!await IsRedirectedAsync(status, command.Command, since, cancellationToken).ConfigureAwait(false))
-            {
-                return status;
-            }
-        }
+        var status = await SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+        return await FollowAsync(command, status, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// The first half of that. Publishes, acks and puts call both halves themselves, so that each has only one async method in flight.
+    /// </summary>
+    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
+
+    /// <summary>The second half: submits a command to another group if it had no effect because a split has moved its queue.</summary>
+    public ValueTask<QueueStatus> FollowAsync(PooledCommand command, QueueStatus status, CancellationToken cancellationToken) =>
+        MayHaveMoved(status) ? new(ResubmitAsync(command, status, cancellationToken)) : new(status);
 
     /// <summary>Directs a command to the groups that have its queues, as far as this client knows.</summary>
     public ValueTask<QueueCommand> RouteAsync(QueueCommand given, CancellationToken cancellationToken) =>
@@ -260,11 +264,25 @@ internal sealed class PinnedCommands : IQueueCommands
 
     public QueueSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
-    private QueueSender NewSender(GroupId group) => new(Calls, group, _inProgress) { OutageMax = _source.OutageMax };
+    private QueueSender NewSender(GroupId group) => new(new QueueRoute(_source), group, _inProgress) { OutageMax = _source.OutageMax };
+
+    private static bool MayHaveMoved(QueueStatus status) => status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown;
+
+    private async Task<QueueStatus> ResubmitAsync(PooledCommand command, QueueStatus status, CancellationToken cancellationToken)
+    {
+        var since = TimeProvider.System.GetTimestamp();
+        while (MayHaveMoved(status) && await Moves.LearnAsync(status, command.ListQueues(), since, cancellationToken).ConfigureAwait(false))
+        {
+            command.Follow(Moves);
+            status = await SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+
+        return status;
+    }
 
     /// <summary>Whether a command had no effect because a split has moved a queue, and should be sent to the new place.</summary>
     private ValueTask<bool> IsRedirectedAsync(QueueStatus status, QueueCommand command, long since, CancellationToken cancellationToken) =>
-        status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown
+        MayHaveMoved(status)
             ? new(
                 Moves.LearnAsync(status, [command.Queue, .. command.Operations.Select(static one => one.Queue)], since, cancellationToken)
             )

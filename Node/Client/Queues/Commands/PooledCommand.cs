@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -16,27 +14,30 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class PooledCommand : PendingCommand<QueueStatus>
 {
-    /// <summary>Operations for which an unused object keeps room. Most have one, and few are batches.</summary>
-    private const int KeptOperationsMax = 8;
-
-    private readonly List<QueueOperation> _few = [];
-    private readonly List<OperationResult> _fewOutcomes = [];
-    private readonly QueueCommand _transaction;
-    private Batch? _batch;
+    // A single operation and its outcome are fields, because a thousand commands in flight fit no processor's cache.
+    private QueueOperation _one;
+    private OperationResult _oneOutcome;
+    private int _count;
+    private OperationList? _several;
+    private OperationList? _few;
     private QueueCommand? _given;
     private PooledBuffer? _copies;
     private PooledBuffer? _encoded;
     private PooledBuffer? _trace;
     private CommandPlace? _place;
     private bool _isStable;
+    private bool _hasOutcomes;
+    private Runs _runs;
 
-    public PooledCommand() => _transaction = QueueCommand.Transact(_few);
+    /// <summary>A command that is not a plain transaction in one group; null for such a transaction.</summary>
+    public QueueCommand? Given => _given;
 
-    /// <summary>The command. That of a transaction is valid until <see cref="Return"/>.</summary>
-    public QueueCommand Command => _given ?? _batch?.Transaction ?? _transaction;
+    /// <summary>The operations of a plain transaction; empty for other commands.</summary>
+    public Span<QueueOperation> Operations =>
+        _several is null ? new Span<QueueOperation>(ref _one)[.._count] : CollectionsMarshal.AsSpan(_several.Operations);
 
-    /// <summary>The operations of a transaction in one group; empty for other commands.</summary>
-    public List<QueueOperation> Operations => _batch?.Operations ?? _few;
+    /// <summary>The placement group that carries it out.</summary>
+    public GroupId Group => _given?.Group ?? (Operations is [var first, ..] ? first.Queue : default).Group;
 
     public override bool IsIdempotent => _place is not null;
 
@@ -46,8 +47,11 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// <inheritdoc cref="QueueReply.Clock"/>
     public ulong Clock { get; private set; }
 
-    /// <inheritdoc cref="QueueReply.Outcomes"/>
-    public List<OperationResult> Outcomes => _batch?.Outcomes ?? _fewOutcomes;
+    /// <summary>The results of <see cref="Operations"/>; empty unless the transaction has succeeded.</summary>
+    public Span<OperationResult> Outcomes =>
+        _several is null
+            ? new Span<OperationResult>(ref _oneOutcome)[..(_hasOutcomes ? _count : 0)]
+            : CollectionsMarshal.AsSpan(_several.Outcomes);
 
     /// <summary>The number of leased messages.</summary>
     public int Messages { get; private set; }
@@ -61,7 +65,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         get
         {
             var bytes = 0L;
-            foreach (ref readonly var operation in CollectionsMarshal.AsSpan(Operations))
+            foreach (ref readonly var operation in Operations)
             {
                 bytes += (long)operation.Payload.Length + operation.Headers.Length + (operation.Key?.Length ?? 0);
             }
@@ -70,13 +74,17 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
     }
 
-    /// <summary>Starts a transaction. The caller adds its <see cref="Operations"/>, which must be for one group.</summary>
+    /// <summary>Starts a transaction. The caller adds its operations, which must be for one group.</summary>
     /// <param name="operations">Their number.</param>
     /// <param name="isStable">Whether their bytes stay as they are even after the caller has stopped waiting.</param>
     public static PooledCommand Transact(int operations, bool isStable = false)
     {
         var pending = Pool<PooledCommand>.Rent();
-        (pending._batch, pending._isStable) = (operations > KeptOperationsMax ? Batch.Rent() : null, isStable);
+        pending._isStable = isStable;
+        if (operations > 1)
+        {
+            pending._several = operations > OperationList.FewMax ? OperationList.Rent() : pending._few ??= new();
+        }
         return pending;
     }
 
@@ -84,7 +92,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     public static PooledCommand Of(in QueueOperation operation, bool isStable = false)
     {
         var pending = Transact(1, isStable);
-        pending.Operations.Add(operation);
+        pending.Add(operation);
         return pending;
     }
 
@@ -106,12 +114,44 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         var pending = Transact(isPlain ? command.Operations.Count : 0);
         for (var i = 0; isPlain && i < command.Operations.Count; i++)
         {
-            pending.Operations.Add(command.Operations[i]);
+            pending.Add(command.Operations[i]);
         }
 
         pending._given = isPlain ? null : command;
         return pending;
     }
+
+    /// <summary>Adds operations, up to the number that <see cref="Transact"/> was given.</summary>
+    public void Add(params ReadOnlySpan<QueueOperation> operations)
+    {
+        if (_several is not null)
+        {
+            _several.Operations.AddRange(operations);
+            return;
+        }
+
+        Invariant.Check(_count == 0 && operations.Length == 1);
+        _one = operations[0];
+        _count = 1;
+    }
+
+    /// <summary>A new command with the same operations for another queue. This one stays as it is, because an attempt may still use it.</summary>
+    public PooledCommand CopyFor(QueueId queue)
+    {
+        var copy = Transact(Operations.Length, _isStable);
+        foreach (ref readonly var operation in Operations)
+        {
+            copy.Add(operation.Beside(queue) with { TakesTrace = operation.TakesTrace && _trace is null });
+        }
+
+        return copy;
+    }
+
+    /// <summary>The queues that it names.</summary>
+    public QueueId[] ListQueues() =>
+        _given is null
+            ? [.. Operations.ToArray().Select(static one => one.Queue)]
+            : [_given.Queue, .. _given.Operations.Select(static one => one.Queue)];
 
     /// <summary>Copies the bytes of the operations, because a caller that is canceled can change them while they are being sent.</summary>
     public void Stabilize()
@@ -123,7 +163,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
         (_copies, _isStable) = (PooledBuffer.Rent(), true);
         _copies.Reserve(checked((int)bytes));
-        foreach (ref var operation in CollectionsMarshal.AsSpan(Operations))
+        foreach (ref var operation in Operations)
         {
             operation = operation.CopyTo(_copies);
         }
@@ -145,7 +185,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
         else
         {
-            _trace = TraceHeaders.Add(trace, CollectionsMarshal.AsSpan(Operations));
+            _trace = TraceHeaders.Add(trace, Operations);
         }
     }
 
@@ -153,8 +193,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     public void Follow(QueueMoves moves)
     {
         _given = _given is null ? null : moves.Follow(_given);
-        var group = Operations.Count > 0 ? moves.Follow(Operations[0].Queue).Group : default;
-        foreach (ref var operation in CollectionsMarshal.AsSpan(Operations))
+        var group = Operations.Length > 0 ? moves.Follow(Operations[0].Queue).Group : default;
+        foreach (ref var operation in Operations)
         {
             operation = operation.In(group);
         }
@@ -164,9 +204,37 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     {
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
-        QueueCodec.EncodePooled(Command, _place?.Session ?? session, _place?.Number ?? number, _encoded);
+        var place = _place ?? new(session, number);
+        if (_given is not null)
+        {
+            QueueCodec.EncodePooled(_given, place.Session, place.Number, _encoded);
+        }
+        else if (
+            QueueCodec.EncodePooled(
+                Operations,
+                place.Session,
+                place.Number,
+                Level >= ClusterLevel.Eighth && _runs != Runs.Refused,
+                _encoded
+            )
+        )
+        {
+            _runs = Runs.Sent;
+        }
         PeerText.Require("a command", _encoded.Written.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         return _encoded.Written;
+    }
+
+    /// <summary>A node can tell a level that the group has not reached yet, while the cluster is being upgraded.</summary>
+    public override bool TryFallBack(QueueStatus status)
+    {
+        if (status != QueueStatus.Malformed || _runs != Runs.Sent)
+        {
+            return false;
+        }
+
+        _runs = Runs.Refused;
+        return true;
     }
 
     public override QueueStatus ReadReply(ReadOnlyMemory<byte> reply)
@@ -175,20 +243,10 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         var wire = message.GetRoot<Wire.Reply.Reader>();
         (Reply, Status, Clock) = (reply, (QueueStatus)wire.Status, wire.Clock);
         Messages = wire.Which == Wire.Reply.Which.Messages ? wire.Messages.Count : 0;
-        Outcomes.Clear();
-        if (Status != QueueStatus.Ok || Operations.Count == 0)
+        var results = PrepareOutcomes();
+        if (!results.IsEmpty)
         {
-            return Status;
-        }
-
-        if (wire.Which != Wire.Reply.Which.Outcomes || wire.Outcomes.Count != Operations.Count)
-        {
-            throw new DecodeException("the reply does not have one outcome for each operation");
-        }
-
-        foreach (var outcome in wire.Outcomes)
-        {
-            Outcomes.Add(new OperationResult((OperationOutcome)outcome.Kind, outcome.Offset));
+            RunCodec.ReadOutcomes(wire.Which == Wire.Reply.Which.Outcomes ? wire.Outcomes : default, results);
         }
 
         return Status;
@@ -201,8 +259,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     {
         Invariant.Check(batch.Status == QueueStatus.Ok);
         (Reply, Status, Clock) = (default, batch.Status, batch.Clock);
-        Outcomes.Clear();
-        Outcomes.AddRange(CollectionsMarshal.AsSpan(batch.Outcomes).Slice(first, Operations.Count));
+        batch.Outcomes.Slice(first, Operations.Length).CopyTo(PrepareOutcomes());
     }
 
     /// <summary>The reply as an object that outlives the command.</summary>
@@ -218,43 +275,43 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     public void Return()
     {
-        Operations.Clear();
-        Outcomes.Clear();
+        _one = default;
+        _count = 0;
+        _hasOutcomes = false;
+        _runs = Runs.None;
+        _several?.Clear();
         _copies?.Return();
         _encoded?.Return();
         _trace?.Return();
         _trace = null;
-        _batch?.Return();
-        (_batch, _given, _copies, _encoded, _place) = (null, null, null, null, null);
+        if (_several != _few)
+        {
+            _several?.Return();
+        }
+
+        (_several, _given, _copies, _encoded, _place) = (null, null, null, null, null);
         (Reply, Messages) = (default, 0);
         Reset();
         Pool<PooledCommand>.Return(this);
     }
 
-    /// <summary>The room for many operations. It has a pool of its own, so that single commands do not all grow to its size.</summary>
-    private sealed class Batch
+    /// <summary>Makes room for the outcomes that go with <see cref="Status"/>.</summary>
+    private Span<OperationResult> PrepareOutcomes()
     {
-        /// <summary>Each can take a megabyte, so threads keep none of their own.</summary>
-        private const int KeptMax = 16;
-
-        private static readonly ConcurrentQueue<Batch> s_idle = new();
-
-        private Batch() => Transaction = QueueCommand.Transact(Operations);
-
-        public List<QueueOperation> Operations { get; } = [];
-
-        public List<OperationResult> Outcomes { get; } = [];
-
-        public QueueCommand Transaction { get; }
-
-        public static Batch Rent() => s_idle.TryDequeue(out var idle) ? idle : new();
-
-        public void Return()
+        _hasOutcomes = Status == QueueStatus.Ok;
+        if (_several is not null)
         {
-            if (s_idle.Count < KeptMax)
-            {
-                s_idle.Enqueue(this);
-            }
+            CollectionsMarshal.SetCount(_several.Outcomes, _hasOutcomes ? Operations.Length : 0);
         }
+
+        return Outcomes;
+    }
+
+    /// <summary>Whether an encoding of the command has had runs or ranges.</summary>
+    private enum Runs : byte
+    {
+        None,
+        Sent,
+        Refused,
     }
 }

@@ -4,63 +4,15 @@ using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
-using Outcome = Wetware.Protocol.Outcome;
 
 namespace Wetware.Client;
 
 /// <summary>
-/// Takes commands and queries to the current node of a session: with a call, or directly if the node is in this process. Safe for
+/// Takes queries to the current node of a session: with a call, or directly if the node is in this process. Safe for
 /// concurrent use.
 /// </summary>
-internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
+internal sealed class QueueCalls(PinnedSession source)
 {
-    public bool IsRecovering => source.Owner is { IsRecovering: true };
-
-    /// <summary>
-    /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
-    /// </summary>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    public async ValueTask<Outcome> ProposeAsync(
-        GroupId group,
-        ReadOnlyMemory<byte> command,
-        PooledBuffer reply,
-        CancellationToken cancellationToken
-    )
-    {
-        var services = source.Current;
-        var wasLost = services.IsLost;
-        try
-        {
-            var queue = services.Queue;
-            if (LocalOf(queue) is { } local)
-            {
-                return await local.ProposeAsync(group, command, reply, cancellationToken).ConfigureAwait(false);
-            }
-
-            using var answer = queue.Propose(command.Span, group.Value, cancellationToken);
-            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome, reply);
-        }
-        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
-        {
-            return await LostCommand.OutcomeAsync(source, services, wasLost, lost, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RpcException refusal)
-            when (refusal is { Reason: FailureReason.Invalid, Limit: null }
-                && IdempotentCalls.ReleaseOf(services) is var release
-                && release.LevelMax < ClusterLevel.Max
-            )
-        {
-            // An older node cannot tell a newer command from an invalid one.
-            throw RpcException.From(
-                new WetwareException(
-                    refusal.Reason,
-                    $"{refusal.Message} (the node runs Wetware {release}, and this client {Protocol.Release.Current})",
-                    refusal
-                )
-            );
-        }
-    }
-
     /// <summary>
     /// Answers an encoded query. If its node is lost, or has no leader while another node has one, the next one answers. Without a quorum,
     /// it is retried if the session's owner <see cref="SessionOwner.RetriesQueries"/>.
@@ -114,7 +66,8 @@ internal sealed class QueueCalls(PinnedSession source) : ICommandTarget
         }
     }
 
-    private static ILocalQueues? LocalOf(QueueService.Client queue) =>
+    /// <summary>The service behind a capability, if its node is in this process.</summary>
+    public static ILocalQueues? LocalOf(QueueService.Client queue) =>
         queue.Capability.TryGetServer<IServerWrapper>(out var wrapper) ? wrapper.Inner as ILocalQueues : null;
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]

@@ -16,20 +16,20 @@ internal readonly record struct QueueOperationName(string Name, string Type, Que
     public ActivityKind Kind => Sent > 0 ? ActivityKind.Producer : ActivityKind.Client;
 
     /// <summary>Names a command; null if it does not affect messages.</summary>
-    public static QueueOperationName? Of(QueueCommand command) =>
-        command.Kind switch
+    public static QueueOperationName? Of(PooledCommand command) =>
+        command.Given switch
         {
-            CommandKind.Lease => new QueueOperationName("lease", "receive", command.Queue, 0),
-            CommandKind.Transact when command.Operations.Count > 0 => Of(command.Operations),
+            null when !command.Operations.IsEmpty => Of(command.Operations),
+            { Kind: CommandKind.Lease } lease => new QueueOperationName("lease", "receive", lease.Queue, 0),
+            { Kind: CommandKind.Transact, Operations: { Count: > 0 } operations } => Of([.. operations]),
             _ => null,
         };
 
-    private static QueueOperationName Of(IReadOnlyList<QueueOperation> operations)
+    private static QueueOperationName Of(ReadOnlySpan<QueueOperation> operations)
     {
         var (kind, queue, isOneKind, sent) = (operations[0].Kind, operations[0].Queue, true, 0);
-        for (var i = 0; i < operations.Count; i++)
+        foreach (ref readonly var operation in operations)
         {
-            var operation = operations[i];
             isOneKind &= operation.Kind == kind;
             queue = operation.Queue == queue ? queue : default;
             sent += operation.Kind == OperationKind.Enqueue ? 1 : 0;

@@ -38,7 +38,7 @@ internal sealed class QueueTelemetry
     private static bool IsWatched => WetwareTelemetry.Activities.HasListeners() || Duration.Enabled || Sent.Enabled || Consumed.Enabled;
 
     /// <summary>Names a command; null if it is not measured, or telemetry has no listener.</summary>
-    public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command.Command) : null;
+    public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command) : null;
 
     /// <summary>Remembers the name of a queue for its spans.</summary>
     public void LearnName(QueueId queue, string name)

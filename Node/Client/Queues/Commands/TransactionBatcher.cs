@@ -26,8 +26,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
     private int _operations;
 
-    /// <summary>Commands that wait for a session get it in any order.</summary>
-    protected override bool CouldOvertake => !sender.HasSession;
+    protected override bool CouldOvertake => !sender.KeepsOrder;
 
     /// <summary>Puts need a batcher of their own: a split leaves a queue behind if it was in a transaction with a key.</summary>
     public static bool IsPut(PooledCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
@@ -41,21 +40,24 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
             is [{ Kind: OperationKind.Expect, Revision: > 0, Key: { } expected }, { Kind: OperationKind.Put, Key: { } put, Queue.Value: 0 }]
         && expected.Span.SequenceEqual(put.Span);
 
-    public static bool CanJoin(PooledCommand command) =>
-        command.Operations.Count is > 0 and < OperationsMax
-        && command.Bytes < PayloadBytesMax
-        && (
-            IsPut(command)
-            || IsUpdate(command)
-            || command.Operations.TrueForAll(static operation =>
+    public static bool CanJoin(PooledCommand command)
+    {
+        var isOfMessages = true;
+        foreach (ref readonly var operation in command.Operations)
+        {
+            isOfMessages &=
                 operation.Kind
                     is OperationKind.Enqueue
                         or OperationKind.Ack
                         or OperationKind.Nack
                         or OperationKind.Extend
-                        or OperationKind.Pace
-            )
-        );
+                        or OperationKind.Pace;
+        }
+
+        return command.Operations.Length is > 0 and < OperationsMax
+            && command.Bytes < PayloadBytesMax
+            && (isOfMessages || IsPut(command) || IsUpdate(command));
+    }
 
     /// <summary>Sends a command that <see cref="CanJoin"/>.</summary>
     public override ValueTask<QueueStatus> JoinAsync(PooledCommand command, CancellationToken cancellationToken)
@@ -72,7 +74,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
 
     protected override bool Fits(List<PooledCommand> batch, PooledCommand next, long bytes)
     {
-        _operations = (batch.Count == 1 ? batch[0].Operations.Count : _operations) + next.Operations.Count;
+        _operations = (batch.Count == 1 ? batch[0].Operations.Length : _operations) + next.Operations.Length;
         return _operations <= OperationsMax && bytes <= PayloadBytesMax && !(IsPut(next) && RepeatsKey(batch, next));
     }
 
@@ -87,18 +89,12 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         return !_keys.Add(Crc32C.Of(KeyOf(put))) && HasKeyOf(CollectionsMarshal.AsSpan(batch), put);
     }
 
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    protected override async ValueTask SendAsync(List<PooledCommand> batch)
-    {
-        if (batch.Count == 1)
-        {
-            await SendAloneAsync(batch[0]).ConfigureAwait(false);
-        }
-        else if (HasRivals(batch) || !await TrySendTogetherAsync(batch).ConfigureAwait(false))
-        {
-            await Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask())).ConfigureAwait(false);
-        }
-    }
+    protected override ValueTask SendAsync(List<PooledCommand> batch) =>
+        batch.Count == 1 ? SendAloneAsync(batch[0])
+        : HasRivals(batch) ? new(SendEachAsync(batch))
+        : SendTogetherAsync(batch);
+
+    private Task SendEachAsync(List<PooledCommand> batch) => Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask()));
 
     /// <summary>Conditions apply to the state before a transaction, so two updates of one key would both succeed in it.</summary>
     private static bool HasRivals(List<PooledCommand> batch)
@@ -136,7 +132,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         return false;
     }
 
-    private static ReadOnlySpan<byte> KeyOf(PooledCommand put) => CollectionsMarshal.AsSpan(put.Operations)[0].Key.GetValueOrDefault().Span;
+    private static ReadOnlySpan<byte> KeyOf(PooledCommand put) => put.Operations[0].Key.GetValueOrDefault().Span;
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask SendAloneAsync(PooledCommand command)
@@ -151,41 +147,45 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         }
     }
 
-    /// <summary>Returns false if the transaction was refused, perhaps because of a single caller's part.</summary>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private async ValueTask<bool> TrySendTogetherAsync(List<PooledCommand> batch)
+    /// <summary>If the transaction is refused, perhaps because of a single caller's part, each part is sent alone.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask SendTogetherAsync(List<PooledCommand> batch)
     {
         var joined = PooledCommand.Transact(OperationsMax);
         foreach (var command in batch)
         {
-            joined.Operations.AddRange(CollectionsMarshal.AsSpan(command.Operations));
+            joined.Add(command.Operations);
         }
 
+        bool isRefused;
         try
         {
-            var isOk = await sender.SendAsync(joined, CancellationToken.None).ConfigureAwait(false) == QueueStatus.Ok;
-            for (int i = 0, first = 0; isOk && i < batch.Count; first += batch[i++].Operations.Count)
+            isRefused = await sender.SendAsync(joined, CancellationToken.None).ConfigureAwait(false) != QueueStatus.Ok;
+            for (int i = 0, first = 0; !isRefused && i < batch.Count; first += batch[i++].Operations.Length)
             {
                 batch[i].ReadReply(joined, first);
                 batch[i].SetResult(QueueStatus.Ok);
             }
 
             joined.Return();
-            return isOk;
-        }
-        catch (WetwareException refused)
-            when (refused.Reason is FailureReason.Denied or FailureReason.TooLarge or FailureReason.Exhausted or FailureReason.Invalid)
-        {
-            return false;
         }
         catch (Exception failure)
         {
-            foreach (var command in batch)
+            isRefused =
+                failure
+                    is WetwareException
+                    {
+                        Reason: FailureReason.Denied or FailureReason.TooLarge or FailureReason.Exhausted or FailureReason.Invalid,
+                    };
+            for (var i = 0; !isRefused && i < batch.Count; i++)
             {
-                command.SetException(failure);
+                batch[i].SetException(failure);
             }
+        }
 
-            return true;
+        if (isRefused)
+        {
+            await SendEachAsync(batch).ConfigureAwait(false);
         }
     }
 }

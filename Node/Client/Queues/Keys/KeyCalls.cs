@@ -45,17 +45,21 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
         var name = KeyNames.EncodePooled(key);
         while (true)
         {
-            var (pinned, command) = (commands.Current, PooledCommand.Transact(2, isStable: owner is not null));
+            var (pinned, command) = (
+                commands.Current,
+                PooledCommand.Transact(options.ExpectedRevision is null ? 1 : 2, isStable: owner is not null)
+            );
             if (options.ExpectedRevision is { } expected)
             {
-                command.Operations.Add(QueueOperation.Expect(name.Written, expected).In(group));
+                command.Add(QueueOperation.Expect(name.Written, expected).In(group));
             }
 
-            command.Operations.Add(QueueOperation.Put(name.Written, value, lifetime).In(group));
+            command.Add(QueueOperation.Put(name.Written, value, lifetime).In(group));
             QueueStatus status;
             try
             {
-                status = await pinned.ExecuteAsync(command, stop).ConfigureAwait(false);
+                status = await pinned.SubmitAsync(command, stop).ConfigureAwait(false);
+                status = await pinned.FollowAsync(command, status, stop).ConfigureAwait(false);
             }
             catch (IncarnationException) when (pinned.Session.HasEnded)
             {

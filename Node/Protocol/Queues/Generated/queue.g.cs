@@ -2502,6 +2502,12 @@ internal static class Operation
 
         /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
         ExpectOffset = 10,
+
+        /// <summary>Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.</summary>
+        Run = 11,
+
+        /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
+        AckRange = 12,
     }
 
     /// <summary>Reads Operation. Valid while its message is open.</summary>
@@ -2559,6 +2565,12 @@ internal static class Operation
 
         /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
         public ulong ExpectOffset => _raw.GetUInt64(2);
+
+        /// <summary>Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.Run.Reader Run => new(_raw);
+
+        /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Reader AckRange => new(_raw);
 
         /// <summary>
         /// Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
@@ -2775,6 +2787,34 @@ internal static class Operation
                 _raw.SetUInt16(4, 10);
                 _raw.SetUInt64(2, value);
             }
+        }
+
+        /// <summary>Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.Run.Builder Run => new(_raw);
+
+        /// <summary>Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.Run.Builder InitRun()
+        {
+            _raw.SetUInt16(4, 11);
+            _raw.ClearPointer(0);
+            _raw.ClearPointer(1);
+            _raw.ClearPointer(2);
+            _raw.SetUInt16(5, 0);
+            _raw.SetUInt8(4, 0);
+            return new(_raw);
+        }
+
+        /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Builder AckRange => new(_raw);
+
+        /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Builder InitAckRange()
+        {
+            _raw.SetUInt16(4, 12);
+            _raw.SetUInt16(5, 0);
+            _raw.SetUInt32(1, 0);
+            _raw.SetUInt64(2, 0);
+            return new(_raw);
         }
 
         /// <summary>
@@ -3438,6 +3478,216 @@ internal static class Operation
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
         }
     }
+
+    /// <summary>Consecutive messages, with the effect of an `enqueue` for each. From cluster level 8 on.</summary>
+    public static class Run
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xd65e012939b12b4fUL;
+
+        /// <summary>Reads Run. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>At least 1. Each message counts as an operation, for the limit of a transaction and for `failed`.</summary>
+            public ushort Count => _raw.GetUInt16(5);
+
+            /// <summary>The field priority.</summary>
+            public byte Priority => _raw.GetUInt8(4);
+
+            /// <summary>Whether sizes is set.</summary>
+            public bool HasSizes => _raw.HasPointer(0);
+
+            /// <summary>The bytes of each message. The highest bit is set if it has headers.</summary>
+            public global::Wetware.Capnp.ScalarListReader<uint> Sizes => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<uint>>();
+
+            /// <summary>Whether checksums is set.</summary>
+            public bool HasChecksums => _raw.HasPointer(1);
+
+            /// <summary>The CRC-32C of the bytes of each message.</summary>
+            public global::Wetware.Capnp.ScalarListReader<uint> Checksums => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<uint>>();
+
+            /// <summary>Whether bytes is set.</summary>
+            public bool HasBytes => _raw.HasPointer(2);
+
+            /// <summary>The messages, without gaps. One with headers has their length in 4 little-endian bytes, the headers, and the payload.</summary>
+            public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(2).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Run. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>At least 1. Each message counts as an operation, for the limit of a transaction and for `failed`.</summary>
+            public ushort Count
+            {
+                get => _raw.GetUInt16(5);
+                set => _raw.SetUInt16(5, value);
+            }
+
+            /// <summary>The field priority.</summary>
+            public byte Priority
+            {
+                get => _raw.GetUInt8(4);
+                set => _raw.SetUInt8(4, value);
+            }
+
+            /// <summary>Whether sizes is set.</summary>
+            public bool HasSizes => _raw.HasPointer(0);
+
+            /// <summary>The bytes of each message. The highest bit is set if it has headers.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<uint> Sizes => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<uint>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetSizes(global::Wetware.Capnp.ScalarListReader<uint> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<uint> InitSizes(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.ScalarListBuilder<uint>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSizes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSizes() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether checksums is set.</summary>
+            public bool HasChecksums => _raw.HasPointer(1);
+
+            /// <summary>The CRC-32C of the bytes of each message.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<uint> Checksums => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListBuilder<uint>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetChecksums(global::Wetware.Capnp.ScalarListReader<uint> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<uint> InitChecksums(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.ScalarListBuilder<uint>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptChecksums(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownChecksums() => _raw.GetPointer(1).Disown();
+
+            /// <summary>Whether bytes is set.</summary>
+            public bool HasBytes => _raw.HasPointer(2);
+
+            /// <summary>The messages, without gaps. One with headers has their length in 4 little-endian bytes, the headers, and the payload.</summary>
+            public global::Wetware.Capnp.DataBuilder Bytes => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetBytes(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitBytes(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptBytes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownBytes() => _raw.GetPointer(2).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Operation.Run.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
+        }
+    }
+
+    /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
+    public static class AckRange
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xdf46f62d8499f580UL;
+
+        /// <summary>Reads AckRange. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field offset.</summary>
+            public ulong Offset => _raw.GetUInt64(2);
+
+            /// <summary>The field lease.</summary>
+            public uint Lease => _raw.GetUInt32(1);
+
+            /// <summary>As in `run`.</summary>
+            public ushort Count => _raw.GetUInt16(5);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes AckRange. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field offset.</summary>
+            public ulong Offset
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
+            /// <summary>The field lease.</summary>
+            public uint Lease
+            {
+                get => _raw.GetUInt32(1);
+                set => _raw.SetUInt32(1, value);
+            }
+
+            /// <summary>As in `run`.</summary>
+            public ushort Count
+            {
+                get => _raw.GetUInt16(5);
+                set => _raw.SetUInt16(5, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 3)));
+        }
+    }
 }
 
 /// <summary>The enum Status.</summary>
@@ -3808,6 +4058,12 @@ internal static class Reply
             /// <summary>The field kind.</summary>
             public global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Kind Kind => (global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Kind)_raw.GetUInt16(4);
 
+            /// <summary>For a `run` or an `ackRange`, the number of outcomes that this one stands for; otherwise 0.</summary>
+            public ushort Count => _raw.GetUInt16(5);
+
+            /// <summary>So many of them are `done`, with consecutive offsets from `offset` on. The others have `kind`, and no offset.</summary>
+            public ushort Stored => _raw.GetUInt16(6);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3836,6 +4092,20 @@ internal static class Reply
             {
                 get => (global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Kind)_raw.GetUInt16(4);
                 set => _raw.SetUInt16(4, (ushort)value);
+            }
+
+            /// <summary>For a `run` or an `ackRange`, the number of outcomes that this one stands for; otherwise 0.</summary>
+            public ushort Count
+            {
+                get => _raw.GetUInt16(5);
+                set => _raw.SetUInt16(5, value);
+            }
+
+            /// <summary>So many of them are `done`, with consecutive offsets from `offset` on. The others have `kind`, and no offset.</summary>
+            public ushort Stored
+            {
+                get => _raw.GetUInt16(6);
+                set => _raw.SetUInt16(6, value);
             }
 
             /// <summary>A reader of the current content.</summary>

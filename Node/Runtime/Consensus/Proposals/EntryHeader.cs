@@ -27,6 +27,9 @@ internal readonly record struct EntryHeader(ulong Process, ulong Number)
     /// <summary>Returns the time at which the leader accepted the command.</summary>
     public static ulong TimeOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt64LittleEndian(payload[16..]);
 
+    /// <summary>The command of an entry that has a header.</summary>
+    public static Queue.CommittedCommand CommandOf(in Raft.Entry entry) => new(entry.Index, TimeOf(entry.Data.Span), entry.Data[Bytes..]);
+
     /// <summary>Writes the time into a payload, which is complete then.</summary>
     public static void Stamp(Span<byte> payload, ulong time) => BinaryPrimitives.WriteUInt64LittleEndian(payload[16..], time);
 

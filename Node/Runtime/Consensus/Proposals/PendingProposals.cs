@@ -13,6 +13,8 @@ internal sealed class PendingProposals
     private LogIndex _last;
     private long _nextDeadline = long.MaxValue;
 
+    public bool IsEmpty => _waiting.Count == 0;
+
     /// <summary>Adds a proposal that was just appended. A new leader may start at a lower index than an old one reached.</summary>
     public void Add(Proposal proposal)
     {

@@ -59,8 +59,12 @@ internal interface IStateMachine
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
+    /// <summary>The same with all that the replica knows about the command, which can save work.</summary>
+    void Apply(in Queue.CommittedCommand command, IBufferWriter<byte> reply) =>
+        Apply(command.Index, command.Time, command.Bytes.Span, reply);
+
     /// <inheritdoc cref="Queue.QueueMachine.Prefetch"/>
-    Queue.Storage.ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) => [];
+    Queue.Storage.ColdRead[] Prefetch(in Queue.CommittedCommand command) => [];
 
     /// <summary>What a command does for a full disk.</summary>
     SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;

@@ -36,6 +36,9 @@ internal interface ILogWriter : IDiskState
     /// <summary>The first entry of a group whose payload the log may still refer to. By default, it keeps all.</summary>
     LogIndex FirstCached(GroupId group) => LogIndex.Zero;
 
+    /// <summary>Where the payload of an entry lies, if it is durable and files of payloads can refer to it.</summary>
+    LogPosition PositionOf(GroupId group, LogIndex index) => default;
+
     /// <summary>Reads a stored snapshot, before the loop has started.</summary>
     /// <param name="group">The group.</param>
     /// <param name="snapshot">The snapshot.</param>

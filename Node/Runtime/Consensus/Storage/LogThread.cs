@@ -13,7 +13,6 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     // A semaphore would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
     private readonly AutoResetEvent _start = new(false);
     private readonly Thread _thread;
-    private readonly PrefetchThreads _readers;
 
     // Guards the number of snapshots that are being stored or read.
     private readonly object _gate = new();
@@ -24,7 +23,6 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     public LogThread(RaftLoop loop)
     {
         _loop = loop;
-        _readers = new(loop.Jobs.Guard);
         _thread = loop.Jobs.Guard.CreateThread("wetware-log", Run);
         _thread.Start();
     }
@@ -55,7 +53,7 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     }
 
     public void Fetch(GroupId group, Func<Action> read) =>
-        _readers.Run(() => _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = read() }, TurnsMax));
+        _loop.Readers.Prefetch(() => _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = read() }, TurnsMax));
 
     /// <summary>
     /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The loop must have ended.

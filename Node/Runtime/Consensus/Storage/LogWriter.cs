@@ -177,6 +177,8 @@ internal sealed class LogWriter : ILogWriter
 
     public LogIndex FirstCached(GroupId group) => _log.Group(group).FirstCached;
 
+    public LogPosition PositionOf(GroupId group, LogIndex index) => _log.Group(group).PositionOf(index);
+
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load)
     {
         var state = new StoredState(_log.Snapshots.Open(group, snapshot), _logger);
@@ -223,6 +225,7 @@ internal sealed class LogWriter : ILogWriter
         }
 
         Look();
+        _log.Snapshots.Parts.Compact(isUrgent: Space != LogSpace.Enough);
         _isFileCheckDue = true;
         _recentBytes = (0, _recentBytes.Current);
         // After a crash, the commit index decides which voters this member knows, and which entries it defends.

@@ -56,7 +56,7 @@ internal static class CommandEffects
                     // The record of an idempotency key must not block an ack or a purge either.
                     endsCrawl = false;
                     break;
-                case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put:
+                case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.Put:
                     return SpaceEffect.Fills;
                 case Wire.Operation.Which.Expect:
                     endsCrawl &= operation.Expect.Key.Span.StartsWith("ww/crawl"u8);

@@ -54,8 +54,15 @@ internal sealed class QueueServer(
         var sending = ProposeAsync(group, call.Params.Command.Memory, key: null, RecipientOf(call.Untyped, reply), call.Cancellation);
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
+        call.Results.Level = (ushort)queues.LevelOf(group);
+        if (queues.LeaderOf(group) is { IsNone: false } leader)
+        {
+            call.Results.SetLeader(leader.Bytes);
+        }
         reply.Return();
     }
+
+    int ICommandTarget.LevelOf(GroupId group) => queues.LevelOf(GroupOf(group.Value));
 
     ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop)
     {

@@ -335,14 +335,43 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         else
         {
             uses.Add((new QueueId(operation.Queue) { Group = group }, ActionOf(operation.Which)));
-            CheckHeaders(operation);
+            if (operation.Which == Wire.Operation.Which.Run)
+            {
+                CheckRun(operation.Run);
+            }
+            else if (operation.Which == Wire.Operation.Which.Enqueue)
+            {
+                CheckHeaders(operation.Enqueue.Headers.Memory);
+            }
+        }
+    }
+
+    /// <summary>Replicas would store a message that was damaged on its way here as if it were sound.</summary>
+    private static void CheckRun(Wire.Operation.Run.Reader wire)
+    {
+        var run = new RunReader(wire);
+        var sound = ReadOnlyMemory<byte>.Empty;
+        for (int i = 0, start = 0; i < run.Count; start += run.SizeOf(i++))
+        {
+            if (Crc32C.Of(run.Bytes.Slice(start, run.SizeOf(i))) != run.ChecksumOf(i))
+            {
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    $"message {i} of a run does not match its checksum; nothing was published"
+                );
+            }
+
+            if (run.HeadersOf(i, start) is { IsEmpty: false } headers && !headers.Span.SequenceEqual(sound.Span))
+            {
+                CheckHeaders(sound = headers);
+            }
         }
     }
 
     /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
-    private static void CheckHeaders(Wire.Operation.Reader operation)
+    private static void CheckHeaders(ReadOnlyMemory<byte> headers)
     {
-        if (operation.Which == Wire.Operation.Which.Enqueue && !HeaderCodec.IsWellFormed(operation.Enqueue.Headers.Memory))
+        if (!HeaderCodec.IsWellFormed(headers))
         {
             throw new WetwareException(FailureReason.Invalid, "the message has malformed headers");
         }
@@ -351,8 +380,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private static string ActionOf(Wire.Operation.Which operation) =>
         operation switch
         {
-            Wire.Operation.Which.Enqueue or Wire.Operation.Which.ExpectOffset => GrantText.Publish,
-            Wire.Operation.Which.Ack or Wire.Operation.Which.Nack or Wire.Operation.Which.Extend => GrantText.Consume,
+            Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.ExpectOffset => GrantText.Publish,
+            Wire.Operation.Which.Ack or Wire.Operation.Which.AckRange or Wire.Operation.Which.Nack or Wire.Operation.Which.Extend =>
+                GrantText.Consume,
             _ => GrantText.Manage,
         };
 

@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Budget;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Queue;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -16,9 +18,10 @@ namespace Wetware.Host.Services.Queues.Local;
 /// give up if it hangs. Only one thread at a time may read.
 /// </summary>
 /// <param name="parts">The files.</param>
+/// <param name="readers">The threads that read.</param>
 /// <param name="patience">How long the machine waits for the disk before it says so.</param>
 /// <param name="logger">Learns when the disk is full or hangs.</param>
-internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger logger) : IPayloadFiles
+internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan patience, ILogger logger) : IPayloadFiles
 {
     /// <summary>Files that wait to be written. Then the machine waits too, so that memory stays bounded.</summary>
     private const int WaitingMax = 16;
@@ -30,9 +33,9 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     private const int ReadWaitsMax = 30;
 
     private readonly object _gate = new();
-    private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes)> _waiting = new();
+    private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes, List<LogExtent>? Logged)> _waiting = new();
     private readonly Queue<(long Write, IStoredBytes? File)> _ended = new();
-    private PayloadReader? _reader;
+    private AwaitedRead _reader = new();
     private int _isReadingAhead;
     private bool _isRunning;
     private bool _isDisposed;
@@ -43,8 +46,13 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     public Action<string>? Failed { get; init; }
 
     /// <summary>Options with which machines store their payloads beside a log.</summary>
-    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger, MemoryBudget? budget = null) =>
-        In(log.Snapshots.Parts, cacheBytes, logger, budget: budget);
+    public static PayloadOptions Beside(
+        WriteAheadLog log,
+        long cacheBytes,
+        ILogger logger,
+        MemoryBudget? budget = null,
+        ReaderPool? readers = null
+    ) => In(log.Snapshots.Parts, cacheBytes, logger, budget: budget, readers: readers);
 
     /// <summary>Options with which machines store their payloads as parts. Outside a node, the budget is that of the process.</summary>
     public static PayloadOptions In(
@@ -52,19 +60,23 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         long cacheBytes,
         ILogger logger,
         Action<string>? failed = null,
-        MemoryBudget? budget = null
+        MemoryBudget? budget = null,
+        ReaderPool? readers = null
     )
     {
+        readers ??= new ReaderPool(Guard.Unowned);
         var memory = budget ?? MemoryBudget.Process;
         return new(Math.Min(cacheBytes, memory.PayloadCache), () =>
-            new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger) { Failed = failed }
+            new PayloadFiles(parts, readers, TimeSpan.FromSeconds(1), logger) { Failed = failed }
         )
         {
             HistoryBytes = Math.Min(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, memory.KeyHistory),
         };
     }
 
-    public void Write(long write, ReadOnlyMemory<byte> bytes)
+    public void Write(long write, ReadOnlyMemory<byte> bytes) => Write(write, bytes, logged: null);
+
+    public void Write(long write, ReadOnlyMemory<byte> bytes, List<LogExtent>? logged)
     {
         lock (_gate)
         {
@@ -90,7 +102,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
                 Monitor.Wait(_gate, patience);
             }
 
-            _waiting.Enqueue((write, bytes));
+            _waiting.Enqueue((write, bytes, logged));
             Monitor.PulseAll(_gate);
             if (!_isRunning)
             {
@@ -114,10 +126,13 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     public void Read(IStoredBytes file, long position, Memory<byte> destination)
     {
         Invariant.Check(position >= 0 && position + destination.Length <= file.Length);
-        if (_reader?.TryBegin(file, position, destination) != true)
+        if (_reader.IsReading)
         {
-            _reader = new PayloadReader(file, position, destination);
+            // An earlier read hangs.
+            _reader = new AwaitedRead();
         }
+
+        _reader.Begin(readers, file, position, destination);
 
         // The waits are counted, so that a pause of the whole process is not taken for one of the disk.
         for (var waits = 1; !_reader.Wait(patience); waits++)
@@ -142,7 +157,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     {
         if (Interlocked.Exchange(ref _isReadingAhead, 1) == 0)
         {
-            Guard.Unowned.Queue(ReadAhead, file);
+            readers.Prefetch(() => ReadAhead(file));
         }
     }
 
@@ -163,7 +178,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     {
         while (TryTake(out var work))
         {
-            var file = TryWrite(work.Bytes.Span);
+            var file = TryWrite(work.Bytes.Span, CollectionsMarshal.AsSpan(work.Logged));
             lock (_gate)
             {
                 _isHung = false;
@@ -179,7 +194,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         }
     }
 
-    private bool TryTake(out (long Write, ReadOnlyMemory<byte> Bytes) work)
+    private bool TryTake(out (long Write, ReadOnlyMemory<byte> Bytes, List<LogExtent>? Logged) work)
     {
         lock (_gate)
         {
@@ -194,11 +209,11 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         }
     }
 
-    private IStoredBytes? TryWrite(ReadOnlySpan<byte> bytes)
+    private IStoredBytes? TryWrite(ReadOnlySpan<byte> bytes, ReadOnlySpan<LogExtent> logged)
     {
         try
         {
-            var file = parts.Write(bytes);
+            var file = parts.Write(bytes, logged);
             _isFull = false;
             return file;
         }
@@ -221,7 +236,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         var buffer = ArrayPool<byte>.Shared.Rent(1 << 18);
         for (var at = 0L; at < file.Length; at += buffer.Length)
         {
-            _ = PayloadReader.TryRead(file, at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - at)));
+            _ = AwaitedRead.TryRead(file, at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - at)));
         }
 
         ArrayPool<byte>.Shared.Return(buffer);

@@ -75,17 +75,16 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _machine.Apply(index, time, command, reply);
-        if (_machine.UnsupportedLevel > 0)
-        {
-            throw new UnsupportedLevelException(_machine.UnsupportedLevel, Protocol.Release.Current);
-        }
-
-        _idleCalls = 0;
-        Charge(Use);
-        Observed?.Invoke(_machine);
+        EndCommand();
     }
 
-    public ColdRead[] Prefetch(ulong time, ReadOnlyMemory<byte> command) => _machine.Prefetch(time, command);
+    public void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
+    {
+        _machine.Apply(command, reply);
+        EndCommand();
+    }
+
+    public ColdRead[] Prefetch(in CommittedCommand command) => _machine.Prefetch(command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command);
 
@@ -194,6 +193,18 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
         {
             heap?.Released(before - _held);
         }
+    }
+
+    private void EndCommand()
+    {
+        if (_machine.UnsupportedLevel > 0)
+        {
+            throw new UnsupportedLevelException(_machine.UnsupportedLevel, Protocol.Release.Current);
+        }
+
+        _idleCalls = 0;
+        Charge(Use);
+        Observed?.Invoke(_machine);
     }
 
     private void Charge(MemoryUse use)

@@ -31,7 +31,6 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
     /// <summary>The reply to a wait for a message if there is one. Otherwise it is empty.</summary>
     private static readonly byte[] s_yes = [1];
 
-    private readonly ColdReader _disk = new(replica.Loop.Time);
     private readonly LongPolls _polls = new(replica.Loop, replica.Group.Id, state, replica.Loop.Time);
     private readonly TokenBucketLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, replica.Loop.Time);
 
@@ -197,7 +196,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
             // A later state is as linearizable as the confirmed one.
             while (asked.Missing is { } missing)
             {
-                asked.EndFetch(await _disk.TryFetchAsync(missing).ConfigureAwait(false));
+                asked.EndFetch(await replica.Loop.Readers.TryQueryAsync(missing.TryFetch, replica.Loop.Time).ConfigureAwait(false));
                 await AskLocallyAsync(asked).ConfigureAwait(false);
             }
 

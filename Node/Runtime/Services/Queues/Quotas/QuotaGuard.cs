@@ -24,6 +24,9 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
 
     public TimeProvider Time => queues.Time;
 
+    /// <summary>There is no hint for the leader: this node's count of the session's bytes would not follow it there.</summary>
+    public int LevelOf(GroupId group) => queues.LevelOf(group);
+
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
         RequestAsync(request, default, cancellationToken).AsTask();
 
@@ -86,6 +89,11 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
                     bytes += operation.Enqueue.HasKey ? QueueLimits.DedupeKeyBytes : 0;
                     hasReserve = false;
                 }
+                else if (operation.Which == Wire.Operation.Which.Run)
+                {
+                    bytes += ((long)operation.Run.Count * TenantMeter.MessageBytes) + operation.Run.Bytes.Length;
+                    hasReserve = false;
+                }
                 else if (operation.Which == Wire.Operation.Which.Put)
                 {
                     var put = operation.Put;
@@ -114,7 +122,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         var isAck = note == 0 && operations.Count > 0;
         foreach (var operation in operations)
         {
-            isAck &= operation.Which == Wire.Operation.Which.Ack;
+            isAck &= operation.Which is Wire.Operation.Which.Ack or Wire.Operation.Which.AckRange;
         }
 
         return isAck ? 0 : QueueLimits.KeyOverheadBytes + FixedBytes + note + ((long)operations.Count * OutcomeBytes);

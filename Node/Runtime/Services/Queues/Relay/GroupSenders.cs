@@ -42,6 +42,8 @@ internal sealed class GroupSenders(IGroupRouter queues, Outboxes outboxes) : IQu
 
     private QueueSender NewSender(GroupId group) => new(this, group);
 
+    int ICommandTarget.LevelOf(GroupId group) => queues.LevelOf(group);
+
     async ValueTask<Outcome> ICommandTarget.ProposeAsync(
         GroupId group,
         ReadOnlyMemory<byte> command,

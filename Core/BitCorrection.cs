@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Wetware.Core;
 
-namespace Wetware.Raft.Log.Format;
+namespace Wetware.Core;
 
 /// <summary>
 /// Corrects data whose checksum fails because of one bit. CRC-32C tells every single bit from all others and from all pairs. Random damage

@@ -1,0 +1,7 @@
+namespace Wetware.Core;
+
+/// <summary>A range of some bytes of which the write-ahead log has a durable copy.</summary>
+/// <param name="Start">The start of the range.</param>
+/// <param name="Length">Its length.</param>
+/// <param name="Position">Where the copy is.</param>
+internal readonly record struct LogExtent(int Start, int Length, LogPosition Position);

@@ -1,0 +1,95 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Decides whether the commands of a group take a connection to its leader, or the session's node. Safe for concurrent use. Invariant: all
+/// commands in flight take one way, unless that has failed.
+/// </summary>
+/// <remarks>
+/// Node 2 is forwarding batch A to the leader when the connection to the leader opens. If batch B took that at once, it could arrive before
+/// A. So B follows A through node 2, or waits in its batcher, and the way changes when nothing is in flight.
+/// </remarks>
+internal sealed class LeaderChoice
+{
+    /// <summary>
+    /// Forwarded commands within a second that are worth another connection. The few commands of many light clients cost the leader less if
+    /// followers forward them together.
+    /// </summary>
+    private const int ForwardedMin = 64;
+
+    private static readonly TimeSpan s_window = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private volatile LeaderLink? _current;
+    private volatile LeaderLink? _wanted;
+    private int _inFlight;
+    private int _forwarded;
+    private long _windowStart;
+
+    /// <summary>Whether the way changes once the commands in flight have ended.</summary>
+    public bool IsChanging => Usable(_wanted) != Usable(_current);
+
+    /// <summary>Counts a command until <see cref="End"/>.</summary>
+    /// <param name="links">The links of the session's node; null if it can have none.</param>
+    /// <returns>The link for it; null for the session's node.</returns>
+    public LeaderLink? Begin(LeaderLinks? links)
+    {
+        lock (_gate)
+        {
+            _current = _inFlight++ == 0 ? Usable(_wanted) : Usable(_current);
+            return _current is { } link && link.Owner == links ? link.Use() : null;
+        }
+    }
+
+    public void End()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(--_inFlight >= 0);
+        }
+    }
+
+    /// <summary>Takes the hint of an answer.</summary>
+    /// <param name="home">The session's node.</param>
+    /// <param name="from">The link that has answered; null for that node.</param>
+    /// <param name="leader">The peer id of the node to which the command was forwarded; empty if it was not.</param>
+    public void Learn(GrantedServices home, LeaderLink? from, ReadOnlySpan<byte> leader)
+    {
+        if (home.Leaders is not { } links)
+        {
+            return;
+        }
+
+        if (leader.IsEmpty)
+        {
+            _wanted = from;
+        }
+        else if (from is not null)
+        {
+            // The leadership has moved. The session's node knows where.
+            _wanted = null;
+        }
+        else if (IsBusy() && PeerId.TryFromBytes(leader, out var peer))
+        {
+            _wanted = links.Open(peer);
+        }
+    }
+
+    private static LeaderLink? Usable(LeaderLink? link) => link is { IsOpen: true } ? link : null;
+
+    /// <summary>Counts a forwarded command. Returns true for each <see cref="ForwardedMin"/> that come within the window.</summary>
+    private bool IsBusy()
+    {
+        lock (_gate)
+        {
+            if (_forwarded++ == 0)
+            {
+                _windowStart = TimeProvider.System.GetTimestamp();
+            }
+
+            _forwarded %= ForwardedMin;
+            return _forwarded == 0 && TimeProvider.System.GetElapsedTime(_windowStart) <= s_window;
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+using Wetware.Rpc;
+using Outcome = Wetware.Protocol.Outcome;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Takes the commands of one placement group to its leader. They go to the session's node: with a call, or directly if that is in this
+/// process. While that node forwards many, they take a connection to the leader instead, and return to the node after any trouble there.
+/// Safe for concurrent use.
+/// </summary>
+internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
+{
+    /// <summary>
+    /// How long a leader has for its answer. The session's node learns of a frozen leader, and the client does not. A command that is only
+    /// slow is sent twice, and counts once.
+    /// </summary>
+    private static readonly TimeSpan s_leaderPatience = TimeSpan.FromSeconds(0.5);
+
+    private readonly LeaderChoice _choice = new();
+    private volatile int _level;
+
+    public bool IsRecovering => source.Owner is { IsRecovering: true };
+
+    public bool IsRerouting => _choice.IsChanging;
+
+    public int LevelOf(GroupId group) => _level;
+
+    /// <summary>
+    /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
+    /// </summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<Outcome> ProposeAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        PooledBuffer reply,
+        CancellationToken cancellationToken
+    )
+    {
+        var services = source.Current;
+        var wasLost = services.IsLost;
+        var queue = services.Queue;
+        var leader = _choice.Begin(services.Leaders);
+        Deadline? patience = leader is null ? null : new Deadline(s_leaderPatience, cancellationToken);
+        try
+        {
+            if (QueueCalls.LocalOf(queue) is { } local)
+            {
+                _level = local.LevelOf(group);
+                return await local.ProposeAsync(group, command, reply, cancellationToken).ConfigureAwait(false);
+            }
+
+            using var answer = (leader?.Queue ?? queue).Propose(command.Span, group.Value, patience?.Token ?? cancellationToken);
+            var results = await answer.ConfigureAwait(false);
+            var outcome = OutcomeCodec.Read(results.Outcome, reply);
+            _level = results.Level;
+            _choice.Learn(services, leader, results.Leader.Span);
+            if (outcome.Kind != OutcomeKind.Committed)
+            {
+                leader?.Fail();
+            }
+
+            return outcome;
+        }
+        catch (Exception failure)
+            when (leader is not null && !cancellationToken.IsCancellationRequested && (patience is { IsOver: true } || IsOfLink(failure)))
+        {
+            leader.Fail();
+            var isRefused = failure is RpcException { Type: not RpcErrorType.Disconnected, Reason: FailureReason.Denied };
+            return isRefused ? Outcome.Dropped(failure.Message) : Outcome.Unknown($"the leader did not answer: {failure.Message}");
+        }
+        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
+        {
+            return await LostCommand.OutcomeAsync(source, services, wasLost, lost, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException refusal)
+            when (refusal is { Reason: FailureReason.Invalid, Limit: null }
+                && IdempotentCalls.ReleaseOf(services) is var release
+                && release.LevelMax < ClusterLevel.Max
+            )
+        {
+            // An older node cannot tell a newer command from an invalid one.
+            throw RpcException.From(
+                new WetwareException(
+                    refusal.Reason,
+                    $"{refusal.Message} (the node runs Wetware {release}, and this client {Protocol.Release.Current})",
+                    refusal
+                )
+            );
+        }
+        finally
+        {
+            patience?.Dispose();
+            _choice.End();
+        }
+
+        // The session's node may grant what the leader does not, because each can have a policy of its own.
+        static bool IsOfLink(Exception failure) =>
+            failure is RpcException { Type: RpcErrorType.Disconnected } or RpcException { Reason: FailureReason.Denied };
+    }
+}

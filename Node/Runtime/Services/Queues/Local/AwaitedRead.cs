@@ -1,0 +1,76 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>A read that a machine waits for. Another thread does it, so that the machine can give up if the disk hangs.</summary>
+internal sealed class AwaitedRead
+{
+    /// <summary>A read from the system's cache takes less time than waking a thread. On Linux, the machine does those itself.</summary>
+    private static readonly int s_spins = OperatingSystem.IsLinux() ? 0 : 50;
+
+    private readonly object _gate = new();
+    private readonly Action _run;
+    private (IStoredBytes? File, long Position, Memory<byte> Destination) _work;
+    private volatile bool _isReading;
+
+    public AwaitedRead() => _run = Run;
+
+    /// <summary>Whether the last read has not ended. Until it has, no other can begin.</summary>
+    public bool IsReading => _isReading;
+
+    /// <summary>Why the last read has failed; null if it has not.</summary>
+    public IOException? Failure { get; private set; }
+
+    /// <summary>Reads on this thread, and returns the failure, if any.</summary>
+    public static IOException? TryRead(IStoredBytes file, long position, Span<byte> destination)
+    {
+        try
+        {
+            file.Read(position, destination);
+            return null;
+        }
+        catch (IOException failure)
+        {
+            return failure;
+        }
+    }
+
+    public void Begin(ReaderPool readers, IStoredBytes file, long position, Memory<byte> destination)
+    {
+        Invariant.Check(!_isReading);
+        _work = (file, position, destination);
+        _isReading = true;
+        readers.RunAtOnce(_run);
+    }
+
+    /// <summary>Returns whether the read has ended in time.</summary>
+    public bool Wait(TimeSpan patience)
+    {
+        for (var i = 0; i < s_spins && _isReading; i++)
+        {
+            Thread.SpinWait(8);
+        }
+
+        lock (_gate)
+        {
+            if (_isReading)
+            {
+                Monitor.Wait(_gate, patience);
+            }
+
+            return !_isReading;
+        }
+    }
+
+    private void Run()
+    {
+        Failure = TryRead(_work.File!, _work.Position, _work.Destination.Span);
+        lock (_gate)
+        {
+            _work = default;
+            _isReading = false;
+            Monitor.Pulse(_gate);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Wetware.Core;
+
+namespace Wetware.Queue;
+
+/// <summary>A command as a replica applies it. Only the index, the time and the bytes affect the replicated state.</summary>
+/// <param name="Index">Its entry.</param>
+/// <param name="Time">When its leader took it, in Unix milliseconds.</param>
+/// <param name="Bytes">The encoded command. The machine reads it in place, and does not keep it.</param>
+internal readonly record struct CommittedCommand(LogIndex Index, ulong Time, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>Whether anyone on this node reads the reply. Otherwise, that of a lease can lack its payloads.</summary>
+    public bool IsAwaited { get; init; } = true;
+
+    /// <summary>Where the log has a durable copy of the bytes, if files of payloads can refer to that.</summary>
+    public LogPosition Position { get; init; }
+}

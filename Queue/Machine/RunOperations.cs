@@ -1,0 +1,98 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Checks and performs the runs and the ranges of acks of a transaction. Each has the effect of its single operations. A plain queue takes
+/// a run as a whole, and any other takes one message after another.
+/// </summary>
+internal sealed class RunOperations(QueueState state, Transaction transaction)
+{
+    /// <param name="id">The queue.</param>
+    /// <param name="run">The messages.</param>
+    /// <param name="place">Counts the single operations that have passed.</param>
+    /// <param name="beyond">The place of the first message that exceeds what the queue accepts in its life; null for none.</param>
+    public QueueStatus CheckEnqueue(QueueId id, scoped in RunReader run, ref int place, out int? beyond)
+    {
+        beyond = null;
+        if (transaction.TryCheckRun(id, run))
+        {
+            place += run.Count;
+            return QueueStatus.Ok;
+        }
+
+        for (int i = 0, start = 0; i < run.Count; start += run.SizeOf(i++), place++)
+        {
+            if (transaction.CheckEnqueue(id, hasKey: false, default, MessageAt(run, i, start)) is not QueueStatus.Ok and var status)
+            {
+                return status;
+            }
+
+            beyond ??= transaction.IsBeyondAccepted ? place : null;
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    public QueueStatus CheckAck(QueueId id, LeaseToken first, int count, ref int place)
+    {
+        for (var i = 0U; i < count; i++, place++)
+        {
+            if (transaction.CheckAck(id, first with { Offset = first.Offset + i }) is not QueueStatus.Ok and var status)
+            {
+                return status;
+            }
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    /// <param name="id">The queue.</param>
+    /// <param name="run">The messages.</param>
+    /// <param name="first">The offset of the first one; 0 if none is stored.</param>
+    /// <returns>How many are stored. The others follow them, and exceed what the queue accepts in its life.</returns>
+    public int Enqueue(QueueId id, scoped in RunReader run, out ulong first)
+    {
+        if (state.Queues.Find(id) is { IsPlain: true } queue)
+        {
+            first = state.Lifecycle.Enqueue(queue, run);
+            return run.Count;
+        }
+
+        var stored = 0;
+        first = 0;
+        for (int i = 0, start = 0; i < run.Count; start += run.SizeOf(i++))
+        {
+            if (transaction.Enqueue(id, hasKey: false, default, MessageAt(run, i, start), out var offset) == OperationOutcome.Done)
+            {
+                first = i == 0 ? offset : first;
+                Invariant.Check(stored == i && offset == first + (uint)i);
+                stored++;
+            }
+        }
+
+        return stored;
+    }
+
+    public void Ack(QueueId id, ulong first, int count)
+    {
+        var queue = state.Queues.Find(id)!;
+        for (var i = 0U; i < count; i++)
+        {
+            state.Lifecycle.Ack(queue, queue.Index.Find(first + i));
+        }
+    }
+
+    private static NewMessage MessageAt(scoped in RunReader run, int index, int start)
+    {
+        var content = Content.Split(run.Bytes.Slice(start, run.SizeOf(index)), run.HasHeaders(index));
+        return new NewMessage
+        {
+            Payload = content.Payload,
+            Headers = content.Headers,
+            Priority = run.Priority,
+        };
+    }
+}

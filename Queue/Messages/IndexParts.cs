@@ -1,0 +1,113 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>
+/// The ranges of the message index that have not changed since a snapshot stored them as parts. The next snapshot refers to these, so it
+/// costs what has changed. Not replicated. Invariant: no message of a listed range has changed, left or moved since its part was written.
+/// </summary>
+/// <remarks>
+/// A snapshot is written while commands continue. If it captures range 5, and a lease changes that range before the snapshot has ended,
+/// the new part is right for the snapshot but not for the state. So <see cref="Release"/> drops it.
+/// </remarks>
+/// <param name="offsetsLog">The base 2 logarithm of the offsets in a range.</param>
+internal sealed class IndexParts(int offsetsLog) : IDisposable
+{
+    private readonly Dictionary<IndexRange, IndexPart> _parts = [];
+    private readonly HashSet<IndexRange> _changed = [];
+    private Frozen? _frozen;
+    private bool _isDisposed;
+
+    /// <summary>The number of messages in the listed ranges.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
+    public void Dispose()
+    {
+        _isDisposed = true;
+        foreach (var range in _parts.Keys.ToArray())
+        {
+            Drop(range);
+        }
+    }
+
+    public IndexRange RangeOf(int queue, ulong offset) => new(queue, offset >> offsetsLog);
+
+    /// <summary>Lists a part, and takes its file.</summary>
+    public void Add(IndexRange range, IndexPart part)
+    {
+        Invariant.Check(part.Count > 0 && _frozen is null);
+        Drop(range);
+        _parts.Add(range, part);
+        Count += part.Count;
+    }
+
+    /// <summary>Called before the first change of a page since the last freeze or load.</summary>
+    public void Change(int queue, ulong offset)
+    {
+        var range = RangeOf(queue, offset);
+        if (_frozen is not null)
+        {
+            _changed.Add(range);
+        }
+
+        Drop(range);
+    }
+
+    /// <summary>Returns a copy that another thread can use until <see cref="Release"/>. There can be one copy at a time.</summary>
+    public Frozen Freeze()
+    {
+        Invariant.Check(_frozen is null);
+        return _frozen = new Frozen(offsetsLog, new(_parts));
+    }
+
+    /// <summary>Ends the use of the frozen copy, and lists the parts that were written for it.</summary>
+    public void Release()
+    {
+        var frozen = _frozen;
+        Invariant.Check(frozen is not null);
+        _frozen = null;
+        foreach (var (range, part) in frozen.Stored)
+        {
+            if (!_parts.ContainsKey(range))
+            {
+                part.File.Dispose();
+            }
+        }
+
+        foreach (var (range, part) in frozen.Written)
+        {
+            if (_isDisposed || _changed.Contains(range))
+            {
+                part.File.Dispose();
+            }
+            else
+            {
+                Add(range, part);
+            }
+        }
+
+        _changed.Clear();
+    }
+
+    private void Drop(IndexRange range)
+    {
+        if (_parts.Remove(range, out var part))
+        {
+            Count -= part.Count;
+            if (_frozen is null)
+            {
+                part.File.Dispose();
+            }
+        }
+    }
+
+    /// <summary>The parts as they were at a freeze.</summary>
+    /// <param name="OffsetsLog">The base 2 logarithm of the offsets in a range.</param>
+    /// <param name="Stored">The parts.</param>
+    internal sealed record Frozen(int OffsetsLog, Dictionary<IndexRange, IndexPart> Stored)
+    {
+        /// <summary>Receives the parts that the snapshot writes.</summary>
+        public List<(IndexRange Range, IndexPart Part)> Written { get; } = [];
+    }
+}

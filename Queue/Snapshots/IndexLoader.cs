@@ -1,0 +1,228 @@
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>Reads the messages of each queue from a snapshot, as <see cref="IndexWriter"/> or an earlier release has written them.</summary>
+/// <param name="bytes">The snapshot.</param>
+/// <param name="fields">Its fields.</param>
+/// <param name="version">The number of its format.</param>
+/// <param name="state">Receives the messages.</param>
+/// <param name="payloads">Finds their payloads.</param>
+internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int version, QueueState state, PayloadLoader payloads)
+    : IDisposable
+{
+    private const int OldMessageBytesMin = 41;
+    private const string Disorder = "the snapshot's messages are out of order";
+    private const string LacksPart = "the snapshot lacks a part of its index";
+
+    private readonly StateBuilder _builder = new(state);
+    private readonly List<(IndexRange Range, IndexPart Part)> _parts = [];
+    private byte[] _part = [];
+
+    /// <summary>Where the next part of the index is.</summary>
+    private long _position = payloads.IndexParts.Start;
+
+    /// <summary>The first offset of the queue that is being read; the largest number before its first message.</summary>
+    private ulong _first;
+
+    /// <summary>The offset after its last message so far.</summary>
+    private ulong _least;
+
+    private bool HasPayloadsFirst => version >= 4;
+
+    /// <summary>Releases the parts that the state has not taken.</summary>
+    public void Dispose() => _parts.ForEach(static loaded => loaded.Part.File.Dispose());
+
+    /// <summary>Reads the messages of a queue, and puts them in their lines if it is in service.</summary>
+    public void Load(LiveQueue queue)
+    {
+        _first = ulong.MaxValue;
+        _least = 0;
+        var room = Limits.SlotsMax - state.Messages.Count;
+        if (state.Level < ClusterLevel.Eighth)
+        {
+            Load(queue, fields, fields.Count(room, HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin));
+        }
+        else
+        {
+            var left = fields.UInt32();
+            SnapshotReader.Require(left <= room, "the snapshot exceeds a limit");
+            while (left > 0)
+            {
+                left -= LoadRange(queue, left);
+            }
+        }
+
+        if (queue.IsServing)
+        {
+            _builder.Serve(queue);
+        }
+    }
+
+    /// <summary>Called after the last queue. The state takes the parts, so that its next snapshot can refer to them.</summary>
+    public void End()
+    {
+        SnapshotReader.Require(_position == payloads.IndexParts.End, LacksPart);
+        state.Messages.Adopt(_parts);
+        _parts.Clear();
+    }
+
+    /// <returns>The number of its messages.</returns>
+    private uint LoadRange(LiveQueue queue, uint most)
+    {
+        var count = fields.UInt32();
+        var length = fields.UInt32();
+        SnapshotReader.Require(count > 0 && count <= most, "the snapshot is shorter than its counts say");
+        if (length == 0)
+        {
+            Load(queue, fields, (int)count);
+            return count;
+        }
+
+        var end = Math.Min(payloads.IndexParts.End, bytes.Length);
+        SnapshotReader.Require(length > sizeof(uint) && length <= Math.Min(end - _position, Limits.IndexPartBytesMax), LacksPart);
+        _part = _part.Length < length ? new byte[length] : _part;
+        var isSound = ReadPart(_part.AsSpan(0, (int)length));
+        var reader = new SnapshotReader(bytes, _part, sizeof(uint), (int)length);
+        var before = _least;
+        Load(queue, reader, (int)count);
+        SnapshotReader.Require(!reader.HasMore, "the snapshot contains extra bytes");
+
+        // The writer may have had ranges of another size. The part serves only if it has all messages of one of ours.
+        var parts = state.Messages.Parts;
+        var range = parts.RangeOf(queue.Number, _least - 1);
+        var isWhole =
+            parts.RangeOf(queue.Number, state.Messages.OffsetOf(queue.Index.FindFrom(before))) == range
+            && (before == 0 || parts.RangeOf(queue.Number, before - 1) != range);
+        if (isSound && isWhole && bytes.OpenPart(_position) is { } file)
+        {
+            _parts.Add((range, new IndexPart(file, (int)count)));
+            SnapshotReader.Require(file.Length == length, "the snapshot refers to a wrong file");
+        }
+
+        _position += length;
+        return count;
+    }
+
+    /// <summary>Reads the next part. A single flipped bit is corrected, as in the snapshot's own file; the digest proves the result.</summary>
+    /// <returns>Whether its file is sound.</returns>
+    private bool ReadPart(Span<byte> part)
+    {
+        try
+        {
+            bytes.Read(_position, part);
+        }
+        catch (IOException)
+        {
+            if (bytes.TryReadUnverified(_position, part) && (IsIntact(part) || BitCorrection.Correct(part, Crc32C.Empty) is not null))
+            {
+                return false;
+            }
+
+            throw;
+        }
+
+        var isIntact = IsIntact(part);
+        SnapshotReader.Require(isIntact || BitCorrection.Correct(part, Crc32C.Empty) is not null, "the snapshot's checksum does not match");
+        return isIntact;
+
+        static bool IsIntact(ReadOnlySpan<byte> part) => BinaryPrimitives.ReadUInt32LittleEndian(part) == Crc32C.Of(part[sizeof(uint)..]);
+    }
+
+    private void Load(LiveQueue queue, SnapshotReader reader, int count)
+    {
+        var format = default(SavedMessageFormat);
+        while (count > 0)
+        {
+            var place = default(RecordLocation);
+            var saved = HasPayloadsFirst ? format.Read(reader, version, out place) : ReadOld(reader);
+            Check(queue, saved);
+            if (HasPayloadsFirst)
+            {
+                _builder.AddMessage(queue, saved, payloads.Add(place, saved.HasHeaders));
+            }
+            else
+            {
+                _builder.AddPayload(queue, _builder.AddMessage(queue, saved), reader.Bytes(QueueLimits.InlineBytesMax));
+            }
+
+            count--;
+            if (version >= 6 && saved is { State: MessageState.Ready, IsDelivered: false })
+            {
+                count -= LoadFollowing(queue, reader, ref format, saved, count);
+            }
+
+            SnapshotReader.Require(state.Payloads.BytesUsed <= QueueLimits.PayloadBytesTotalMax, "the snapshot exceeds a limit");
+        }
+    }
+
+    /// <summary>Adds the messages that only continue a backlog after another one, a page at a time.</summary>
+    /// <returns>Their number.</returns>
+    private int LoadFollowing(LiveQueue queue, SnapshotReader reader, ref SavedMessageFormat format, in SavedMessage before, int most)
+    {
+        var count = SavedMessageFormat.CountFollowing(reader.Buffered, before.Priority, most);
+        if (count == 0)
+        {
+            return 0;
+        }
+
+        // They differ only in offset and order, so the last one decides for all.
+        Check(queue, before with { Offset = before.Offset + (uint)count, Order = before.Order + (uint)count });
+        var rest = reader.Take(count * SavedMessageFormat.BytesMin);
+        var order = before.Order;
+        for (var done = 0; done < count; )
+        {
+            var messages = queue.Index.Add(before.Offset + 1 + (uint)done, count - done, out var slot);
+            foreach (ref var message in messages)
+            {
+                var (hash, place, hasHeaders) = format.ReadFollowing(rest);
+                message.Payload = payloads.Add(place, hasHeaders);
+                message.PayloadHash = hash;
+                message.Priority = before.Priority;
+                message.State = MessageState.Ready;
+                message.SortKey = ++order;
+                queue.Bytes += place.Length;
+                rest = rest[SavedMessageFormat.BytesMin..];
+            }
+
+            state.Messages.SealPlain(slot, messages);
+            done += messages.Length;
+        }
+
+        queue.Ready += (uint)count;
+        return count;
+    }
+
+    private void Check(LiveQueue queue, in SavedMessage saved)
+    {
+        _first = Math.Min(_first, saved.Offset);
+        SnapshotReader.Require(!queue.IsServing || queue.Timeline.Covers(_first), "the snapshot lacks the time of a message");
+        SnapshotReader.Require(saved.Offset >= _least && saved.Offset < queue.NextOffset, Disorder);
+        SnapshotReader.Require(saved.Offset - _first <= QueueLimits.OffsetSpanMax, "the snapshot's messages are too far apart");
+        SnapshotReader.Require(
+            queue.IsServing ? saved.IsConsistent(queue, state.Clock, state.IsBounded) : saved.HasState,
+            "the snapshot contains a message in an impossible state"
+        );
+        if (_parts is [.., var (range, part)] && range == state.Messages.Parts.RangeOf(queue.Number, saved.Offset))
+        {
+            // The last part has only the start of this range.
+            part.File.Dispose();
+            _parts.RemoveAt(_parts.Count - 1);
+        }
+
+        _least = saved.Offset + 1;
+    }
+
+    private static SavedMessage ReadOld(SnapshotReader reader)
+    {
+        var offset = reader.UInt64();
+        var messageState = (MessageState)reader.Byte();
+        var order = reader.UInt64();
+        var at = reader.UInt64();
+        return new SavedMessage(offset, messageState, order, at, reader.UInt32(), reader.UInt32(), PayloadHash: 0);
+    }
+}

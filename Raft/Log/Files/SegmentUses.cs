@@ -1,0 +1,145 @@
+using Wetware.Core;
+
+namespace Wetware.Raft.Log.Files;
+
+/// <summary>
+/// Which parts have their bytes in which segment. A segment that the log no longer needs is <i>retained</i> while it has such a part. Safe
+/// for concurrent use. Invariant: every listed segment has a part, and every part is in one segment.
+/// </summary>
+internal sealed class SegmentUses
+{
+    /// <summary>Looks without a change after which a sparse segment is emptied. Until then, a consumer may be about to finish it.</summary>
+    private const int QuietLooks = 10;
+
+    /// <summary>Looks before a segment that could not be emptied is tried again.</summary>
+    private const int PauseLooks = 60;
+
+    /// <summary>Sparse segments that can wait for that. Further ones are emptied at once.</summary>
+    private const int SparseMax = 4;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<ulong, ulong> _segmentOf = [];
+    private readonly Dictionary<ulong, Use> _uses = [];
+    private ulong _firstOpen;
+
+    /// <summary>Adds a part to a segment of the log. Returns false if the log has begun to free that segment.</summary>
+    public bool TryAdd(PartReference part, ulong segment)
+    {
+        lock (_gate)
+        {
+            if (segment < _firstOpen)
+            {
+                return false;
+            }
+
+            if (!_uses.TryGetValue(segment, out var use))
+            {
+                _uses.Add(segment, use = new Use());
+            }
+
+            _segmentOf.Add(part.Number, segment);
+            use.Parts.Add(part);
+            use.LiveBytes += part.Bytes;
+            return true;
+        }
+    }
+
+    /// <summary>Removes a part from its segment, if it has one.</summary>
+    /// <returns>The segment if it is retained and has no other part, so that its file can go; otherwise 0.</returns>
+    public ulong Remove(ulong part)
+    {
+        lock (_gate)
+        {
+            if (!_segmentOf.Remove(part, out var segment))
+            {
+                return 0;
+            }
+
+            var use = _uses[segment];
+            var index = use.Parts.FindIndex(one => one.Number == part);
+            use.LiveBytes -= use.Parts[index].Bytes;
+            use.Parts.RemoveAt(index);
+            use.Looks = Math.Min(0, use.Looks);
+            Invariant.Check(use.LiveBytes >= 0);
+            return use.Parts.Count == 0 && _uses.Remove(segment) && use.IsRetained ? segment : 0;
+        }
+    }
+
+    /// <summary>The segment of a part, or 0 if it has a file of its own.</summary>
+    public (ulong Segment, bool IsRetained) Find(ulong part)
+    {
+        lock (_gate)
+        {
+            return _segmentOf.TryGetValue(part, out var segment) ? (segment, _uses[segment].IsRetained) : default;
+        }
+    }
+
+    public bool Contains(ulong segment)
+    {
+        lock (_gate)
+        {
+            return _uses.ContainsKey(segment);
+        }
+    }
+
+    /// <summary>From now on, no part is added to the segments before one.</summary>
+    public void CloseBefore(ulong segment)
+    {
+        lock (_gate)
+        {
+            _firstOpen = Math.Max(_firstOpen, segment);
+        }
+    }
+
+    /// <summary>Notes that a segment with parts has left the log.</summary>
+    public void Retain(ulong segment, long fileBytes)
+    {
+        lock (_gate)
+        {
+            var use = _uses[segment];
+            use.IsRetained = true;
+            use.FileBytes = fileBytes;
+        }
+    }
+
+    /// <summary>Returns the parts of a retained segment that is more than half unused and due to be emptied. Call it once a second.</summary>
+    /// <param name="isUrgent">Whether the disk is short of room.</param>
+    public PartReference[] Look(bool isUrgent)
+    {
+        lock (_gate)
+        {
+            Use? due = null;
+            var sparse = 0;
+            foreach (var use in _uses.Values)
+            {
+                if (use.IsRetained && use.LiveBytes < use.FileBytes / 2 && ++use.Looks > 0)
+                {
+                    sparse++;
+                    due = due is null || use.Looks > due.Looks ? use : due;
+                }
+            }
+
+            if (due is null || (due.Looks < QuietLooks && sparse <= SparseMax && !isUrgent))
+            {
+                return [];
+            }
+
+            due.Looks = -PauseLooks;
+            return [.. due.Parts];
+        }
+    }
+
+    private sealed class Use
+    {
+        public List<PartReference> Parts { get; } = [];
+
+        public long LiveBytes { get; set; }
+
+        public bool IsRetained { get; set; }
+
+        public long FileBytes { get; set; }
+
+        /// <summary>The looks since it became sparse or lost a part; negative during a pause.</summary>
+        public int Looks { get; set; }
+    }
+}

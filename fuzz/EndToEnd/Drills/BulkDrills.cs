@@ -1,0 +1,128 @@
+using Wetware.Client;
+using Wetware.Fuzz.Processes;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>A backlog whose payloads stay in the log's segments, and a client that is busy enough to write to the leader.</summary>
+internal static class BulkDrills
+{
+    /// <summary>Any file of one node is damaged, also the segments that only parts still need.</summary>
+    public static async Task DamagedBacklogAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { HasSmallChunks = true, ScrubInterval = TimeSpan.FromSeconds(1) };
+        await drill.StartAsync(3);
+        var bulk = new BulkStream();
+        var queue = await drill.Session.Queues.OpenAsync(BulkStream.Name);
+        var node = drill.PickVoter();
+        for (var round = 0; round < 3; round++)
+        {
+            await PublishAsync(bulk, queue, batches: 12);
+            await bulk.ConsumeAsync(queue, CancellationToken.None);
+            await node.BackUpAsync();
+            Expect.That(round > 0 || await CountFilesAsync(node, "*.map") > 0);
+            node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
+            await node.RestartAsync();
+            await Task.Delay(4_000);
+            await drill.SettleAsync(seconds: 90);
+            await node.Host.RunAsync(own => bulk.AuditAsync(own.Session));
+        }
+    }
+
+    /// <summary>Another program fills the disk while parts keep the log's segments. The node starts, drains, and gives the room back.</summary>
+    public static async Task FullBacklogAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { HasSmallChunks = true };
+        await drill.StartAsync(1);
+        var node = drill.Leader;
+        var bulk = new BulkStream();
+        var queue = await drill.Session.Queues.OpenAsync(BulkStream.Name);
+        await PublishAsync(bulk, queue, batches: drill.Random.Between(100, 400));
+        Expect.That(await CountFilesAsync(node, "*.map") > 0);
+
+        node.Host.FreeDiskBytes = 0;
+        await Expect.UntilAsync(120, async () =>
+        {
+            await PublishAsync(bulk, queue, batches: 20)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            return await node.HasAsync(ConditionKind.DiskFull);
+        });
+        if (drill.Coin())
+        {
+            node.Host.Kill();
+            node.Host.Start();
+        }
+
+        await Expect.PassesAsync(30, () => bulk.AuditAsync(drill.Session));
+        await bulk.ConsumeAsync(queue, CancellationToken.None);
+        await queue.PurgeAsync();
+
+        await Expect.UntilAsync(60, async () => await CountFilesAsync(node, "*.map") + await CountFilesAsync(node, "*.retained") == 0);
+        node.Host.FreeDiskBytes = long.MaxValue;
+        await drill.SettleAsync();
+    }
+
+    /// <summary>The leader to which a client writes directly is lost. Each message still counts once, and keeps its place.</summary>
+    public static async Task LeaderLinkAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        await drill.ReconnectAsync(drill.PickFollower());
+        var queue = await drill.Session.Queues.OpenAsync("ordered");
+        var leader = drill.Leader;
+        var sent = 0;
+        var dials = drill.Dials;
+
+        // A light client stays with its node.
+        for (; sent < 70; await Task.Delay(50))
+        {
+            await queue.PublishAsync(BitConverter.GetBytes(sent++));
+        }
+
+        Expect.Equal(dials, drill.Dials);
+        await SendAsync(rounds: 150, callers: 5);
+        Expect.Equal(dials + 1, drill.Dials);
+
+        var sending = SendAsync(rounds: 20, callers: 1);
+        await Task.Delay(drill.Random.Between(0, 10));
+        if (drill.Coin())
+        {
+            leader.Host.Kill();
+            await Expect.WithinAsync(Drill.Failover, sending);
+            leader.Host.Start();
+        }
+        else
+        {
+            drill.Isolate(leader);
+            await Expect.WithinAsync(Drill.Failover, sending);
+            drill.Cluster.Heal();
+        }
+
+        await drill.SettleAsync(seconds: 90);
+        Expect.Same(
+            Enumerable.Range(0, sent),
+            await queue.ScanAsync().Select(static one => BitConverter.ToInt32(one.Payload.Span)).ToListAsync()
+        );
+
+        async Task SendAsync(int rounds, int callers)
+        {
+            for (var round = 0; round < rounds; round++)
+            {
+                await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => queue.PublishAsync(BitConverter.GetBytes(sent++)).AsTask()));
+            }
+        }
+    }
+
+    private static async Task PublishAsync(BulkStream bulk, MessageQueue queue, int batches)
+    {
+        for (var batch = 0; batch < batches; batch++)
+        {
+            await bulk.PublishAsync(queue);
+        }
+    }
+
+    private static Task<int> CountFilesAsync(DrillNode node, string pattern) =>
+        node.Host.RunAsync(_ => Task.FromResult(Directory.GetFiles($"{DrillNode.Folder}/log", pattern).Length));
+}
