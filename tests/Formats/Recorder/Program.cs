@@ -55,7 +55,11 @@ using (new FixtureSite())
 }
 
 var digests = StoredItems.DigestsOf(data);
-Require(Directory.GetFiles(Path.Combine(data, "log"), "*.part").Length > 0, "the snapshot has no part files");
+foreach (var kind in (string[])["*.part", "*.map", "*.retained"])
+{
+    Require(Directory.GetFiles(Path.Combine(data, "log"), kind).Length > 0, $"the folder has no file {kind}");
+}
+
 Require(digests.Count(line => line.StartsWith("group 1 ", StringComparison.Ordinal)) > 80, "a later snapshot has replaced the log");
 Require(
     digests.Exists(line => line.Contains($"digest {groups[0].Digest:x16}", StringComparison.Ordinal)),

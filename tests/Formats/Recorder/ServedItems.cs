@@ -66,13 +66,11 @@ internal static class ServedItems
     private static async Task AddQueueAsync(List<string> items, WetwareSession session, MessageQueue queue, CancellationToken limit)
     {
         items.Add(Line($"queue {queue.Name} in group {queue.Group} {StoredItems.Describe(queue.Options)}"));
-        await foreach (var (offset, state, attempts, payload, headers, priority) in queue.ScanAsync(cancellationToken: limit))
-        {
-            // The recorded lists do not tell these states apart.
-            var lasting = state == MessageState.Leased ? MessageState.Ready : state;
-            items.Add(Line($"  message {offset} {lasting} attempts {attempts} priority {priority} {Show(payload)} {Show(headers)}"));
-        }
-
+        // The recorded lists do not tell these states apart.
+        var messages = queue
+            .ScanAsync(cancellationToken: limit)
+            .Select(static one => one.State == MessageState.Leased ? one with { State = MessageState.Ready } : one);
+        items.AddRange(StoredItems.Describe(await messages.ToListAsync(limit)));
         if (queue.Options.Dedupe)
         {
             items.Add($"  a known key: {(await queue.PublishAsync(Utf8("again"), PublishOptions.Keyed("key 0"), limit)).Outcome}");

@@ -104,6 +104,17 @@ internal static class StoredItems
         + Line($"holds {options.MessagesMax} {options.BytesMax} {options.DropsOldest} {options.RetentionMilliseconds} ")
         + $"dead letters '{options.DeadLetters}'";
 
+    /// <summary>A line for each message. For a backlog, one line has the hash of those.</summary>
+    public static List<string> Describe(List<ScannedMessage> messages)
+    {
+        var lines = messages.ConvertAll(static one =>
+            Line(
+                $"  message {one.Offset} {one.State} attempts {one.Attempts} priority {one.Priority} {Show(one.Payload)} {Show(one.Headers)}"
+            )
+        );
+        return lines.Count < 1_000 ? lines : [Line($"  {lines.Count} messages {Show(Utf8(string.Join('\n', lines)))}")];
+    }
+
     private static QueueMachine Load(SnapshotReader snapshot)
     {
         var machine = new QueueMachine();
@@ -126,9 +137,9 @@ internal static class StoredItems
             yield return Line(
                 $"  ever {stats.Accepted} {stats.Acked} {stats.Dropped} {stats.Duplicates} {stats.Refused} {stats.Expired} {stats.Nacked}"
             );
-            foreach (var (offset, state, attempts, payload, headers, priority) in Scan(machine, id))
+            foreach (var line in Describe([.. Scan(machine, id)]))
             {
-                yield return Line($"  message {offset} {state} attempts {attempts} priority {priority} {Show(payload)} {Show(headers)}");
+                yield return line;
             }
         }
 

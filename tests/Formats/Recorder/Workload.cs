@@ -16,6 +16,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
     /// <summary>Stores so many bytes that snapshots refer to part files, instead of copying the payloads.</summary>
     public async Task WriteLargeAsync()
     {
+        await WriteBacklogAsync();
         var queue = await OpenAsync("large");
         for (var i = 0; i < 9; i++)
         {
@@ -26,6 +27,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
     public async Task WriteAsync()
     {
         await WriteStatesAsync();
+        await WriteRunsAsync();
         await WriteOptionsAsync();
         await WriteDeadLettersAsync();
         await WriteKeysAsync();
@@ -128,6 +130,34 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         }
 
         await queue.PublishAsync(Bytes(400_000), cancellationToken: limit);
+    }
+
+    /// <summary>Enough messages below offset 65,536 for a part of the index, and enough after them to fill their last chunk.</summary>
+    private async Task WriteBacklogAsync()
+    {
+        var queue = await OpenAsync("backlog");
+        for (var batch = 0; batch < 139; batch++)
+        {
+            var payloads = new ReadOnlyMemory<byte>[500];
+            Array.Fill(payloads, batch < 122 ? default : Bytes(256 + batch));
+            await queue.PublishBatchAsync(payloads, cancellationToken: limit);
+            if (batch == 121)
+            {
+                await queue.PurgeAsync(limit);
+            }
+        }
+    }
+
+    /// <summary>Runs with and without headers, one that the queue takes only in part, and a range of acks.</summary>
+    private async Task WriteRunsAsync()
+    {
+        var queue = await OpenAsync("runs", new(AcceptedMax: 8));
+        ReadOnlyMemory<byte>[] payloads = [Utf8("one"), default, Utf8("three")];
+        var headers = new Dictionary<string, string>(StringComparer.Ordinal) { ["trace"] = prefix };
+        await queue.PublishBatchAsync(payloads, cancellationToken: limit);
+        await queue.PublishBatchAsync(payloads, default, new() { Headers = headers, Priority = 2 }, limit);
+        await queue.PublishBatchAsync(payloads, new PublishResult[payloads.Length], default, limit);
+        await ExecuteAsync([.. (await LeaseAsync(queue, 2)).Select(lease => QueueOperation.Ack(queue.Id, lease))]);
     }
 
     private async Task WriteOptionsAsync()
