@@ -14,6 +14,7 @@ internal static class BrokerBench
         Load.Standard,
         new(4, 16, 256),
         new(8, 128, 256),
+        Load.Batches,
         new(4, 64, 256, Operation.EndToEnd),
         new(1, 64, 10 << 10),
         new(4, 16, 256, Operation.Keys, ReadPercent: 0),
@@ -21,6 +22,8 @@ internal static class BrokerBench
         new(4, 16, 256, Operation.Keys, ReadPercent: 100),
         new(64, 1, 256, Operation.Keys, ReadPercent: 90),
     ];
+
+    private static readonly string[] s_floors = [Floor.Name, Floor.SecureName];
 
     /// <summary>Whole rounds, but so few that three systems take three minutes.</summary>
     private static readonly Schedule s_quick = Schedule.Default with { WarmUp = TimeSpan.FromSeconds(15), Rounds = 2 };
@@ -43,13 +46,13 @@ internal static class BrokerBench
         {
             Description = "Report the busy time of the Raft loop. Nodes then collect all their metrics, which slows them.",
         };
-        var command = new Command("broker", "Messages and keys: three nodes, beside the floor, Redis, RabbitMQ, etcd and NATS.")
+        var command = new Command("broker", "Messages and keys: three nodes, beside the floors, Redis, Valkey, RabbitMQ, etcd and NATS.")
         {
             only,
             metrics,
             FloorServer.Command(),
         };
-        var systems = new SystemOptions(command, Features.None, Floor.Name);
+        var systems = new SystemOptions(command, Features.None, s_floors);
         var schedule = new ScheduleOptions(command);
         return command.WithReport(
             async (parsed, stop) =>
@@ -58,7 +61,7 @@ internal static class BrokerBench
                 var loads = s_loads.Where(load => IsChosen(load.Name));
                 await CompareAsync(
                     await systems.ReadAsync(parsed, parsed.GetValue(metrics), stop),
-                    systems.Has(parsed, Floor.Name),
+                    Array.FindAll(s_floors, floor => systems.Has(parsed, floor)),
                     isSmoke ? loads.DistinctBy(static load => load.Operation) : loads,
                     schedule.Read(parsed),
                     stop
@@ -92,11 +95,11 @@ internal static class BrokerBench
                 BrokerKind[] kinds = [BrokerKind.Of(WwBuild.Own), .. BrokerKind.Rivals.Where(static rival => rival.IsInstalled).Take(1)];
                 if (kinds.Length == 1)
                 {
-                    Console.WriteLine("For a rival, put redis-server, rabbitmq-server, etcd or nats-server on the PATH.");
+                    Console.WriteLine("For a rival, put redis-server, valkey-server, rabbitmq-server, etcd or nats-server on the PATH.");
                 }
 
                 Console.Error.WriteLine("This takes about three minutes. 'bench broker' runs all installed rivals and all loads.");
-                return CompareAsync(kinds, hasFloor: true, [Load.Standard], parsed.GetValue(smoke) ? Schedule.Smoke : s_quick, stop);
+                return CompareAsync(kinds, [Floor.Name], [Load.Standard], parsed.GetValue(smoke) ? Schedule.Smoke : s_quick, stop);
             },
             "artifacts/quick.html"
         );
@@ -104,7 +107,7 @@ internal static class BrokerBench
 
     private static async Task CompareAsync(
         BrokerKind[] kinds,
-        bool hasFloor,
+        string[] floors,
         IEnumerable<Load> loads,
         Schedule schedule,
         CancellationToken stop
@@ -124,9 +127,9 @@ internal static class BrokerBench
                     cells.Add(await load.ConnectAsync(owner.Add(await kind.StartAsync(folder, load.Bytes, stop)), owner, stop));
                 }
 
-                if (hasFloor && load.Operation == Operation.Publish)
+                foreach (var floor in load.Operation == Operation.Publish ? floors : [])
                 {
-                    cells.Add(await owner.Add(new Floor(load)).StartAsync(folder, stop));
+                    cells.Add(await owner.Add(new Floor(load, isSecure: floor == Floor.SecureName)).StartAsync(folder, stop));
                 }
 
                 await comparison.MeasureAsync(cells);
@@ -136,13 +139,23 @@ internal static class BrokerBench
         {
             // A failure keeps the rounds before it.
             Console.WriteLine(
-                "Each system has three servers on this machine. Only Wetware uses TLS, and its client batches concurrent calls."
+                "Each system has three servers on this machine. No rival uses TLS. Wetware does, and its client batches concurrent calls."
                     + (
-                        hasFloor
+                        floors.Length > 0
                             ? " The floor is no rival: its three processes only send, sync and answer, which takes the least time."
                             : ""
                     )
-                    + (Array.Exists(kinds, static kind => kind.Name == "redis") ? " Redis has no consensus." : "")
+                    + (
+                        floors.Contains(Floor.SecureName)
+                            ? " The secure floor adds TLS, checksums and an awaiting caller for each message."
+                            : ""
+                    )
+                    + (
+                        Array.Exists(kinds, static kind => kind.Name == "redis")
+                            ? " Redis has no consensus, and waits for no replica's sync."
+                            : ""
+                    )
+                    + (Array.Exists(kinds, static kind => kind.Name == "valkey") ? " Valkey has no consensus." : "")
                     + " CPU and bytes written are sums of all servers; memory is that of the largest."
             );
             comparison.Print();

@@ -8,10 +8,15 @@ internal sealed record BrokerKind(string Name, bool IsInstalled, Features Featur
     /// <summary>Starts three servers without data, configured for messages of a size.</summary>
     public delegate Task<IBroker> Starter(TemporaryFolder folder, int messageBytes, CancellationToken stop);
 
-    /// <summary>The other systems. Those that always sync come first, in the order of their published rates.</summary>
+    /// <summary>The other systems. Those that always sync come first.</summary>
     public static IReadOnlyList<BrokerKind> Rivals { get; } =
     [
-        new("redis", Servers.IsInstalled("redis-server"), Features.None, static (folder, _, stop) => RedisBroker.StartAsync(folder, stop)),
+        new("redis", RedisBroker.HasRedis, Features.None, static (folder, _, stop) =>
+            RedisBroker.StartAsync(folder, isValkey: false, stop)
+        ),
+        new("valkey", Servers.IsInstalled(RedisBroker.Valkey), Features.None, static (folder, _, stop) =>
+            RedisBroker.StartAsync(folder, isValkey: true, stop)
+        ),
         new("rabbitmq", RabbitBroker.Program is not null, Features.Leases, RabbitBroker.StartAsync),
         new("etcd", Servers.IsInstalled("etcd"), Features.Keys | Features.Failover, static (folder, _, stop) =>
             EtcdBroker.StartAsync(folder, stop)

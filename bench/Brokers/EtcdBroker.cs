@@ -77,6 +77,9 @@ internal sealed class EtcdBroker : IBroker
 
     private static string Key(long number) => $"m/{number:d12}";
 
+    private static PutRequest Put(string key, ReadOnlyMemory<byte> value) =>
+        new() { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) };
+
     private string Url(int port) => $"http://127.0.0.1:{_ports[port]}";
 
     private sealed class Publisher(EtcdBroker broker, string url) : IPublisher, IKeyClient
@@ -90,11 +93,15 @@ internal sealed class EtcdBroker : IBroker
 
         public Task PublishAsync(ReadOnlyMemory<byte> payload) => PutAsync(broker.NextKey(), payload);
 
+        public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads) =>
+            _client.TransactionAsync(
+                new TxnRequest { Success = { payloads.Select(payload => new RequestOp { RequestPut = Put(broker.NextKey(), payload) }) } }
+            );
+
         public async Task<bool> IsLeaderAsync() =>
             await _client.StatusAsync(new StatusRequest()) is var status && status.Leader == status.Header.MemberId;
 
-        public Task PutAsync(string key, ReadOnlyMemory<byte> value) =>
-            _client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) });
+        public Task PutAsync(string key, ReadOnlyMemory<byte> value) => _client.PutAsync(Put(key, value));
 
         public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await _client.GetAsync(key)).Kvs[0].Value.Memory;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Wetware.Raft.Log.Files;
@@ -8,7 +7,7 @@ namespace Wetware.Bench.Brokers;
 
 /// <summary>
 /// One thread that receives a batch, passes it to its followers, and writes it durably into a ring file. Once a follower has it too, it
-/// answers with its number of batches. It prints its port, and ends with its connection.
+/// answers with its number of batches. In the secure floor, it verifies each message before the write. It prints its address, and ends with its connection.
 /// </summary>
 internal static class FloorServer
 {
@@ -20,47 +19,51 @@ internal static class FloorServer
     public static Command Command()
     {
         var folder = new Argument<string>("folder");
+        var messages = new Argument<int>("messages");
         var bytes = new Argument<int>("bytes");
-        var followers = new Argument<int[]>("port") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command(Name, "One of the three processes of the floor.") { folder, bytes, followers };
+        var secure = new Argument<bool>("secure");
+        var followers = new Argument<string[]>("address") { Arity = ArgumentArity.ZeroOrMore };
+        var command = new Command(Name, "One of the three processes of a floor.") { folder, messages, bytes, secure, followers };
         command.Hidden = true;
         command.SetAction(parsed =>
-            Serve(parsed.GetValue(folder)!, parsed.GetValue(bytes), Array.ConvertAll(parsed.GetValue(followers)!, Connect))
+            Serve(
+                parsed.GetValue(folder)!,
+                parsed.GetValue(messages),
+                parsed.GetValue(bytes),
+                parsed.GetValue(secure),
+                Array.ConvertAll(parsed.GetValue(followers)!, FloorLink.Connect)
+            )
         );
         return command;
     }
 
-    /// <summary>A socket that is never used asynchronously blocks in the kernel, so no other thread takes part.</summary>
-    public static NetworkStream Connect(int port)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        socket.Connect(IPAddress.Loopback, port);
-        return new(socket, ownsSocket: true);
-    }
-
-    private static void Serve(string folder, int bytes, NetworkStream[] followers)
+    private static void Serve(string folder, int messages, int messageBytes, bool isSecure, FloorLink[] followers)
     {
         using var ring = Log.SyncBench.MakeRaw(new DiskFileSystem(folder), "ring", RingBytes);
-        using var upstream = Accept();
+        using var upstream = FloorLink.Accept(isSecure);
+        var bytes = messages * (isSecure ? FloorClient.RecordBytes(messageBytes) : messageBytes);
         var blocks = AllocateBlocks(bytes);
-        var acked = new long[followers.Length];
+        var acked = 0L;
         var ready = new List<Socket>();
-        var count = new byte[sizeof(long)];
-        for (var stored = 1L; upstream.ReadAtLeast(blocks[..bytes], bytes, throwOnEndOfStream: false) == bytes; stored++)
+        for (var stored = 1L; upstream.TryReceive(blocks[..bytes]); stored++)
         {
             foreach (var follower in followers)
             {
-                follower.Write(blocks[..bytes]);
+                follower.Send(blocks[..bytes]);
+            }
+
+            if (isSecure)
+            {
+                FloorClient.Verify(blocks[..bytes], messageBytes);
             }
 
             ring.WriteDurably(blocks, stored % (RingBytes / blocks.Length) * blocks.Length);
-            while (followers.Length > 0 && acked.Max() < stored)
+            while (followers.Length > 0 && acked < stored)
             {
                 ReadAcks();
             }
 
-            BitConverter.TryWriteBytes(count, stored);
-            upstream.Write(count);
+            upstream.SendCount(stored);
         }
 
         void ReadAcks()
@@ -70,23 +73,9 @@ internal static class FloorServer
             Socket.Select(ready, null, null, Timeout.Infinite);
             foreach (var socket in ready)
             {
-                var i = socket == followers[0].Socket ? 0 : 1;
-                followers[i].ReadExactly(count);
-                acked[i] = BitConverter.ToInt64(count);
+                acked = Math.Max(acked, followers[socket == followers[0].Socket ? 0 : 1].ReceiveCount());
             }
         }
-    }
-
-    private static NetworkStream Accept()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        Console.WriteLine(((IPEndPoint)listener.LocalEndpoint).Port);
-        var socket = listener.Server.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead)
-            ? listener.AcceptSocket()
-            : throw new TimeoutException("nobody has connected to the floor");
-        socket.NoDelay = true;
-        return new(socket, ownsSocket: true);
     }
 
     /// <summary>Direct I/O needs whole blocks at an aligned address.</summary>

@@ -20,9 +20,10 @@ internal sealed class NatsBroker : IBroker
         Name = $"NATS {version}, {(syncs ? "synced" : "not synced")}";
         var config = Path.Combine(Directory.CreateDirectory(folder.Take()).FullName, "nats.conf");
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
-        var routes = string.Join(',', Enumerable.Range(0, Nodes).Select(i => Url(Nodes + i)));
         for (var i = 0; i < Nodes; i++)
         {
+            // With a route of a server to itself, 2.10 finds no peers for a stream.
+            var routes = string.Join(',', Enumerable.Range(1, Nodes - 1).Select(next => Url(Nodes + ((i + next) % Nodes))));
             _servers.Start(
                 "nats-server",
                 [
@@ -79,6 +80,24 @@ internal sealed class NatsBroker : IBroker
 
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
             (await _context.PublishAsync(Stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default)).EnsureSuccess();
+
+        /// <summary>The library's call for a pipeline: it sends all, and then awaits their acknowledgements.</summary>
+        public async Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
+        {
+            var futures = new NatsJSPublishConcurrentFuture[payloads.Length];
+            for (var i = 0; i < payloads.Length; i++)
+            {
+                futures[i] = await _context.PublishConcurrentAsync(Stream, payloads[i], NatsRawSerializer<ReadOnlyMemory<byte>>.Default);
+            }
+
+            foreach (var future in futures)
+            {
+                await using (future)
+                {
+                    (await future.GetResponseAsync()).EnsureSuccess();
+                }
+            }
+        }
 
         public async Task PurgeAsync() => await _context.PurgeStreamAsync(Stream, new StreamPurgeRequest());
 

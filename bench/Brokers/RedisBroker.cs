@@ -4,10 +4,14 @@ using Wetware.Bench.Start;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// A stream on a primary of Redis with two replicas, without TLS. Each write is synced, and waits for one replica. There is no consensus.
+/// A stream on a primary of Redis or Valkey with two replicas, without TLS. The primary syncs each write. The client then waits until one
+/// replica has received it (Redis, WAIT) or has synced it too (Valkey, WAITAOF). There is no consensus.
 /// </summary>
-internal sealed class RedisBroker : IBroker
+internal sealed class RedisBroker(bool isValkey) : IBroker
 {
+    public const string Valkey = "valkey-server";
+
+    private const string Redis = "redis-server";
     private const string Stream = "bench";
     private const int WaitMilliseconds = 30_000;
     private readonly Servers _servers = new();
@@ -17,9 +21,12 @@ internal sealed class RedisBroker : IBroker
 
     public Servers Servers => _servers;
 
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
+    /// <summary>Packages of Valkey also install it under the name of Redis, as a link.</summary>
+    public static bool HasRedis => Servers.Find(Redis) is { } path && File.ResolveLinkTarget(path, returnFinalTarget: true)?.Name != Valkey;
+
+    public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool isValkey, CancellationToken cancellationToken)
     {
-        var broker = new RedisBroker();
+        var broker = new RedisBroker(isValkey);
         foreach (var port in broker._ports)
         {
             var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
@@ -27,7 +34,7 @@ internal sealed class RedisBroker : IBroker
             options += " --auto-aof-rewrite-percentage 0 --client-output-buffer-limit replica 0 0 0";
             options += port == broker._ports[0] ? " --repl-diskless-sync-delay 0" : $" --replicaof 127.0.0.1 {broker._ports[0]}";
             broker._servers.Start(
-                "redis-server",
+                isValkey ? Valkey : Redis,
                 ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')]
             );
         }
@@ -38,7 +45,7 @@ internal sealed class RedisBroker : IBroker
                 await using var first = (Publisher)await broker.ConnectAsync(0, cancellationToken);
                 await first.PublishAsync(new byte[1]);
                 await first.PurgeAsync();
-                broker.Name = $"Redis {first.Version}, synced";
+                broker.Name = isValkey ? $"Valkey {await first.ValkeyVersionAsync()}, WAITAOF" : $"Redis {first.Version}, synced";
                 return broker;
             },
             cancellationToken
@@ -46,7 +53,11 @@ internal sealed class RedisBroker : IBroker
     }
 
     public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        new Publisher(await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"), _ports);
+        new Publisher(
+            await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"),
+            _ports,
+            isValkey
+        );
 
     public ValueTask DisposeAsync()
     {
@@ -54,7 +65,7 @@ internal sealed class RedisBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
-    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports) : IPublisher
+    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports, bool isValkey) : IPublisher
     {
         private readonly IDatabase _database = connection.GetDatabase();
         private readonly Lock _gate = new();
@@ -63,22 +74,38 @@ internal sealed class RedisBroker : IBroker
 
         public Version Version => connection.GetServers()[0].Version;
 
-        /// <summary>WAIT blocks its connection, and covers all earlier writes. So concurrent callers share one.</summary>
+        /// <summary><see cref="Version"/> is that of the Redis which Valkey is compatible with.</summary>
+        public async Task<string> ValkeyVersionAsync() => (await _database.ExecuteAsync("HELLO")).ToDictionary()["version"].ToString();
+
         public Task PublishAsync(ReadOnlyMemory<byte> payload)
         {
             lock (_gate)
             {
-                var added = _database.StreamAddAsync(Stream, "m", payload);
-                (_last, _isSent) = (_isSent ? WaitAfterAsync(_last) : _last, false);
-                return Task.WhenAll(added, _last);
+                return Task.WhenAll(_database.StreamAddAsync(Stream, "m", payload), JoinWait());
+            }
+        }
+
+        /// <summary>One pipeline, which the library sends as a unit.</summary>
+        public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
+        {
+            var batch = _database.CreateBatch();
+            var added = Array.ConvertAll(payloads, payload => batch.StreamAddAsync(Stream, "m", payload));
+            lock (_gate)
+            {
+                batch.Execute();
+                return Task.WhenAll([.. added, JoinWait()]);
             }
         }
 
         public async Task WaitAsync(int replicas)
         {
-            if ((int)await _database.ExecuteAsync("WAIT", replicas, WaitMilliseconds) < replicas)
+            // A replica that is asked together with the write answers before its sync, and then reports only once a second. WAITAOF asks
+            // again when WAIT has ended. Both go in one pipeline. It answers with the number of local syncs, and then that of replicas.
+            var received = _database.ExecuteAsync("WAIT", replicas, WaitMilliseconds);
+            var synced = isValkey ? _database.ExecuteAsync("WAITAOF", 1, replicas, WaitMilliseconds) : null;
+            if ((int)await received < replicas || (synced is not null && (int)(await synced)[1] < replicas))
             {
-                throw new TimeoutException("the replicas of Redis do not answer");
+                throw new TimeoutException("the replicas do not answer");
             }
         }
 
@@ -97,6 +124,13 @@ internal sealed class RedisBroker : IBroker
         public async Task<long> CountAsync() => await _database.StreamLengthAsync(Stream);
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
+
+        /// <summary>A wait blocks its connection, and covers all earlier writes. So concurrent callers share one. Needs the lock.</summary>
+        private Task JoinWait()
+        {
+            (_last, _isSent) = (_isSent ? WaitAfterAsync(_last) : _last, false);
+            return _last;
+        }
 
         private async Task WaitAfterAsync(Task before)
         {

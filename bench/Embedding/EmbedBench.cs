@@ -132,9 +132,9 @@ internal static class EmbedBench
         foreach (var rate in s_rates.Take(isSmoke ? 2 : s_rates.Length))
         {
             await loads.PurgeAsync(stop);
-            using var load = new OpenLoop(loads, rate);
-            var reached = await load.RunAsync(time, stop);
-            var (p50, p99, p999, _) = load.Summarize();
+            using var load = new OpenLoop(async () => await loads.PublishOneAsync(CancellationToken.None), rate);
+            var round = await load.RunAsync(time, stop);
+            var (reached, (p50, p99, p999, _)) = (round.Rate, round.Latency);
             Console.WriteLine(Invariant($"| {rate:N0}/s | {reached:N0}/s | {p50:0.00} ms | {p99:0.00} ms | {p999:0.00} ms |"));
             if (!isSmoke && reached < KeepsUp * rate)
             {

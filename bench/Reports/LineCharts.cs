@@ -83,10 +83,12 @@ internal static class LineCharts
         return axis;
     }
 
-    /// <summary>Splits "1,024 MiB". A cell without a number is a gap in its line.</summary>
+    /// <summary>Splits "1,024 MiB", and drops a range after it. A cell without a number is a gap in its line.</summary>
     private static (double Value, string Unit) Read(string cell)
     {
         var unit = cell.AsSpan().TrimStart("0123456789,. ");
-        return double.TryParse(cell.AsSpan(0, cell.Length - unit.Length), out var value) ? (value, unit.ToString()) : (double.NaN, "");
+        return double.TryParse(cell.AsSpan(0, cell.Length - unit.Length), out var value)
+            ? (value, unit.ToString().Split(" (")[0])
+            : (double.NaN, "");
     }
 }

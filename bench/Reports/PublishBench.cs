@@ -8,12 +8,14 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>The most important first. Together they take about two hours.</summary>
+    /// <summary>The most important first. Together they take about three hours.</summary>
     private static readonly string[] s_lines =
     [
         "soak",
-        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load "90 % reads, 4" --load end""",
+        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end""",
         "embed client host",
+        "compare leader-traced follower-traced leader follower leader-batch follower-batch",
+        "latency --rounds 2 --seconds 10",
         "keys ww",
         "failover",
         "idle",

@@ -10,8 +10,8 @@ using DotNext.Net.Security;
 namespace Wetware.Bench.StateMachines;
 
 /// <summary>
-/// A member of DotNext.Net.Cluster over TCP with mutual TLS 1.3, whose log is always flushed before a commit returns. Its state machine does
-/// nothing, and it has no command sessions.
+/// A member of DotNext.Net.Cluster over TCP with mutual TLS 1.3, whose state machine does nothing. It has no command sessions. In 6.12.2,
+/// the leader syncs an entry before it commits it. A follower acknowledges once it has appended it in memory, and syncs in the background.
 /// </summary>
 internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMember
 {

@@ -1,16 +1,15 @@
 using System.Diagnostics;
-using Wetware.Bench.Measurements;
 
-namespace Wetware.Bench.Embedding;
+namespace Wetware.Bench.Measurements;
 
 /// <summary>
 /// Publishes at a fixed rate, whether or not earlier messages are acknowledged. A latency counts from the time at which the message was
 /// due, so a stall counts for every message that it delays.
 /// </summary>
-internal sealed class OpenLoop(HostLoads loads, int perSecond) : IDisposable
+internal sealed class OpenLoop(Func<ValueTask> publish, int perSecond) : IDisposable
 {
-    /// <summary>Messages in flight at which the node counts as overloaded, and the load ends.</summary>
-    private const int InFlightMax = 100_000;
+    /// <summary>The time after the last message in which all must be acknowledged.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>The generator sleeps a millisecond at a time. So much lateness is its own, and does not count.</summary>
     private static readonly long s_granularity = Stopwatch.Frequency * 12 / 10_000;
@@ -21,25 +20,28 @@ internal sealed class OpenLoop(HostLoads loads, int perSecond) : IDisposable
     // The generator counts as one until it has ended.
     private int _inFlight = 1;
 
-    /// <summary>Runs the load once.</summary>
-    /// <returns>The acknowledged messages per second.</returns>
-    public async Task<double> RunAsync(TimeSpan time, CancellationToken stop)
+    /// <summary>Messages in flight at which the system counts as overloaded, and the load ends.</summary>
+    public int InFlightMax { get; init; } = 100_000;
+
+    /// <summary>Whether the load has ended early for that reason.</summary>
+    public bool HasGivenUp { get; private set; }
+
+    /// <summary>Runs the load once. The round ends with the last acknowledgement.</summary>
+    public async Task<Round> RunAsync(TimeSpan time, CancellationToken stop)
     {
         var start = Stopwatch.GetTimestamp();
         await Task.Factory.StartNew(() => Generate(time, stop), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Leave();
-        await _drained.Task;
-        return _latencies.Count / Stopwatch.GetElapsedTime(start).TotalSeconds;
+        await _drained.Task.WaitAsync(s_timeout, stop);
+        return new(_latencies.Count, Stopwatch.GetElapsedTime(start), _latencies.Summarize());
     }
-
-    public Percentiles Summarize() => _latencies.Summarize();
 
     public void Dispose() => _latencies.Dispose();
 
     private void Generate(TimeSpan time, CancellationToken stop)
     {
         var (start, count) = (Stopwatch.GetTimestamp(), (long)(time.TotalSeconds * perSecond));
-        for (var i = 0L; i < count && Volatile.Read(ref _inFlight) < InFlightMax && !stop.IsCancellationRequested; i++)
+        for (var i = 0L; i < count && !HasGivenUp && !stop.IsCancellationRequested; i++)
         {
             var due = start + (i * Stopwatch.Frequency / perSecond);
             while (Stopwatch.GetTimestamp() < due)
@@ -47,7 +49,7 @@ internal sealed class OpenLoop(HostLoads loads, int perSecond) : IDisposable
                 Thread.Sleep(1);
             }
 
-            Interlocked.Increment(ref _inFlight);
+            HasGivenUp = Interlocked.Increment(ref _inFlight) > InFlightMax + 1;
             _ = PublishAsync(Math.Min(Stopwatch.GetTimestamp(), due + s_granularity));
         }
     }
@@ -56,7 +58,7 @@ internal sealed class OpenLoop(HostLoads loads, int perSecond) : IDisposable
     {
         try
         {
-            await loads.PublishOneAsync(CancellationToken.None);
+            await publish();
             _latencies.Add(Stopwatch.GetTimestamp() - since);
             Leave();
         }
