@@ -123,8 +123,8 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 
     /// <summary>The option of the request that needs the highest cluster level; null if the first level has all of them.</summary>
     internal (string Name, int Level)? NewOption =>
-        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", ClusterLevel.Max)
-        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", ClusterLevel.Max)
+        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", ClusterLevel.Eighth)
+        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", ClusterLevel.Eighth)
         : CheckFragments ? ("a check of fragments", ClusterLevel.Fourth)
         : AcceptedStatuses.Count > 0 ? ("accepted statuses", ClusterLevel.Fourth)
         : HostWait is not null ? ("a wait for hosts", ClusterLevel.Fourth)
