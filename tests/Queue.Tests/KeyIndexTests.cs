@@ -76,6 +76,35 @@ public sealed class KeyIndexTests
         Assert.Equal(0, both.Keys.BytesNeeded);
     }
 
+    [Fact]
+    public void A_replica_whose_tree_is_large_enough_to_be_warmed_gives_the_same_replies()
+    {
+        using var large = new QueueMachine(PayloadOptions.InMemory with { ChunkBytes = 128 });
+        using var small = new QueueMachine();
+        var (warmed, plain) = (new Replica(large), new Replica(small));
+        for (var first = 0; first < Numbers; first += 600)
+        {
+            Assert.Equal(QueueStatus.Ok, Do([.. Names(first, 600).Select(static name => QueueOperation.Put(name, name))]));
+        }
+
+        Assert.True(large.BytesNeeded > IndexNode.BranchesMax * IndexNode.BranchesMax * Limits.LeafOverheadBytes);
+        QueueOperation[] deletes = [.. Names(0, 40).Select(static name => QueueOperation.Delete(name))];
+        Assert.Equal(QueueStatus.KeyChanged, Do([.. deletes, QueueOperation.Expect(Name(Shape.Scattered, 50), 0)]));
+        Assert.Equal(QueueStatus.QueueUnknown, Do([.. deletes, QueueOperation.Enqueue(new(7), default)]));
+        Assert.Equal(QueueStatus.Ok, Do(deletes));
+        Assert.Equal(Numbers - deletes.Length, large.KeyCount);
+        Assert.True(plain.Snapshot().AsSpan().SequenceEqual(warmed.Snapshot()));
+
+        static IEnumerable<byte[]> Names(int first, int count) => Enumerable.Range(first, count).Select(i => Name(Shape.Scattered, i));
+
+        QueueStatus Do(QueueOperation[] operations)
+        {
+            var status = warmed.Do(QueueCommand.Transact(operations)).Status;
+            Assert.Equal((plain.Do(QueueCommand.Transact(operations)).Status, small.Digest), (status, large.Digest));
+            return status;
+        }
+    }
+
     private static byte[] Name(Shape shape, int number) =>
         shape switch
         {
