@@ -64,7 +64,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: false, Used: 0, Live: 0 });
         Hold(chunk, _pages.Rent(bytes));
-        _bytesSinceRead += bytes;
+        _bytesSinceRead += chunk.Bytes!.Length;
         Shrink(chunk, filling);
     }
 

@@ -64,6 +64,27 @@ public sealed class PayloadStoreTests
         Assert.InRange(store.BytesHeld, 0, LargestPayload + ChunkBytes);
     }
 
+    [Theory]
+    [InlineData(false, 8)]
+    [InlineData(true, 16)]
+    public void A_backlog_that_nobody_reads_takes_half_of_the_cache(bool isRead, int chunks)
+    {
+        using var store = new PayloadStore(
+            new PayloadOptions(16 * ChunkBytes, static () => new MemoryPayloadFiles()) { ChunkBytes = ChunkBytes }
+        );
+
+        for (var offset = 0UL; offset < 1_000; offset++)
+        {
+            var stored = new Stored(store, offset, new byte[100]);
+            if (isRead)
+            {
+                stored.Verify(store);
+            }
+        }
+
+        Assert.InRange(store.BytesHeld, chunks * ChunkBytes, (chunks + 4) * ChunkBytes);
+    }
+
     [Fact]
     public void Disk_follows_the_live_bytes_in_whatever_order_messages_are_acked()
     {
