@@ -26,6 +26,7 @@ internal static class DefaultMix
         BulkDrills.DamagedBacklogAsync,
         BulkDrills.FullBacklogAsync,
         BulkDrills.LeaderLinkAsync,
+        CostDrills.BatchCostAsync,
         DiskDrills.DamageAsync,
         DiskDrills.DamagedSnapshotsAsync,
         DiskDrills.DamagedMajorityAsync,

@@ -30,8 +30,12 @@ internal static unsafe class FileHooks
     public static long SetTimes(int descriptor, long* times) =>
         With(descriptor, file => file.Node.Modified = TimeSpan.FromSeconds(times[2]));
 
-    [Hook("PosixFAdvise", "LockFileRegion", "libc.posix_fadvise", "libc.fallocate", "libc.sync_file_range")]
+    [Hook("PosixFAdvise", "LockFileRegion", "libc.posix_fadvise", "libc.sync_file_range")]
     public static long Ignore(int descriptor) => With(descriptor, static _ => { });
+
+    [Hook("libc.fallocate")]
+    public static long PunchHole(int descriptor, int mode, long offset, long length) =>
+        With(descriptor, file => file.PunchHole(offset, length));
 
     /// <summary>Wetware asks for a lease, to learn whether a file is open elsewhere.</summary>
     [Hook("libc.fcntl")]

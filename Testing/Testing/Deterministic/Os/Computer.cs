@@ -31,6 +31,8 @@ internal sealed class Computer(Kernel kernel, string name, uint address)
 
     public int LastPort { get; set; }
 
+    public IoCounts Counts { get; set; }
+
     public TimeSpan UnixTimeAt(TimeSpan now) => s_start + now + ClockOffset - DateTime.UnixEpoch;
 
     public OsProcess Start()

@@ -22,9 +22,13 @@ internal sealed class FileNode(long number, SimulatedInode? content)
     /// <summary>The preallocated bytes.</summary>
     public long Reserved { get; set; }
 
+    /// <summary>The start of a hole that reaches to the end of the file, and takes no room.</summary>
+    public long HoleFrom { get; set; } = long.MaxValue;
+
     public bool IsDeleted { get; set; }
 
     public List<(OpenFile Holder, bool IsExclusive)> Locks { get; } = [];
 
-    public long UsedBytes => content is null ? Names.Values.Sum(static node => node.UsedBytes) : Math.Max(Reserved, content.Length);
+    public long UsedBytes =>
+        content is null ? Names.Values.Sum(static node => node.UsedBytes) : Math.Min(HoleFrom, Math.Max(Reserved, content.Length));
 }

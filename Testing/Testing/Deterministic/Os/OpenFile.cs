@@ -33,6 +33,8 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
         }
 
         Node.Content!.Write(bytes, offset);
+        Node.HoleFrom = Math.Max(Node.HoleFrom, offset + bytes.Length);
+        OsProcess.Current.Computer.Counts += new IoCounts(BytesWritten: bytes.Length);
         Node.Modified = OsProcess.Current.Computer.UnixTimeAt(Kernel.Current.Now);
         return syncsWrites ? Sync() : Errno.None;
     }
@@ -45,7 +47,17 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
         }
 
         Node.Reserved = Math.Max(Node.Reserved, length);
+        Node.HoleFrom = Math.Max(Node.HoleFrom, length);
         return Errno.None;
+    }
+
+    /// <summary>Frees the room of a range that ends with the file. Wetware punches no other hole, and only where the file has zeros.</summary>
+    public void PunchHole(long offset, long length)
+    {
+        if (offset + length >= Node.Content!.Length)
+        {
+            Node.HoleFrom = Math.Min(Node.HoleFrom, offset);
+        }
     }
 
     public Errno Truncate(long length)
@@ -63,6 +75,7 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
     public Errno Sync()
     {
         var kernel = Kernel.Current;
+        OsProcess.Current.Computer.Counts += new IoCounts(Syncs: 1);
         kernel.Sleep(kernel.Around(_disk!.Latency).TotalMilliseconds);
         if (Fails)
         {

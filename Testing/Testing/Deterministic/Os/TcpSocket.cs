@@ -74,6 +74,7 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
         if (count > 0)
         {
             Transmit(SegmentKind.Data, bytes[first..count]);
+            Process.Computer.Counts += new IoCounts(BytesSent: count, Sends: 1);
         }
 
         return count == 0 && !bytes.IsEmpty ? Errno.Again : Errno.None;

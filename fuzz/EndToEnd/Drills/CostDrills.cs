@@ -1,0 +1,68 @@
+using Wetware.Client;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>What a publish costs three nodes and their client, in counts that do not depend on the machine.</summary>
+internal static class CostDrills
+{
+    private const int Nodes = 3;
+    private const int Batches = 200;
+
+    /// <summary>A batch takes one sync on each node and two packets on each link. Its payloads reach each disk once.</summary>
+    public static async Task BatchCostAsync(Drill drill)
+    {
+        // These nodes have the default options, where those of other drills can take many snapshots.
+        while (drill.Nodes.Count < Nodes)
+        {
+            await drill.AddAsync();
+        }
+
+        await drill.StartAsync(Nodes);
+        await drill.ReconnectAsync(drill.Leader);
+        var queue = await drill.Session.Queues.OpenAsync("counted");
+
+        // For five seconds after a query, a follower is told of each commit at once.
+        await Task.Delay(6_000);
+
+        var single = await MeasureAsync(drill, queue, messages: 1, bytes: 256);
+        Require(drill, "syncs for a batch and node", single.Syncs / (double)(Batches * Nodes), 1.1);
+        Require(drill, "packets for a batch", single.Sends / (double)Batches, 6.8);
+
+        var small = await MeasureAsync(drill, queue, messages: 256, bytes: 256);
+        Require(drill, "bytes sent for a byte of 256 and a node", small.BytesSent / (Batches * 256 * 256.0 * Nodes), 1.06);
+        Require(drill, "bytes written for a byte of 256 and a node", small.BytesWritten / (Batches * 256 * 256.0 * Nodes), 1.2);
+
+        var large = await MeasureAsync(drill, queue, messages: 16, bytes: 10_240);
+        Require(drill, "bytes written for a byte of 10 KB and a node", large.BytesWritten / (Batches * 16 * 10_240.0 * Nodes), 1.2);
+        await queue.PurgeAsync();
+    }
+
+    private static async Task<IoCounts> MeasureAsync(Drill drill, MessageQueue queue, int messages, int bytes)
+    {
+        var batch = new ReadOnlyMemory<byte>[messages];
+        Array.Fill(batch, new byte[bytes]);
+        var computers = drill.Nodes.Select(static node => node.Host.Computer).Append(drill.Cluster.Self.Computer).ToList();
+
+        // The log and the leader adapt to the load during the first batches.
+        await PublishAsync(Batches / 2);
+        computers.ForEach(static computer => computer.Counts = default);
+        await PublishAsync(Batches);
+        return computers.Aggregate(default(IoCounts), static (sum, computer) => sum + computer.Counts);
+
+        async Task PublishAsync(int batches)
+        {
+            for (var i = 0; i < batches; i++)
+            {
+                await queue.PublishBatchAsync(batch);
+            }
+        }
+    }
+
+    private static void Require(Drill drill, string what, double count, double limit)
+    {
+        var text = FormattableString.Invariant($"{count:0.000} {what}; the limit is {limit}");
+        drill.Cluster.Log(text);
+        Violation.Unless(count <= limit, text);
+    }
+}
