@@ -12,9 +12,6 @@ namespace Wetware.Bench.Embedding;
 /// </summary>
 internal static class EmbedBench
 {
-    /// <summary>The share of the offered rate below which the node is saturated, so that higher rates are not tried.</summary>
-    private const double KeepsUp = 0.9;
-
     private static readonly int[] s_rates = [500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000];
     private static readonly string[] s_parts = ["bytes", "calls", "latency", "client", "host", "suite"];
     private static readonly string[] s_roles = ["single node", "leader of three", "follower of three"];
@@ -132,11 +129,18 @@ internal static class EmbedBench
         foreach (var rate in s_rates.Take(isSmoke ? 2 : s_rates.Length))
         {
             await loads.PurgeAsync(stop);
-            using var load = new OpenLoop(async () => await loads.PublishOneAsync(CancellationToken.None), rate);
-            var round = await load.RunAsync(time, stop);
-            var (reached, (p50, p99, p999, _)) = (round.Rate, round.Latency);
-            Console.WriteLine(Invariant($"| {rate:N0}/s | {reached:N0}/s | {p50:0.00} ms | {p99:0.00} ms | {p999:0.00} ms |"));
-            if (!isSmoke && reached < KeepsUp * rate)
+            var (round, isSaturated) = await OpenLoop.RunAsync(
+                async () => await loads.PublishOneAsync(CancellationToken.None),
+                rate,
+                time,
+                stop
+            );
+            var (p50, p99, p999, _) = round.Latency;
+            var latencies = isSaturated
+                ? "saturated | saturated | saturated"
+                : Invariant($"{p50:0.00} ms | {p99:0.00} ms | {p999:0.00} ms");
+            Console.WriteLine(Invariant($"| {rate:N0}/s | {round.Rate:N0}/s | {latencies} |"));
+            if (isSaturated)
             {
                 break;
             }

@@ -1,65 +1,109 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Wetware.Bench.Measurements;
 
 /// <summary>
-/// Publishes at a fixed rate, whether or not earlier messages are acknowledged. A latency counts from the time at which the message was
-/// due, so a stall counts for every message that it delays.
+/// Begins operations at a fixed rate, whether or not earlier ones have returned. A latency counts from the time at which the operation was
+/// due, so a stall counts for every operation that it delays.
 /// </summary>
-internal sealed class OpenLoop(Func<ValueTask> publish, int perSecond) : IDisposable
+/// <remarks>
+/// At 1,000/s, a stall of 100 ms delays 100 operations, by 100 ms down to 1 ms. In a closed loop with one caller, it would delay only one.
+/// </remarks>
+internal sealed class OpenLoop : IDisposable
 {
-    /// <summary>The time after the last message in which all must be acknowledged.</summary>
-    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
+    /// <summary>At this limit, the next operation begins when one has returned. Its wait counts as latency.</summary>
+    private const int InFlightMax = 16_384;
 
-    /// <summary>The generator sleeps a millisecond at a time. So much lateness is its own, and does not count.</summary>
-    private static readonly long s_granularity = Stopwatch.Frequency * 12 / 10_000;
+    /// <summary>Shorter sleeps would take a core from the system at high rates. An operation can begin late by about this time.</summary>
+    private const int SleepMicrosecondsMin = 200;
+
+    /// <summary>The longest sleep, so that a cancellation is noticed.</summary>
+    private const int SleepMicrosecondsMax = 100_000;
+
+    /// <summary>The time after which operations in flight count as hung.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
     private readonly LatencyHistogram _latencies = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Func<ValueTask> _call;
+    private long _start;
 
     // The generator counts as one until it has ended.
     private int _inFlight = 1;
 
-    /// <summary>Messages in flight at which the system counts as overloaded, and the load ends.</summary>
-    public int InFlightMax { get; init; } = 100_000;
+    private OpenLoop(Func<ValueTask> call) => _call = call;
 
-    /// <summary>Whether the load has ended early for that reason.</summary>
-    public bool HasGivenUp { get; private set; }
+    /// <summary>How long after the end of a round its operations may return. A system that is 5 % too slow needs that long.</summary>
+    public static TimeSpan Grace(TimeSpan time) => TimeSpan.FromSeconds(Math.Max(0.25, time.TotalSeconds / 20));
 
-    /// <summary>Runs the load once. The round ends with the last acknowledgement.</summary>
-    public async Task<Round> RunAsync(TimeSpan time, CancellationToken stop)
+    /// <summary>Runs one round, which ends with the last answer. Throws if an operation fails.</summary>
+    public static async Task<Result> RunAsync(Func<ValueTask> call, int perSecond, TimeSpan time, CancellationToken stop)
     {
-        var start = Stopwatch.GetTimestamp();
-        await Task.Factory.StartNew(() => Generate(time, stop), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        Leave();
-        await _drained.Task.WaitAsync(s_timeout, stop);
-        return new(_latencies.Count, Stopwatch.GetElapsedTime(start), _latencies.Summarize());
+        using var loop = new OpenLoop(call);
+        var count = (long)Math.Ceiling(time.TotalSeconds * perSecond);
+        var limit = time + Grace(time);
+        await Task.Factory.StartNew(
+            () => loop.Generate(count, perSecond, limit, stop),
+            stop,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        await loop._drained.Task.WaitAsync(s_timeout, stop);
+        var elapsed = Stopwatch.GetElapsedTime(loop._start);
+        var round = new Round(loop._latencies.Count, elapsed > time ? elapsed : time, loop._latencies.Summarize());
+        return new(round, IsSaturated: elapsed > limit);
     }
 
     public void Dispose() => _latencies.Dispose();
 
-    private void Generate(TimeSpan time, CancellationToken stop)
+    private static void Sleep(TimeSpan time)
     {
-        var (start, count) = (Stopwatch.GetTimestamp(), (long)(time.TotalSeconds * perSecond));
-        for (var i = 0L; i < count && !HasGivenUp && !stop.IsCancellationRequested; i++)
+        var microseconds = Math.Clamp(time.TotalMicroseconds, SleepMicrosecondsMin, SleepMicrosecondsMax);
+        if (OperatingSystem.IsWindows())
         {
-            var due = start + (i * Stopwatch.Frequency / perSecond);
-            while (Stopwatch.GetTimestamp() < due)
-            {
-                Thread.Sleep(1);
-            }
-
-            HasGivenUp = Interlocked.Increment(ref _inFlight) > InFlightMax + 1;
-            _ = PublishAsync(Math.Min(Stopwatch.GetTimestamp(), due + s_granularity));
+            Thread.Sleep((int)Math.Ceiling(microseconds / 1_000));
+        }
+        else
+        {
+            // Thread.Sleep takes whole milliseconds, which is as much as a fast write. The caller repeats an interrupted sleep.
+            _ = SleepMicroseconds((uint)microseconds);
         }
     }
 
-    private async Task PublishAsync(long since)
+    [DllImport("libc", EntryPoint = "usleep")]
+    private static extern int SleepMicroseconds(uint microseconds);
+
+    /// <summary>Begins the operations, until the time limit or a failure.</summary>
+    private void Generate(long count, int perSecond, TimeSpan limit, CancellationToken stop)
+    {
+        _start = Stopwatch.GetTimestamp();
+        var begun = 0L;
+        while (begun < count && !_drained.Task.IsFaulted && Stopwatch.GetElapsedTime(_start) <= limit)
+        {
+            stop.ThrowIfCancellationRequested();
+            var due = _start + (long)((double)begun * Stopwatch.Frequency / perSecond);
+            var early = -Stopwatch.GetElapsedTime(due);
+            if (early > TimeSpan.Zero || Volatile.Read(ref _inFlight) > InFlightMax)
+            {
+                Sleep(early);
+                continue;
+            }
+
+            begun++;
+            Interlocked.Increment(ref _inFlight);
+            _ = CallAsync(due);
+        }
+
+        Leave();
+    }
+
+    private async Task CallAsync(long due)
     {
         try
         {
-            await publish();
-            _latencies.Add(Stopwatch.GetTimestamp() - since);
+            await _call();
+            _latencies.Add(Stopwatch.GetTimestamp() - due);
             Leave();
         }
         catch (Exception failure)
@@ -75,4 +119,7 @@ internal sealed class OpenLoop(Func<ValueTask> publish, int perSecond) : IDispos
             _drained.TrySetResult();
         }
     }
+
+    /// <summary>A round. It is saturated if not all of its operations had returned when its <see cref="Grace"/> ended.</summary>
+    internal sealed record Result(Round Round, bool IsSaturated);
 }

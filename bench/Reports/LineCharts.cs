@@ -18,7 +18,10 @@ internal static class LineCharts
     public const string Offered = "offered rate";
 
     private static readonly string[] s_axes = [Time, Keys, Offered];
-    private static readonly OxyColor[] s_colors = Array.ConvertAll(["#18a394", "#d98a1c", "#d1495b", "#5b6ee1"], OxyColor.Parse);
+    private static readonly OxyColor[] s_colors = Array.ConvertAll(
+        ["#18a394", "#d98a1c", "#d1495b", "#5b6ee1", "#8e5ea2", "#6b8e23", "#555555"],
+        OxyColor.Parse
+    );
 
     /// <summary>Returns the pictures as HTML; empty if the table is of another kind.</summary>
     public static string Draw(string[] headings, List<string[]> rows)
