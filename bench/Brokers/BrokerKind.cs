@@ -8,15 +8,11 @@ internal sealed record BrokerKind(string Name, bool IsInstalled, Features Featur
     /// <summary>Starts three servers without data, configured for messages of a size.</summary>
     public delegate Task<IBroker> Starter(TemporaryFolder folder, int messageBytes, CancellationToken stop);
 
-    /// <summary>The other systems. Those that always sync come first.</summary>
+    /// <summary>The other systems. The first installed one is the rival of <c>bench quick</c>.</summary>
     public static IReadOnlyList<BrokerKind> Rivals { get; } =
     [
-        new("redis", RedisBroker.HasRedis, Features.None, static (folder, _, stop) =>
-            RedisBroker.StartAsync(folder, isValkey: false, stop)
-        ),
-        new("valkey", Servers.IsInstalled(RedisBroker.Valkey), Features.None, static (folder, _, stop) =>
-            RedisBroker.StartAsync(folder, isValkey: true, stop)
-        ),
+        Redis("redis", Durability.Primary),
+        Redis("valkey", Durability.Majority),
         new("rabbitmq", RabbitBroker.Program is not null, Features.Leases, RabbitBroker.StartAsync),
         new("etcd", Servers.IsInstalled("etcd"), Features.Keys | Features.Failover, static (folder, _, stop) =>
             EtcdBroker.StartAsync(folder, stop)
@@ -28,6 +24,11 @@ internal sealed record BrokerKind(string Name, bool IsInstalled, Features Featur
     public static BrokerKind Of(WwBuild build, bool hasMetrics = false) =>
         new("ww", true, Features.Keys | Features.Leases | Features.Failover, async (folder, _, stop) =>
             await new WwBroker(folder, build) { HasHttp = hasMetrics }.StartAsync(stop)
+        );
+
+    private static BrokerKind Redis(string name, Durability wanted) =>
+        new(name, RedisBroker.IsInstalled($"{name}-server"), Features.None, (folder, _, stop) =>
+            RedisBroker.StartAsync(folder, $"{name}-server", wanted, stop)
         );
 
     private static BrokerKind Nats(string name, bool wantsSync) =>

@@ -16,9 +16,8 @@ internal sealed class EtcdBroker : IBroker
     private long _published;
     private long _purged;
 
-    private EtcdBroker(TemporaryFolder folder, string version)
+    private EtcdBroker(TemporaryFolder folder)
     {
-        Name = $"etcd {version}";
         var peers = string.Join(',', Enumerable.Range(0, Nodes).Select(i => $"n{i}={Url(Nodes + i)}"));
         for (var i = 0; i < Nodes; i++)
         {
@@ -39,7 +38,7 @@ internal sealed class EtcdBroker : IBroker
         }
     }
 
-    public string Name { get; }
+    public string Name { get; private set; } = "etcd";
 
     public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, Nodes).Select(Url)];
 
@@ -47,8 +46,11 @@ internal sealed class EtcdBroker : IBroker
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
-        var broker = new EtcdBroker(folder, await Servers.VersionAsync("etcd", cancellationToken));
+        var version = await Servers.VersionAsync("etcd", cancellationToken);
+        var broker = new EtcdBroker(folder);
         await broker.FindLeaderAsync(cancellationToken);
+        var durability = await broker._servers.ReadyAsync(() => broker.ProbeAsync(cancellationToken), cancellationToken);
+        broker.Name = durability.Describe("etcd", version);
         return broker;
     }
 
@@ -77,10 +79,32 @@ internal sealed class EtcdBroker : IBroker
 
     private static string Key(long number) => $"m/{number:d12}";
 
-    private static PutRequest Put(string key, ReadOnlyMemory<byte> value) =>
+    private static PutRequest NewPut(string key, ReadOnlyMemory<byte> value) =>
         new() { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) };
 
     private string Url(int port) => $"http://127.0.0.1:{_ports[port]}";
+
+    /// <summary>Writes that follow each other cannot share a sync, so each must add at least two to the servers' counts.</summary>
+    private async Task<Durability> ProbeAsync(CancellationToken stop)
+    {
+        const int Writes = 16;
+        await using var publisher = new Publisher(this, Url(_leader));
+        var before = await CountSyncsAsync(stop);
+        for (var i = 0; i < Writes; i++)
+        {
+            await publisher.PublishAsync(new byte[1]);
+        }
+
+        var syncs = await CountSyncsAsync(stop) - before;
+        await publisher.PurgeAsync();
+        return syncs >= 2 * Writes ? Durability.Majority : Durability.Unchecked;
+    }
+
+    private async Task<double> CountSyncsAsync(CancellationToken stop) =>
+        (await Servers.ReadPagesAsync(_ports[..Nodes], "/metrics", stop))
+            .SelectMany(static page => page.Split('\n'))
+            .Where(static line => line.StartsWith("etcd_disk_wal_fsync_duration_seconds_count ", StringComparison.Ordinal))
+            .Sum(static line => double.Parse(line.Split(' ')[1]));
 
     private sealed class Publisher(EtcdBroker broker, string url) : IPublisher, IKeyClient
     {
@@ -93,15 +117,17 @@ internal sealed class EtcdBroker : IBroker
 
         public Task PublishAsync(ReadOnlyMemory<byte> payload) => PutAsync(broker.NextKey(), payload);
 
-        public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads) =>
-            _client.TransactionAsync(
-                new TxnRequest { Success = { payloads.Select(payload => new RequestOp { RequestPut = Put(broker.NextKey(), payload) }) } }
-            );
+        public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
+        {
+            var transaction = new TxnRequest();
+            transaction.Success.AddRange(payloads.Select(payload => new RequestOp { RequestPut = NewPut(broker.NextKey(), payload) }));
+            return _client.TransactionAsync(transaction);
+        }
 
         public async Task<bool> IsLeaderAsync() =>
             await _client.StatusAsync(new StatusRequest()) is var status && status.Leader == status.Header.MemberId;
 
-        public Task PutAsync(string key, ReadOnlyMemory<byte> value) => _client.PutAsync(Put(key, value));
+        public Task PutAsync(string key, ReadOnlyMemory<byte> value) => _client.PutAsync(NewPut(key, value));
 
         public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await _client.GetAsync(key)).Kvs[0].Value.Memory;
 

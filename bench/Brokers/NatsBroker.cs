@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
@@ -10,14 +11,16 @@ internal sealed class NatsBroker : IBroker
 {
     private const int Nodes = 3;
     private const string Stream = "bench";
+
+    /// <summary>Earlier releases accept <c>sync_interval: always</c>, but do not apply it to the Raft log.</summary>
+    private static readonly Version s_syncsRaftLog = new(2, 10, 23);
+
     private readonly Servers _servers = new();
-    private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
+    private readonly int[] _ports = Servers.FreePorts(3 * Nodes);
     private int _leader;
 
-    private NatsBroker(TemporaryFolder folder, string version, bool wantsSync)
+    private NatsBroker(TemporaryFolder folder, bool syncs)
     {
-        var syncs = wantsSync && CanSync(version);
-        Name = $"NATS {version}, {(syncs ? "synced" : "not synced")}";
         var config = Path.Combine(Directory.CreateDirectory(folder.Take()).FullName, "nats.conf");
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
         for (var i = 0; i < Nodes; i++)
@@ -30,6 +33,7 @@ internal sealed class NatsBroker : IBroker
                     $"--name=n{i}",
                     "--addr=127.0.0.1",
                     $"--port={_ports[i]}",
+                    $"--http_port={_ports[(2 * Nodes) + i]}",
                     "--cluster_name=bench",
                     $"--cluster={Url(Nodes + i)}",
                     $"--routes={routes}",
@@ -40,15 +44,17 @@ internal sealed class NatsBroker : IBroker
         }
     }
 
-    public string Name { get; }
+    public string Name { get; private set; } = "NATS";
 
     public Servers Servers => _servers;
 
-    public static bool CanSync(string version) => Version.Parse(version.Split('-')[0]) >= new Version(2, 10);
+    public static bool CanSync(string version) => Parse(version) >= new Version(2, 10);
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
     {
-        var broker = new NatsBroker(folder, await Servers.VersionAsync("nats-server", cancellationToken), wantsSync);
+        var version = await Servers.VersionAsync("nats-server", cancellationToken);
+        var syncs = wantsSync && CanSync(version);
+        var broker = new NatsBroker(folder, syncs);
         await using var connection = new NatsConnection(new NatsOpts { Url = broker.Url(0) });
         var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
         var created = await broker._servers.ReadyAsync(
@@ -56,6 +62,14 @@ internal sealed class NatsBroker : IBroker
             cancellationToken
         );
         broker._leader = created.Info.Cluster!.Leader![^1] - '0';
+        var syncing = await broker._servers.ReadyAsync(() => broker.CountSyncingAsync(cancellationToken), cancellationToken);
+        var durability = (syncs, syncing) switch
+        {
+            (true, Nodes) when Parse(version) >= s_syncsRaftLog => Durability.Majority,
+            (false, 0) => Durability.None,
+            _ => Durability.Unchecked,
+        };
+        broker.Name = durability.Describe("NATS", version);
         return broker;
     }
 
@@ -72,6 +86,14 @@ internal sealed class NatsBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
+    private static Version Parse(string version) => Version.Parse(version.Split('-')[0]);
+
+    /// <summary>The number of servers that report a sync for each write.</summary>
+    private async Task<int> CountSyncingAsync(CancellationToken stop) =>
+        (await Servers.ReadPagesAsync(_ports[^Nodes..], "/jsz", stop)).Count(static page =>
+            (bool?)JsonNode.Parse(page)?["config"]?["sync_always"] is true
+        );
+
     private string Url(int port) => $"nats://127.0.0.1:{_ports[port]}";
 
     private sealed class Publisher(NatsConnection connection) : IPublisher
@@ -84,10 +106,10 @@ internal sealed class NatsBroker : IBroker
         /// <summary>The library's call for a pipeline: it sends all, and then awaits their acknowledgements.</summary>
         public async Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
         {
-            var futures = new NatsJSPublishConcurrentFuture[payloads.Length];
-            for (var i = 0; i < payloads.Length; i++)
+            var futures = new List<NatsJSPublishConcurrentFuture>(payloads.Length);
+            foreach (var payload in payloads)
             {
-                futures[i] = await _context.PublishConcurrentAsync(Stream, payloads[i], NatsRawSerializer<ReadOnlyMemory<byte>>.Default);
+                futures.Add(await _context.PublishConcurrentAsync(Stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default));
             }
 
             foreach (var future in futures)

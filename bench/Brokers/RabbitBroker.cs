@@ -7,7 +7,7 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Three servers of RabbitMQ with a quorum queue, without TLS.</summary>
+/// <summary>Three servers of RabbitMQ with a quorum queue, without TLS. AMQP cannot ask them whether they sync.</summary>
 internal sealed class RabbitBroker : IBroker
 {
     private const int Nodes = 3;
@@ -153,7 +153,7 @@ internal sealed class RabbitBroker : IBroker
         await using var connection = await new ConnectionFactory { HostName = "127.0.0.1", Port = _ports[server] }.CreateConnectionAsync(
             stop
         );
-        Name = $"RabbitMQ {Encoding.UTF8.GetString((byte[])connection.ServerProperties!["version"]!)}";
+        Name = Durability.Unchecked.Describe("RabbitMQ", Encoding.UTF8.GetString((byte[])connection.ServerProperties!["version"]!));
         await using var channel = await connection.CreateChannelAsync(cancellationToken: stop);
         await channel.ExchangeDeclareAsync(
             "met",

@@ -5,13 +5,11 @@ namespace Wetware.Bench.Brokers;
 
 /// <summary>
 /// A stream on a primary of Redis or Valkey with two replicas, without TLS. The primary syncs each write. The client then waits until one
-/// replica has received it (Redis, WAIT) or has synced it too (Valkey, WAITAOF). There is no consensus.
+/// replica has received it (<c>WAIT</c>), or has synced it too (<c>WAITAOF</c>). There is no consensus.
 /// </summary>
-internal sealed class RedisBroker(bool isValkey) : IBroker
+internal sealed class RedisBroker(Durability wanted) : IBroker
 {
-    public const string Valkey = "valkey-server";
-
-    private const string Redis = "redis-server";
+    private const string Valkey = "valkey-server";
     private const string Stream = "bench";
     private const int WaitMilliseconds = 30_000;
     private readonly Servers _servers = new();
@@ -21,12 +19,18 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
 
     public Servers Servers => _servers;
 
-    /// <summary>Packages of Valkey also install it under the name of Redis, as a link.</summary>
-    public static bool HasRedis => Servers.Find(Redis) is { } path && File.ResolveLinkTarget(path, returnFinalTarget: true)?.Name != Valkey;
+    /// <summary>Packages of Valkey also install it under the name of Redis, as a link. That does not count as Redis.</summary>
+    public static bool IsInstalled(string program) =>
+        Servers.Find(program) is { } path && (program == Valkey || File.ResolveLinkTarget(path, returnFinalTarget: true)?.Name != Valkey);
 
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool isValkey, CancellationToken cancellationToken)
+    public static async Task<IBroker> StartAsync(
+        TemporaryFolder folder,
+        string program,
+        Durability wanted,
+        CancellationToken cancellationToken
+    )
     {
-        var broker = new RedisBroker(isValkey);
+        var broker = new RedisBroker(wanted);
         foreach (var port in broker._ports)
         {
             var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
@@ -34,7 +38,7 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
             options += " --auto-aof-rewrite-percentage 0 --client-output-buffer-limit replica 0 0 0";
             options += port == broker._ports[0] ? " --repl-diskless-sync-delay 0" : $" --replicaof 127.0.0.1 {broker._ports[0]}";
             broker._servers.Start(
-                isValkey ? Valkey : Redis,
+                program,
                 ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')]
             );
         }
@@ -45,7 +49,7 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
                 await using var first = (Publisher)await broker.ConnectAsync(0, cancellationToken);
                 await first.PublishAsync(new byte[1]);
                 await first.PurgeAsync();
-                broker.Name = isValkey ? $"Valkey {await first.ValkeyVersionAsync()}, WAITAOF" : $"Redis {first.Version}, synced";
+                broker.Name = await broker.DescribeAsync();
                 return broker;
             },
             cancellationToken
@@ -56,7 +60,7 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
         new Publisher(
             await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"),
             _ports,
-            isValkey
+            wanted
         );
 
     public ValueTask DisposeAsync()
@@ -65,47 +69,59 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
         return ValueTask.CompletedTask;
     }
 
-    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports, bool isValkey) : IPublisher
+    private static Task<ConnectionMultiplexer> AdministerAsync(int port) =>
+        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},allowAdmin=true");
+
+    /// <summary>Asks the servers for their settings and their name.</summary>
+    private async Task<string> DescribeAsync()
+    {
+        var durability = wanted;
+        var info = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var port in _ports)
+        {
+            await using var admin = await AdministerAsync(port);
+            var server = admin.GetServer("127.0.0.1", port);
+            var settings = (await server.ConfigGetAsync("*append*")).ToDictionary(StringComparer.Ordinal);
+            if (
+                settings.GetValueOrDefault("appendonly") != "yes"
+                || settings.GetValueOrDefault("appendfsync") != "always"
+                || settings.GetValueOrDefault("no-appendfsync-on-rewrite") != "no"
+            )
+            {
+                durability = Durability.Unchecked;
+            }
+
+            info = (await server.InfoAsync("server"))[0].DistinctBy(static line => line.Key).ToDictionary(StringComparer.Ordinal);
+        }
+
+        return info.TryGetValue("valkey_version", out var version)
+            ? durability.Describe("Valkey", version)
+            : durability.Describe("Redis", info["redis_version"]);
+    }
+
+    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports, Durability wanted) : IPublisher
     {
         private readonly IDatabase _database = connection.GetDatabase();
         private readonly Lock _gate = new();
         private Task _last = Task.CompletedTask;
         private bool _isSent = true;
 
-        public Version Version => connection.GetServers()[0].Version;
-
-        /// <summary><see cref="Version"/> is that of the Redis which Valkey is compatible with.</summary>
-        public async Task<string> ValkeyVersionAsync() => (await _database.ExecuteAsync("HELLO")).ToDictionary()["version"].ToString();
-
         public Task PublishAsync(ReadOnlyMemory<byte> payload)
         {
             lock (_gate)
             {
-                return Task.WhenAll(_database.StreamAddAsync(Stream, "m", payload), JoinWait());
+                return Task.WhenAll(_database.StreamAddAsync(Stream, "m", payload), ShareWaitAsync());
             }
         }
 
-        /// <summary>One pipeline, which the library sends as a unit.</summary>
         public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
         {
-            var batch = _database.CreateBatch();
-            var added = Array.ConvertAll(payloads, payload => batch.StreamAddAsync(Stream, "m", payload));
+            var pipeline = _database.CreateBatch();
+            var added = Array.ConvertAll<ReadOnlyMemory<byte>, Task>(payloads, payload => pipeline.StreamAddAsync(Stream, "m", payload));
             lock (_gate)
             {
-                batch.Execute();
-                return Task.WhenAll([.. added, JoinWait()]);
-            }
-        }
-
-        public async Task WaitAsync(int replicas)
-        {
-            // A replica that is asked together with the write answers before its sync, and then reports only once a second. WAITAOF asks
-            // again when WAIT has ended. Both go in one pipeline. It answers with the number of local syncs, and then that of replicas.
-            var received = _database.ExecuteAsync("WAIT", replicas, WaitMilliseconds);
-            var synced = isValkey ? _database.ExecuteAsync("WAITAOF", 1, replicas, WaitMilliseconds) : null;
-            if ((int)await received < replicas || (synced is not null && (int)(await synced)[1] < replicas))
-            {
-                throw new TimeoutException("the replicas do not answer");
+                pipeline.Execute();
+                return Task.WhenAll([.. added, ShareWaitAsync()]);
             }
         }
 
@@ -115,7 +131,7 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
             await WaitAsync(replicas: 2);
             foreach (var port in ports)
             {
-                await using var admin = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},allowAdmin=true");
+                await using var admin = await AdministerAsync(port);
                 // It refuses while the last rewrite still runs.
                 await Servers.UntilAsync(() => admin.GetServer("127.0.0.1", port).ExecuteAsync("BGREWRITEAOF"), CancellationToken.None);
             }
@@ -126,10 +142,41 @@ internal sealed class RedisBroker(bool isValkey) : IBroker
         public ValueTask DisposeAsync() => connection.DisposeAsync();
 
         /// <summary>A wait blocks its connection, and covers all earlier writes. So concurrent callers share one. Needs the lock.</summary>
-        private Task JoinWait()
+        private Task ShareWaitAsync()
         {
-            (_last, _isSent) = (_isSent ? WaitAfterAsync(_last) : _last, false);
+            if (_isSent)
+            {
+                _isSent = false;
+                _last = WaitAfterAsync(_last);
+            }
+
             return _last;
+        }
+
+        private async Task WaitAsync(int replicas)
+        {
+            var isConfirmed =
+                wanted == Durability.Majority
+                    ? await WaitForSyncsAsync(replicas)
+                    : (int)await _database.ExecuteAsync("WAIT", replicas, WaitMilliseconds) >= replicas;
+            if (!isConfirmed)
+            {
+                throw new TimeoutException("the replicas of Redis or Valkey have not confirmed a write");
+            }
+        }
+
+        /// <summary>
+        /// WAITAOF alone takes up to a second: a replica gets the write together with the request for its offsets, answers before its
+        /// sync, and reports again only on its timer. After a WAIT, the replica has synced when WAITAOF asks.
+        /// </summary>
+        private async Task<bool> WaitForSyncsAsync(int replicas)
+        {
+            var pipeline = _database.CreateBatch();
+            var received = pipeline.ExecuteAsync("WAIT", replicas, WaitMilliseconds);
+            var synced = pipeline.ExecuteAsync("WAITAOF", 1, replicas, WaitMilliseconds);
+            pipeline.Execute();
+            await received;
+            return (int[]?)await synced is [1, var count] && count >= replicas;
         }
 
         private async Task WaitAfterAsync(Task before)

@@ -29,6 +29,13 @@ internal sealed class Servers : IDisposable
         return (await child.LineAsync(cancellationToken)).Split(' ')[^1].TrimStart('v');
     }
 
+    /// <summary>Reads a monitoring page of each server.</summary>
+    public static async Task<string[]> ReadPagesAsync(IEnumerable<int> ports, string path, CancellationToken stop)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        return await Task.WhenAll(ports.Select(port => http.GetStringAsync($"http://127.0.0.1:{port}{path}", stop)));
+    }
+
     /// <inheritdoc cref="Ports"/>
     public static int[] FreePorts(int count) => [.. Enumerable.Range(0, count).Select(static _ => Ports.Take())];
 

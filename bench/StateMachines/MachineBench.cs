@@ -9,7 +9,7 @@ using static System.FormattableString;
 namespace Wetware.Bench.StateMachines;
 
 /// <summary>
-/// A replicated state machine of an application in three processes over loopback, with TLS and synced logs. Callers in the leader's process
+/// A replicated state machine of an application in three processes over loopback, with TLS and logs on disk. Callers in the leader's process
 /// execute commands of 16 bytes in a closed loop. Fails if a system has not counted each command once, or if a command allocates.
 /// </summary>
 internal static class MachineBench
@@ -66,6 +66,10 @@ internal static class MachineBench
             await comparison.MeasureAsync((fresh ?? ours).Load(callers), theirs.Load(callers));
         }
 
+        Console.WriteLine(
+            "Wetware answers after a majority has synced. DotNext's syncs are unchecked in this run: "
+                + "by its code, it waits only for the leader's."
+        );
         comparison.Print();
         if (!isRight)
         {
