@@ -72,6 +72,11 @@ internal static class CheckerBench
             & Queue(1_000_000 / scale)
             & CertificateOf(10_000_000 / scale)
             & Simulator(300 / scale);
+        foreach (var kind in ScheduleBench.Kinds)
+        {
+            Row($"a schedule of Explore, {kind}", $"{ScheduleBench.Measure(kind, 300 / scale).TotalMicroseconds:0} µs");
+        }
+
         return isRight ? 0 : 1;
     }
 

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
@@ -5,9 +7,43 @@ namespace Wetware.Linearizability.Hooks;
 /// <summary>Semaphores, events, and the locks whose state only an attempt reveals.</summary>
 internal static class SignalHooks
 {
+    /// <summary>A thread queues behind async waiters. If there are none, a release prefers it to those that come later.</summary>
     [Replaces]
-    public static bool Wait(SemaphoreSlim semaphore, WaitLimit limit) =>
-        semaphore.Wait(0, limit.Token) || semaphore.Wait(limit.Await(semaphore, () => semaphore.CurrentCount > 0), limit.Token);
+    public static bool Wait(SemaphoreSlim semaphore, WaitLimit limit)
+    {
+        if (ControlledThread.Current is null || limit.Time == TimeSpan.Zero || semaphore.CurrentCount > 0)
+        {
+            return semaphore.Wait(ControlledThread.Current is null ? limit.Time : TimeSpan.Zero, limit.Token);
+        }
+
+        if (typeof(SemaphoreSlim).GetField("m_asyncHead", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(semaphore) is not null)
+        {
+            var wait = WaitAsync(semaphore, limit);
+            WaitLimit.Of().Await(semaphore, () => wait.IsCompleted);
+            return wait.IsCanceled ? throw new OperationCanceledException(limit.Token) : wait.GetAwaiter().GetResult();
+        }
+
+        // This throws if it is disposed.
+        _ = semaphore.Wait(0, limit.Token);
+        WaitersOf(semaphore)++;
+        try
+        {
+            limit.Await(semaphore, () => semaphore.CurrentCount > 0);
+        }
+        finally
+        {
+            WaitersOf(semaphore)--;
+        }
+
+        return semaphore.Wait(0, semaphore.CurrentCount > 0 ? CancellationToken.None : limit.Token);
+    }
+
+    /// <summary>A method group, as in <c>Task.Run(semaphore.Wait)</c>, needs a hook with exactly its parameters.</summary>
+    [Replaces]
+    public static void Wait(SemaphoreSlim semaphore) => Wait(semaphore, WaitLimit.Of());
+
+    [Replaces]
+    public static void Wait(ManualResetEventSlim signal) => Wait(signal, WaitLimit.Of());
 
     [Replaces]
     public static Task<bool> WaitAsync(SemaphoreSlim semaphore, WaitLimit limit) =>
@@ -47,34 +83,6 @@ internal static class SignalHooks
     public static void ReleaseMutex(Mutex gate) => Release(gate, gate.ReleaseMutex);
 
     [Replaces]
-    public static void EnterReadLock(ReaderWriterLockSlim gate) => TryEnterReadLock(gate, WaitLimit.Of());
-
-    [Replaces]
-    public static void EnterWriteLock(ReaderWriterLockSlim gate) => TryEnterWriteLock(gate, WaitLimit.Of());
-
-    [Replaces]
-    public static void EnterUpgradeableReadLock(ReaderWriterLockSlim gate) => TryEnterUpgradeableReadLock(gate, WaitLimit.Of());
-
-    [Replaces]
-    public static bool TryEnterReadLock(ReaderWriterLockSlim gate, WaitLimit limit) => Retry(gate, limit, gate.TryEnterReadLock);
-
-    [Replaces]
-    public static bool TryEnterWriteLock(ReaderWriterLockSlim gate, WaitLimit limit) => Retry(gate, limit, gate.TryEnterWriteLock);
-
-    [Replaces]
-    public static bool TryEnterUpgradeableReadLock(ReaderWriterLockSlim gate, WaitLimit limit) =>
-        Retry(gate, limit, gate.TryEnterUpgradeableReadLock);
-
-    [Replaces]
-    public static void ExitReadLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitReadLock);
-
-    [Replaces]
-    public static void ExitWriteLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitWriteLock);
-
-    [Replaces]
-    public static void ExitUpgradeableReadLock(ReaderWriterLockSlim gate) => Release(gate, gate.ExitUpgradeableReadLock);
-
-    [Replaces]
     public static void Enter(ref SpinLock gate, ref bool isTaken)
     {
         for (gate.TryEnter(ref isTaken); !isTaken; gate.TryEnter(ref isTaken))
@@ -112,6 +120,9 @@ internal static class SignalHooks
         return !wait.IsCanceled;
     }
 
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "m_waitCount")]
+    private static extern ref int WaitersOf(SemaphoreSlim semaphore);
+
     /// <summary>Any thread can take a signal for the waiter, once.</summary>
     private static int Take(WaitHandle[] handles, WaitLimit limit, Func<int, int> wait)
     {
@@ -124,17 +135,22 @@ internal static class SignalHooks
     }
 
     /// <summary>Only the waiter itself can take a lock, so it tries again after each release.</summary>
-    private static bool Retry(object gate, WaitLimit limit, Func<TimeSpan, bool> tryEnter)
+    public static bool Retry(object gate, WaitLimit limit, Func<TimeSpan, bool> tryEnter)
     {
-        if (ControlledThread.Current is not { } thread)
+        if (ControlledThread.Current is not { Scheduler: var scheduler } thread)
         {
             return tryEnter(limit.Time);
         }
 
+        var began = scheduler.Host.Elapsed;
         while (!tryEnter(TimeSpan.Zero))
         {
-            var last = thread.Scheduler.Attached.GetValueOrDefault(gate);
-            if (!thread.Scheduler.Block(thread, gate, () => thread.Scheduler.Attached.GetValueOrDefault(gate) != last, limit.Time))
+            var last = scheduler.Attached.GetValueOrDefault(gate);
+            var left =
+                limit.Time < TimeSpan.Zero
+                    ? limit.Time
+                    : TimeSpan.FromTicks(Math.Max(0, (began + limit.Time - scheduler.Host.Elapsed).Ticks));
+            if (!scheduler.Block(thread, gate, () => scheduler.Attached.GetValueOrDefault(gate) != last, left))
             {
                 return false;
             }
@@ -143,7 +159,7 @@ internal static class SignalHooks
         return true;
     }
 
-    private static void Release(object gate, Action exit)
+    public static void Release(object gate, Action exit)
     {
         exit();
         ControlledThread.Current?.Scheduler.Attached[gate] = new();

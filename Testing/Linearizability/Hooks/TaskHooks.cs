@@ -41,6 +41,9 @@ internal static class TaskHooks
     }
 
     [Replaces]
+    public static void Wait(Task task) => Wait(task, WaitLimit.Of());
+
+    [Replaces]
     public static bool Wait(Task task, WaitLimit limit) => Ends(task, limit, () => task.IsCompleted) && task.Wait(limit.Time, limit.Token);
 
     [Replaces(typeof(Task))]

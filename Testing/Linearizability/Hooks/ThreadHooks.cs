@@ -78,6 +78,9 @@ internal static class ThreadHooks
     public static bool IsAlive(Thread thread) => !Started(thread)?.HasEnded ?? thread.IsAlive;
 
     [Replaces]
+    public static void Join(Thread thread) => Join(thread, WaitLimit.Of());
+
+    [Replaces]
     public static bool Join(Thread thread, WaitLimit limit)
     {
         if (Started(thread) is not { } started)

@@ -46,6 +46,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The lock, task or other object that it waits for.</summary>
     public object? Resource { get; set; }
 
+    /// <summary>The mode in which it asks for a lock that has several.</summary>
+    public object? Request { get; set; }
+
     /// <summary>How often others ran although it could have.</summary>
     public int PassedOver { get; set; }
 

@@ -12,6 +12,9 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
+    /// <summary>The method by which the thread pool runs a task.</summary>
+    public static string ExecuteName => Environment.Version.Major > 10 ? "ExecuteDirectly" : "ExecuteFromThreadPool";
+
     /// <summary>Null if this runtime lacks one of the private names. Then such work escapes, which the scheduler reports.</summary>
     [SuppressMessage("Usage", "CA1816", Justification = "The finalizer would unregister a queue that was never registered.")]
     public static PoolCapture? TryInstall()
@@ -21,7 +24,7 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
             type?.GetField("threadLocals", Any) is not { } current
             || type.GetField("workStealingQueue", Any) is not { } local
             || local.FieldType.GetMethod("LocalPop", Any) is not { } pop
-            || typeof(Task).GetMethod("ExecuteFromThreadPool", Any, [typeof(Thread)]) is not { } run
+            || typeof(Task).GetMethod(ExecuteName, Any, [typeof(Thread)]) is not { } run
             || typeof(ThreadPool).GetField("s_workQueue", Any)?.GetValue(null) is not { } pool
         )
         {

@@ -27,6 +27,7 @@ internal sealed class HookTable
         [
             typeof(MonitorHooks),
             typeof(SignalHooks),
+            typeof(ReaderWriterHooks),
             typeof(ThreadHooks),
             typeof(TaskHooks),
             typeof(CancellationHooks),

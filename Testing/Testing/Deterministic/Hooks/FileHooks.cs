@@ -44,7 +44,10 @@ internal static unsafe class FileHooks
             ? Result(command == SetLease && Kernel.Current.Descriptors.CountOpen(file.Node) > 1 ? Errno.Again : Errno.None)
             : Hook.Real;
 
-    [Hook("GetFileSystemType")]
+    [Hook("FileSystemSupportsLocking", Runtime = 11)]
+    public static long SupportsLocking(int descriptor) => Find(descriptor) is OpenFile ? 1 : Hook.Real;
+
+    [Hook("GetFileSystemType", Runtime = 10)]
     public static long FileSystemType(int descriptor) => Find(descriptor) is OpenFile ? Ext4 : Hook.Real;
 
     [Hook("FLock")]

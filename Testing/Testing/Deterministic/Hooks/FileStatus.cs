@@ -11,6 +11,7 @@ internal static unsafe class FileStatus
     private const int ModifiedSeconds = 5;
     private const int ModifiedNanoseconds = 6;
     private const int Inode = 13;
+    private const int FlagsAndLinks = 14;
     private const int FolderMode = 0x4000;
     private const int FileMode = 0x8000;
 
@@ -22,5 +23,8 @@ internal static unsafe class FileStatus
         status[ModifiedSeconds] = node.Modified.Ticks / TimeSpan.TicksPerSecond;
         status[ModifiedNanoseconds] = node.Modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
         status[Inode] = node.Number;
+
+        // The count of links is padding before .NET 11.
+        status[FlagsAndLinks] = (node.IsDeleted ? 0L : 1L) << 32;
     }
 }

@@ -105,6 +105,14 @@ internal static unsafe class SocketHooks
     public static long SetNonBlocking(int descriptor, int isNonBlocking) =>
         With<OsSocket>(descriptor, socket => socket.IsNonBlocking = isNonBlocking != 0);
 
+    [Hook("FcntlGetIsNonBlocking", Runtime = 11)]
+    public static long GetNonBlocking(int descriptor, int* isNonBlocking)
+    {
+        var found = Find(descriptor);
+        *isNonBlocking = found is OsSocket { IsNonBlocking: true } ? 1 : 0;
+        return found is null ? Hook.Real : 0;
+    }
+
     [Hook("FcntlGetFD")]
     public static long Flags() => CloseOnExec;
 

@@ -86,10 +86,7 @@ internal static class ThreadHooks
     }
 
     internal static void Queue(OsProcess process, object item) =>
-        process.Queue(
-            item.GetType().ToString(),
-            item is Task task ? () => Execute(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute
-        );
+        process.Queue(item.GetType().ToString(), item is Task task ? () => Execute(task) : ((IThreadPoolWorkItem)item).Execute);
 
     private static OsProcess? OwnerOf(Task task)
     {
@@ -107,8 +104,23 @@ internal static class ThreadHooks
         return owner;
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
-    private static extern void Execute(Task task, Thread thread);
+    private static void Execute(Task task)
+    {
+        if (Environment.Version.Major > 10)
+        {
+            ExecuteDirectly(task, Thread.CurrentThread);
+        }
+        else
+        {
+            ExecuteFromThreadPool(task, Thread.CurrentThread);
+        }
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern void ExecuteFromThreadPool(Task task, Thread thread);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern void ExecuteDirectly(Task task, Thread thread);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "m_stateObject")]
     private static extern ref object? StateOf(Task task);

@@ -4,21 +4,22 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Locks and signals stay real, but a thread waits for them in the scheduler.</summary>
+/// <summary>Locks and signals stay real, but a thread waits for them in the scheduler. In .NET 11, a monitor that someone waits for is a <see cref="Lock"/>.</summary>
 internal static class WaitHooks
 {
-    [Hook("Monitor::Enter_Slowpath(Object)")]
+    [Hook("Monitor::Enter_Slowpath(Object)", Runtime = 10)]
     public static void Enter(object monitor) => TryEnter(monitor, Timeout.Infinite);
 
-    [Hook("Monitor::TryEnter_Slowpath(Object,Int32)")]
+    [Hook("Monitor::TryEnter_Slowpath(Object,Int32)", Runtime = 10)]
     public static long TryEnter(object monitor, int milliseconds) =>
         Monitor.IsEntered(monitor) || Kernel.Current.Wait(() => IsFree(monitor), milliseconds) ? Hook.Real : 0;
 
-    [Hook("Lock::TryEnterSlow(Int32,ThreadId)")]
+    [Hook("Lock::TryEnterSlow(Int32,ThreadId)", Runtime = 10)]
+    [Hook("Lock::TryEnterSlow(Int32,Int32)", Runtime = 11)]
     public static long TryEnterLock(Lock gate, int milliseconds) =>
-        gate.IsHeldByCurrentThread || Kernel.Current.Wait(() => OwnerOf(gate) == 0, milliseconds) ? Hook.Real : 0;
+        gate.IsHeldByCurrentThread || Kernel.Current.Wait(() => !HasOwner(gate), milliseconds) ? Hook.Real : 0;
 
-    [Hook("Monitor::Wait(Object,Int32)")]
+    [Hook("Monitor::Wait(Object,Int32)", Runtime = 10)]
     public static long Wait(object? monitor, int milliseconds)
     {
         if (monitor is null || !Monitor.IsEntered(monitor))
@@ -42,15 +43,46 @@ internal static class WaitHooks
         return Convert.ToInt64(isPulsed);
     }
 
-    [Hook("Monitor::Pulse(Object)")]
+    [Hook("Lock::Wait(Int32,Object)", Runtime = 11)]
+    public static long WaitInLock(object monitor, int milliseconds)
+    {
+        var gate = (Lock)monitor;
+        if (!gate.IsHeldByCurrentThread)
+        {
+            return Hook.Real;
+        }
+
+        var depth = 0;
+        for (; gate.IsHeldByCurrentThread; depth++)
+        {
+            gate.Exit();
+        }
+
+        var isPulsed = WaitFor(monitor, milliseconds);
+        TryEnterLock(gate, Timeout.Infinite);
+        for (; depth > 0; depth--)
+        {
+            gate.Enter();
+        }
+
+        return Convert.ToInt64(isPulsed);
+    }
+
+    [Hook("EventWaitHandle::Set()", "Semaphore::ReleaseCore(Int32)", "Mutex::ReleaseMutex()", Runtime = 11)]
+    public static void Signal(WaitHandle handle) => WakeAll(handle.SafeWaitHandle);
+
+    [Hook("Monitor::Pulse(Object)", Runtime = 10)]
+    [Hook("Lock::Pulse()", Runtime = 11)]
     public static void WakeOne(object monitor) => Kernel.Current.Runtime.Waiters.Find(waiter => waiter.Value == monitor)?.Value = null;
 
     [Hook(
         "Monitor::PulseAll(Object)",
         "Kernel32::SetEvent(SafeWaitHandle)",
         "Kernel32::ReleaseSemaphore(SafeWaitHandle,Int32,Int32&)",
-        "Kernel32::ReleaseMutex(SafeWaitHandle)"
+        "Kernel32::ReleaseMutex(SafeWaitHandle)",
+        Runtime = 10
     )]
+    [Hook("Lock::PulseAll()", "EventWaitHandle::Set(SafeWaitHandle)", Runtime = 11)]
     public static void WakeAll(object signal)
     {
         foreach (var waiter in Kernel.Current.Runtime.Waiters)
@@ -125,6 +157,11 @@ internal static class WaitHooks
         return true;
     }
 
+    private static bool HasOwner(Lock gate) => Environment.Version.Major > 10 ? SignedOwnerOf(gate) != 0 : OwnerOf(gate) != 0;
+
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owningThreadId")]
     private static extern ref uint OwnerOf(Lock gate);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owningThreadId")]
+    private static extern ref int SignedOwnerOf(Lock gate);
 }

@@ -8,10 +8,13 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// Each is a managed method, as <c>Type::Name(Parameter,Parameter)</c> or <c>Type::Name(*)</c>; a function of the C library that Wetware imports, as
 /// <c>libc.name</c>; or a function of the runtime's native layer, without its prefix.
 /// </param>
-[AttributeUsage(AttributeTargets.Method)]
+[AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class HookAttribute(params string[] targets) : Attribute
 {
     public string[] Targets => targets;
+
+    /// <summary>The only major version of .NET that has these targets; zero if all have them.</summary>
+    public int Runtime { get; init; }
 
     /// <summary>Whether the method takes the name of the target instead of its arguments.</summary>
     public bool TakesName { get; init; }

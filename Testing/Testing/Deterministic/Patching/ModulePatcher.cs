@@ -1,5 +1,6 @@
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Wetware.Linearizability.Scheduling;
 using static Mono.Cecil.Cil.Instruction;
 
 namespace Wetware.Testing.Deterministic.Patching;
@@ -21,7 +22,7 @@ internal sealed class ModulePatcher
         ("System.Threading.ExecutionContext", "get_IsDefault"),
         ("System.Threading.Lock", "_owningThreadId"),
         ("System.Threading.Tasks.Task", "m_stateObject"),
-        ("System.Threading.Tasks.Task", "ExecuteFromThreadPool"),
+        ("System.Threading.Tasks.Task", PoolCapture.ExecuteName),
     ];
 
     private readonly ModuleDefinition _module;

@@ -10,7 +10,6 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// <param name="Program">The assembly that starts the worker.</param>
 internal sealed record PrivateRuntime(string Host, string Program)
 {
-    private const int KnownMajorVersion = 10;
     private const string Launcher = "Wetware.Testing.Worker";
     private const string Framework = "Microsoft.NETCore.App";
 
@@ -43,8 +42,7 @@ internal sealed record PrivateRuntime(string Host, string Program)
     public static string? Obstacle =>
         !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64
             ? $"the cluster simulator needs Linux on x64, not {RuntimeInformation.RuntimeIdentifier}; use WSL or a container"
-        : Environment.Version.Major != KnownMajorVersion
-            ? $"the cluster simulator needs .NET {KnownMajorVersion}, not {Environment.Version}"
+        : Environment.Version.Major is not (10 or 11) ? $"the cluster simulator needs .NET 10 or 11, not {Environment.Version}"
         : !File.Exists(Path.Combine(Installation, "dotnet"))
             ? "the cluster simulator needs an installed .NET, not a self-contained application"
         : null;

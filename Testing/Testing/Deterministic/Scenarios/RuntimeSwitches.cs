@@ -38,7 +38,7 @@ internal static class RuntimeSwitches
     {
         foreach (var (name, value) in switches)
         {
-            AppDomain.CurrentDomain.SetData(name, value);
+            AppContext.SetData(name, value);
         }
     }
 }

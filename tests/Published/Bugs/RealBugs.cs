@@ -1,0 +1,64 @@
+using System.Threading.Channels;
+using Microsoft.Extensions.Caching.Memory;
+using Polly;
+using Polly.CircuitBreaker;
+using YamlDotNet.Serialization;
+using static Scenario;
+
+/// <summary>Bugs in published binaries. docs/reference/published-bugs.md has their sources.</summary>
+public static class RealBugs
+{
+    public static async Task MemoryCacheSize()
+    {
+        using var cache = new MemoryCache(new MemoryCacheOptions { SizeLimit = 10, TrackStatistics = true });
+        var options = new MemoryCacheEntryOptions { Size = 1 };
+        cache.Set("a", 1, options);
+        await InParallelAsync(() => cache.Set("a", 2, options), () => cache.Remove("a"));
+        Check(cache.GetCurrentStatistics()!.CurrentEstimatedSize == cache.Count, "the size has drifted");
+    }
+
+    public static async Task BoundedChannelLosesItem()
+    {
+        var channel = Channel.CreateBounded<int>(1);
+        using var stop = new CancellationTokenSource();
+        var read = Task.Run(() => channel.Reader.ReadAsync(stop.Token).AsTask());
+        await InParallelAsync(stop.Cancel, () => channel.Writer.TryWrite(1));
+        await Task.WhenAny(read);
+        Check(read.IsCompletedSuccessfully != channel.Reader.TryRead(out _), "the item is lost");
+    }
+
+    /// <summary>All serializers of a contract resolver share this table. It grows at its 32nd name.</summary>
+    public static Task JsonNameTableGrows()
+    {
+        var name = IsFixed ? "Newtonsoft.Json.DefaultJsonNameTable" : "Newtonsoft.Json.Utilities.PropertyNameTable";
+        var table = Activator.CreateInstance(typeof(Newtonsoft.Json.JsonConvert).Assembly.GetType(name, throwOnError: true)!)!;
+        var add = table.GetType().GetMethod("Add")!.CreateDelegate<Func<string, string>>(table);
+        var get = table.GetType().GetMethod("Get")!.CreateDelegate<Func<char[], int, int, string?>>(table);
+        for (var number = 0; number < 31; number++)
+        {
+            add($"name{number}");
+        }
+
+        return InParallelAsync(() => add("last"), () => get([(char)Random.Shared.Next('0', 'z')], 0, 1));
+    }
+
+    public static Task PollyBreakerReset()
+    {
+        var breaker = Policy.HandleResult(false).CircuitBreaker(1, TimeSpan.FromHours(1));
+        breaker.Execute(() => false);
+        return InParallelAsync(breaker.Reset, () => Policy.Handle<BrokenCircuitException>().Fallback(() => { }).Execute(Call));
+
+        void Call() => breaker.Execute(() => true);
+    }
+
+    public static Task YamlDotNetObjectFactory()
+    {
+        var deserializer = new DeserializerBuilder().Build();
+        return InParallelAsync(() => deserializer.Deserialize<Item>("Id: 1"), () => deserializer.Deserialize<Item>("Id: 2"));
+    }
+
+    public sealed class Item
+    {
+        public int Id { get; set; }
+    }
+}
