@@ -5,7 +5,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Founding;
-using Wetware.Host.Loops;
 
 namespace Wetware.Host;
 
@@ -86,7 +85,7 @@ internal sealed class ClusterEntry(
         env.Run("the membership", EnterAsync);
         env.Run("the history of the data folder", MarkMemberAsync);
         env.Run("the copy of the policy", FollowAdmissionAsync);
-        env.Run("former voters", new FormerVoters(group, table, access.Pool, membership.Gossip.AddSeed).RunAsync);
+        env.Run("former voters", new FormerVoters(group, table, access.Pool, env.Jobs.Pulse, membership.Gossip.AddSeed).RunAsync);
         env.Run("reachability", probe.RunAsync);
 
         async Task EnterAsync(CancellationToken stop)
@@ -138,9 +137,9 @@ internal sealed class ClusterEntry(
     /// <summary>A node serves clients while its replica is behind, so it asks others who is admitted.</summary>
     private async Task FollowAdmissionAsync(CancellationToken stop)
     {
-        using var timer = Pulse.Every(TimeSpan.FromSeconds(1), env.Time);
-        for (var round = 1; !copy.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false); round++)
+        for (var round = 1; !copy.IsOpen; round++)
         {
+            await env.Jobs.Pulse.NextAsync(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
             if (consensus.Group.Status.IsReady)
             {
                 copy.Withdraw();

@@ -5,7 +5,6 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Membership.Boot;
 using Wetware.Host.Net;
@@ -255,11 +254,11 @@ internal sealed class MembershipLayer : IAsyncDisposable
     {
         var watch = new AddressWatch(Announced, Announce);
         var saved = Array.Empty<byte>();
-        using var timer = Pulse.Every(s_follow, _env.Time);
         try
         {
-            while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+            while (true)
             {
+                await _env.Jobs.Pulse.NextAsync(s_follow, stop).ConfigureAwait(false);
                 watch.Look();
                 saved = SavePeers(saved);
             }

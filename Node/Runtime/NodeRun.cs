@@ -62,7 +62,7 @@ internal sealed class NodeRun : IAsyncDisposable
         Env.Run("connections", _ => acceptor.RunAsync());
         Env.Run("memory alarms", stop => Consensus.States.Memory.WatchAsync(Env.Time, Env.Logger, stop));
         Env.Run("admission", NewAdmissionWatch(acceptor.Servers).RunAsync);
-        Env.Run("the heap", stop => Env.Heap.WatchAsync(Env.Time, stop));
+        Env.Run("the heap", stop => Env.Heap.WatchAsync(Env.Time, Env.Jobs.Pulse, stop));
         _readings = Gauges.Add(new(layers, acceptor.Servers, services.Modules.Instances));
     }
 
@@ -212,7 +212,8 @@ internal sealed class NodeRun : IAsyncDisposable
             CloseRefused,
             access.Certificate,
             Env.Logger,
-            Env.Time
+            Env.Time,
+            Env.Jobs.Pulse
         );
 
         void CloseRefused(IAdmission admission)

@@ -26,7 +26,14 @@ internal static class FrontierBench
             {
                 using var folder = new TemporaryFolder();
                 using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                var (watch, clock) = (new Heap(isTrimmed: true).WatchAsync(TimeProvider.System, end.Token), Stopwatch.StartNew());
+                var (watch, clock) = (
+                    new Heap(isTrimmed: true).WatchAsync(
+                        TimeProvider.System,
+                        new(TimeProvider.System, Core.Threading.Guard.Unowned),
+                        end.Token
+                    ),
+                    Stopwatch.StartNew()
+                );
                 using var replica = new DiskReplica(parsed.GetValue(kept) ?? folder.Take());
                 var crawl = new GeneratedCrawl(replica, parsed.GetValue(hosts), parsed.GetValue(links));
                 Say($"loaded {crawl.Found:N0} URLs in {clock.Elapsed.TotalSeconds:0.0} s");

@@ -85,11 +85,9 @@ public class GuardTests
             _ => false,
         };
 
-    /// <summary>Awaiters, builders of async methods and clocks only pass on the callback of their caller.</summary>
+    /// <summary>Awaiters and builders of async methods only pass on the callback of their caller.</summary>
     private static bool PassesOn(MethodBase method, MemberInfo used) =>
-        used.Name.EndsWith("OnCompleted", StringComparison.Ordinal)
-            ? method.Name.EndsWith("OnCompleted", StringComparison.Ordinal)
-            : (method.Name, used.Name) is ("CreateTimer", "CreateTimer") && method.DeclaringType!.IsAssignableTo(typeof(TimeProvider));
+        used.Name.EndsWith("OnCompleted", StringComparison.Ordinal) && method.Name.EndsWith("OnCompleted", StringComparison.Ordinal);
 
     private sealed class Planted(Action work) : IThreadPoolWorkItem
     {

@@ -19,6 +19,7 @@ namespace Wetware.Host.Admission;
 /// <param name="own">Reads the certificate of this node.</param>
 /// <param name="logger">Logs revocations.</param>
 /// <param name="time">The clock of the node.</param>
+/// <param name="pulse">Wakes it.</param>
 internal sealed class AdmissionWatch(
     ClusterAdmission admission,
     RevocationBook book,
@@ -28,7 +29,8 @@ internal sealed class AdmissionWatch(
     Action<IAdmission> close,
     CertificateWatch own,
     ILogger logger,
-    TimeProvider time
+    TimeProvider time,
+    Pulse pulse
 )
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -43,12 +45,12 @@ internal sealed class AdmissionWatch(
     /// <summary>Runs until it is canceled. Does nothing in an open cluster.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = Pulse.Every(s_pauseAtFirst, time);
         try
         {
-            while (!admission.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+            for (var isFirst = true; !admission.IsOpen; isFirst = false)
             {
-                timer.Period = admission.Rules.IsKnown ? s_pause : s_pauseAtFirst;
+                var isUrgent = isFirst || !admission.Rules.IsKnown;
+                await (isUrgent ? Task.Delay(s_pauseAtFirst, time, stop) : pulse.NextAsync(s_pause, stop)).ConfigureAwait(false);
                 try
                 {
                     await CheckAsync(stop).ConfigureAwait(false);

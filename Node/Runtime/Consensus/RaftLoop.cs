@@ -308,6 +308,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
                 throw fault;
             }
 
+            Jobs.Pulse.Tick();
             _clock.Look(Now);
             _clock.Compare(TimeAtZero - (_groups.All is [{ Clocks: { } clocks, TimeAtZero: not null }, ..] ? clocks.State.Offset : 0));
             _groups.ReportStarvation(_pool.Tick() * _tick);

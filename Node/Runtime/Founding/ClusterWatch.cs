@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Storage;
 using Wetware.Membership.Routing;
@@ -88,7 +87,7 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, Da
             }
 
             // A new member announces its data at once. If it died as a voter with an empty record, the others would think its data lost.
-            var pulse = Pulse.NextAsync(s_interval, consensus.Loop.Time, stop);
+            var pulse = consensus.Loop.Jobs.Pulse.NextAsync(s_interval, stop);
             await (own.Id == 0 ? Task.WhenAny(changed, pulse).Unwrap() : pulse).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
         }

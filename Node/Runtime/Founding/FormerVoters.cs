@@ -16,8 +16,9 @@ namespace Wetware.Host.Founding;
 /// <param name="group">The group, which remembers a few former voters.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="pool">The connections to other nodes. It reports when another node answers than the expected one.</param>
+/// <param name="pulse">Wakes it.</param>
 /// <param name="introduce">Receives the address of a former voter that answers, but is not known.</param>
-internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool pool, Action<Multiaddr> introduce)
+internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool pool, Pulse pulse, Action<Multiaddr> introduce)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -28,7 +29,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
         {
             var changed = group.Changed;
             await (group.Directory.Places.Count == 0 ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
-            await Pulse.NextAsync(s_interval, pool.Time, stop).ConfigureAwait(false);
+            await pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
             var status = group.Status;
             if (
                 group.Directory.Places.Count > 0

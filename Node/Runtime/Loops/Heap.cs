@@ -12,6 +12,7 @@ namespace Wetware.Host.Loops;
 internal sealed class Heap(bool isTrimmed)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_pauseAtRest = TimeSpan.FromSeconds(1);
     private long _released;
     private int _isCompacting;
 
@@ -51,7 +52,7 @@ internal sealed class Heap(bool isTrimmed)
     }
 
     /// <summary>Looks after the heap until it is cancelled.</summary>
-    public async Task WatchAsync(TimeProvider time, CancellationToken stop)
+    public async Task WatchAsync(TimeProvider time, Pulse pulse, CancellationToken stop)
     {
         if (!isTrimmed)
         {
@@ -59,11 +60,11 @@ internal sealed class Heap(bool isTrimmed)
         }
 
         var rule = new HeapRule();
-        using var timer = Pulse.Every(s_pause, time);
         try
         {
-            while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+            while (true)
             {
+                await (rule.IsAtRest ? pulse.NextAsync(s_pauseAtRest, stop) : Task.Delay(s_pause, time, stop)).ConfigureAwait(false);
                 Look(rule);
             }
         }

@@ -52,6 +52,9 @@ internal sealed class HeapRule
     private int _looksSince;
     private int _quiet;
 
+    /// <summary>Whether the process is quiet and no collection is planned, so that looks can be rarer.</summary>
+    public bool IsAtRest => _quiet > QuietLooks && (_before.Live <= GarbageBytesMax || _looksSinceChange >= s_rechecks[^1]);
+
     /// <summary>Decides what to do now.</summary>
     public HeapWork Next(HeapFigures now)
     {

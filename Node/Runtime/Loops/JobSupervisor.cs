@@ -22,6 +22,9 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     /// </summary>
     public Guard Guard => field ??= new(Fail);
 
+    /// <summary>Wakes the jobs that run at an interval. The Raft loop drives it.</summary>
+    public Pulse Pulse => field ?? Interlocked.CompareExchange(ref field, new(time, Guard), null) ?? field;
+
     /// <summary>Fails at the first exception under the <see cref="Guard"/>, and never completes otherwise.</summary>
     public Task Faulted => _faulted.Task;
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
 using Wetware.Host.Net;
 
 namespace Wetware.Host.Consensus.Membership;
@@ -65,14 +64,15 @@ internal sealed class SingleVoterGuard(
             await changed.WaitAsync(stop).ConfigureAwait(false);
         }
 
-        using var timer = Pulse.Every(s_interval, pool.Time);
-        do
+        while (true)
         {
             if (IsAlone)
             {
                 recordAlone();
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+
+            await loop.Jobs.Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+        }
     }
 
     private async Task<bool> MayLeadAsync(IEnumerable<Multiaddr> known, CancellationToken stop)

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Loops;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
@@ -40,7 +39,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         for (var changed = loop.Groups.Changed; marked is null && IsOnlyReplica(); changed = loop.Groups.Changed)
         {
             await changed.WaitAsync(stop).ConfigureAwait(false);
-            await Pulse.NextAsync(s_interval, loop.Time, stop).ConfigureAwait(false);
+            await loop.Jobs.Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
         }
 
         await WatchAsync(marker, marked, canReplace, stop).ConfigureAwait(false);
@@ -60,7 +59,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
                 await (IsAtRest() ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
             }
 
-            await Pulse.NextAsync(s_interval, loop.Time, stop).ConfigureAwait(false);
+            await loop.Jobs.Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
             if (loop.Ended.IsCompleted)
             {
                 return;

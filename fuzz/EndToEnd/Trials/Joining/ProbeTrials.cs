@@ -128,8 +128,9 @@ internal static class ProbeTrials
         table.Upsert(RecordOf(8, address: 3, null), 0);
         net[4].IsDown = true;
         var introduced = new List<Multiaddr>();
-        _ = new FormerVoters(group.Group, new(table.Snapshot()), net.Pool, introduced.Add).RunAsync(default);
-        await Pulse.NextAsync(Seconds(1), TimeProvider.System, default);
+        var pulse = new Pulse(TimeProvider.System, Core.Threading.Guard.Unowned);
+        _ = new FormerVoters(group.Group, new(table.Snapshot()), net.Pool, pulse, introduced.Add).RunAsync(default);
+        await pulse.NextAsync(Seconds(1), default);
         await RestsAsync();
         await PassAsync(0.5);
         group.Group.Directory.KeepOnly(new() { Voters = UpTo(2) });
