@@ -30,9 +30,15 @@ public static class ClusterLevel
     /// <summary>Transactions have runs, snapshots share their index, and the data folder has format 10.</summary>
     internal const int Eighth = 8;
 
+    /// <summary>
+    /// The highest level as a constant, which the compiler copies into the code that implements it. So a runtime never claims the level of
+    /// a later build of this assembly, as it would with <see cref="Max"/>.
+    /// </summary>
+    internal const int Implemented = Eighth;
+
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Eighth;
+    public static int Max => Implemented;
 }

@@ -31,7 +31,7 @@ public record RuntimeOptions
     public static string Version => WetwareTelemetry.Version;
 
     /// <summary>The build that the node reports, and the levels at which it runs. Tests play other releases with it.</summary>
-    internal Protocol.Release Release { get; init; } = Protocol.Release.Current;
+    internal Protocol.Release Release { get; init; } = Protocol.Release.Current with { LevelMax = Protocol.ClusterLevel.Implemented };
 
     /// <inheritdoc cref="Client.Net.Dialer.Network"/>
     internal Client.Net.INetwork? Network { get; init; }

@@ -28,6 +28,17 @@ public class PackageTests
         Assert.Equal(libraries.Order(StringComparer.Ordinal), (IEnumerable<string>)known!, StringComparer.Ordinal);
     }
 
+    [Fact]
+    public void The_runtime_takes_its_highest_level_from_no_other_assembly()
+    {
+        var max = typeof(Protocol.ClusterLevel).GetProperty(nameof(Protocol.ClusterLevel.Max))!.GetMethod!;
+        Assert.Empty(
+            from method in CodeGraph.Instance.Methods
+            where method.Module.Assembly.GetName().Name == "Wetware.Runtime" && CodeGraph.Instance.UsesOf(method).Contains(max)
+            select $"{method.DeclaringType}.{method.Name}"
+        );
+    }
+
     /// <summary>The target relies on internal names of the SDK, and would have no effect if they changed.</summary>
     [Fact]
     public async Task A_package_depends_on_exactly_its_own_version_of_the_others()
