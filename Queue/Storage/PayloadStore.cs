@@ -170,8 +170,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         _recordBytes += bytes;
         Count(chunk, bytes, payload.Length);
         _cache.NoteWrite(chunk);
+
+        // Only messages stay in the log. Values are read one by one, and each such read would have to go through the map of its chunk.
         if (
-            Applying.Position.IsKnown
+            queue > 0
+            && Applying.Position.IsKnown
             && payload.Length >= options.LoggedPayloadBytesMin
             && Applying.Bytes.Span.Overlaps(payload, out var at)
         )

@@ -34,6 +34,20 @@ public sealed class StorageTests : IDisposable
     }
 
     [Fact]
+    public void The_values_of_keys_get_files_of_their_own()
+    {
+        for (var i = 0; i < 30; i++)
+        {
+            _trial.Do(QueueCommand.Transact(QueueOperation.Put(new[] { (byte)('A' + i) }, new byte[3_000])));
+        }
+
+        _trial.Store();
+
+        Assert.Empty(_trial.FilesOf(".map"));
+        Assert.NotEmpty(_trial.FilesOf(".part"));
+    }
+
+    [Fact]
     public void One_waiting_message_keeps_no_segment()
     {
         Fill();
