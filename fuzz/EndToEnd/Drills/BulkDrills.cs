@@ -21,7 +21,7 @@ internal static class BulkDrills
             await PublishAsync(bulk, queue, batches: 12);
             await bulk.ConsumeAsync(queue, CancellationToken.None);
             await node.BackUpAsync();
-            Expect.That(round > 0 || await CountFilesAsync(node, "*.map") > 0);
+            Expect.That(round > 0 || await ListFilesAsync(node, "*.map") is [_, ..]);
             node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
             await node.RestartAsync();
             await Task.Delay(4_000);
@@ -40,7 +40,7 @@ internal static class BulkDrills
         var bulk = new BulkStream();
         var queue = await drill.Session.Queues.OpenAsync(BulkStream.Name);
         await PublishAsync(bulk, queue, batches: drill.Random.Between(100, 400));
-        Expect.That(await CountFilesAsync(node, "*.map") > 0);
+        Expect.That(await ListFilesAsync(node, "*.map") is [_, ..]);
 
         node.Host.FreeDiskBytes = 0;
         await Expect.UntilAsync(120, async () =>
@@ -59,7 +59,15 @@ internal static class BulkDrills
         await bulk.ConsumeAsync(queue, CancellationToken.None);
         await queue.PurgeAsync();
 
-        await Expect.UntilAsync(60, async () => await CountFilesAsync(node, "*.map") + await CountFilesAsync(node, "*.retained") == 0);
+        await Expect.PassesAsync(60, async () =>
+        {
+            var files = await ListFilesAsync(node, "*");
+
+            // The first chunk also has the data of the drill's other clients.
+            var kinds = files.ToLookup(Path.GetExtension, StringComparer.Ordinal);
+            var isFreed = kinds[".map"].Count() <= 1 && !kinds.Contains(".retained");
+            Violation.Unless(isFreed, $"the purged backlog keeps files: {string.Join(' ', files)}");
+        });
         node.Host.FreeDiskBytes = long.MaxValue;
         await drill.SettleAsync();
     }
@@ -123,6 +131,8 @@ internal static class BulkDrills
         }
     }
 
-    private static Task<int> CountFilesAsync(DrillNode node, string pattern) =>
-        node.Host.RunAsync(_ => Task.FromResult(Directory.GetFiles($"{DrillNode.Folder}/log", pattern).Length));
+    private static Task<string[]> ListFilesAsync(DrillNode node, string pattern) =>
+        node.Host.RunAsync(_ =>
+            Task.FromResult(Array.ConvertAll(new DirectoryInfo($"{DrillNode.Folder}/log").GetFiles(pattern), static file => file.Name))
+        );
 }

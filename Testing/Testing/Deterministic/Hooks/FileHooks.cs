@@ -13,6 +13,7 @@ internal static unsafe class FileHooks
     private const int Ext4 = 0xEF53;
     private const int LockExclusive = 2;
     private const int Unlock = 8;
+    private const int PunchesHole = 2;
     private const int SetLease = 1024;
     private const long FolderEntry = 4;
     private const long FileEntry = 8;
@@ -35,7 +36,7 @@ internal static unsafe class FileHooks
 
     [Hook("libc.fallocate")]
     public static long PunchHole(int descriptor, int mode, long offset, long length) =>
-        With(descriptor, file => file.PunchHole(offset, length));
+        With(descriptor, file => file.PunchHole(offset, (mode & PunchesHole) == 0 ? 0 : length));
 
     /// <summary>Wetware asks for a lease, to learn whether a file is open elsewhere.</summary>
     [Hook("libc.fcntl")]

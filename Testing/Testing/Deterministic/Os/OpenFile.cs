@@ -54,7 +54,7 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
     /// <summary>Frees the room of a range that ends with the file. Wetware punches no other hole, and only where the file has zeros.</summary>
     public void PunchHole(long offset, long length)
     {
-        if (offset + length >= Node.Content!.Length)
+        if (length > 0 && offset + length >= Node.Content!.Length)
         {
             Node.HoleFrom = Math.Min(Node.HoleFrom, offset);
         }
