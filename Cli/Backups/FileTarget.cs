@@ -71,7 +71,7 @@ internal sealed class FileTarget : IBackupTarget
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        _output = new FileStream(Partial, options);
+        _output = FileLock.Take(new FileStream(Partial, options));
         _output.SetLength(from);
         return _output.Position = from;
     }

@@ -49,6 +49,7 @@ internal sealed class FolderSink : IResultSink
             0,
             FileOptions.DeleteOnClose
         );
+        _ = FileLock.Take(_lock);
         _saved = Load();
         _written = _saved ?? new Checkpoint(source, 0, 0, 0, 0);
         var conflict =

@@ -52,7 +52,8 @@ internal sealed class OutputFile : IDisposable
             File.Delete(_temporary);
         }
 
-        _file = new FileStream(_temporary, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
+        _file = FileLock.Take(new FileStream(_temporary, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, BufferBytes));
+        _file.SetLength(0);
         if (!OperatingSystem.IsWindows() && File.Exists(model ?? _target))
         {
             File.SetUnixFileMode(_file.SafeFileHandle, File.GetUnixFileMode(model ?? _target));

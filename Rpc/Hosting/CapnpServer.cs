@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Wetware.Core.Files;
 using Wetware.Core.Threading;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
@@ -130,7 +131,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
     {
         var path = Path.Combine(Path.GetTempPath(), $"capnp-pipe-{Uri.EscapeDataString(address.LocalPath.TrimStart('/'))}.lock");
         var held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
-        Guard.Unowned.Register(held.Dispose, _stop.Token);
+        Guard.Unowned.Register(FileLock.Take(held, path).Dispose, _stop.Token);
         Log.Listening(logger, address);
         return AcceptPipesAsync(address, RpcAddress.AcceptPipeAsync(address, _stop.Token));
     }

@@ -32,7 +32,7 @@ internal static class PrivateFile
             options.UnixCreateMode = Mode;
         }
 
-        return new FileStream(path, options);
+        return FileLock.Take(new FileStream(path, options));
     }
 
     /// <summary>Whether other users than the file's owner can read or write it.</summary>

@@ -109,8 +109,9 @@ public sealed class DiskFileSystem : IFileSystem
     {
         try
         {
-            // Share mode None takes an exclusive advisory lock, which the system releases when the process ends.
-            return Own(File.OpenHandle(PathOf(name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            // The system releases the lock when the process ends.
+            var path = PathOf(name);
+            return Own(FileLock.Take(File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None), path));
         }
         catch (IOException failure)
         {

@@ -1,3 +1,5 @@
+using Wetware.Core.Files;
+
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
@@ -57,7 +59,9 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
         var path = Path.Combine(_folder, name);
         try
         {
-            return File.Exists(path) ? File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.None) : new MemoryStream();
+            return File.Exists(path)
+                ? FileLock.Take(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.None), path)
+                : new MemoryStream();
         }
         catch (IOException failure)
         {

@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Wetware.Core.Files;
+
+/// <summary>
+/// Exclusive locks on files. On Unix, .NET takes none for <see cref="FileShare.None"/> if the application has set
+/// <c>System.IO.DisableFileLocking</c>. So each file that must have one user is opened with that mode, and then passed to this class.
+/// </summary>
+internal static partial class FileLock
+{
+    // LOCK_EX | LOCK_NB
+    private const int ExclusiveAtOnce = 2 | 4;
+
+    private static int WouldBlock => OperatingSystem.IsLinux() ? 11 : 35;
+
+    /// <inheritdoc cref="Take(SafeFileHandle, string)"/>
+    public static FileStream Take(FileStream file)
+    {
+        _ = Take(file.SafeFileHandle, file.Name);
+        return file;
+    }
+
+    /// <summary>Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks.</summary>
+    /// <exception cref="IOException">Another handle has a lock. The file is closed, and the code is that of .NET's own exception.</exception>
+    public static SafeFileHandle Take(SafeFileHandle file, string path)
+    {
+        var descriptor = file.DangerousGetHandle();
+        if (OperatingSystem.IsWindows() || Flock((int)descriptor, ExclusiveAtOnce) == 0 || Marshal.GetLastPInvokeError() != WouldBlock)
+        {
+            return file;
+        }
+
+        // Closed through another handle, so that DeleteOnClose does not remove the holder's file.
+        file.SetHandleAsInvalid();
+        new SafeFileHandle(descriptor, ownsHandle: true).Dispose();
+        throw new IOException($"the file '{path}' is being used by another process", WouldBlock);
+    }
+
+    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
+    private static partial int Flock(int descriptor, int operation);
+}
