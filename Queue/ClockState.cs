@@ -19,6 +19,10 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     /// <summary>The date of a time of the clock. Zero stands for none in both.</summary>
     public ulong DateOf(ulong time) => time > Offset ? time - Offset : Math.Min(time, 1);
 
+    /// <summary>Whether a key with a revision and an expiry would have expired at a time, if the gap counted.</summary>
+    public bool IsOverdue(ulong revision, ulong expires, ulong time) =>
+        Gap > 0 && revision <= GapRevision && expires > 0 && expires <= time + Gap;
+
     /// <summary>The offset after the members' clocks have shown a date at a time of the clock.</summary>
     public ulong OffsetFor(ulong time, ulong date)
     {

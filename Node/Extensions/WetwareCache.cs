@@ -97,12 +97,14 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
 
     private static long? Milliseconds(TimeSpan? time) => time is { } some ? (long)Math.Ceiling(some.TotalMilliseconds) : null;
 
+    private static long Absolute(ReadOnlySpan<byte> stored) => BinaryPrimitives.ReadInt64LittleEndian(stored);
+
     private static long Sliding(ReadOnlySpan<byte> stored) => BinaryPrimitives.ReadInt64LittleEndian(stored[sizeof(long)..]);
 
     /// <summary>The time until the earlier expiration; zero if there is none, or if it is beyond the longest time to live.</summary>
     private static TimeSpan TimeToLive(ReadOnlySpan<byte> stored, long now)
     {
-        var (absolute, sliding) = (BinaryPrimitives.ReadInt64LittleEndian(stored), Sliding(stored));
+        var (absolute, sliding) = (Absolute(stored), Sliding(stored));
         var left = Math.Min(absolute > 0 ? absolute - now : long.MaxValue, sliding > 0 ? sliding : long.MaxValue);
         return left > (long)QueueLimits.TimeToLiveMillisecondsMax ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, left));
     }
@@ -112,7 +114,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     /// <summary>Reads an entry, and starts its sliding expiration again.</summary>
     private async Task<KeyEntry?> TouchAsync(string key, CancellationToken token)
     {
-        var entry = await keys.GetAsync(KeyOf(key), token).ConfigureAwait(false);
+        var entry = await GetCurrentAsync(KeyOf(key), token).ConfigureAwait(false);
         if (entry is { Value.Length: < HeaderBytes })
         {
             throw new WetwareException(
@@ -121,7 +123,13 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
             );
         }
 
-        if (entry is not null && Sliding(entry.Value.Span) > 0)
+        // After a long stop or a restore, the cluster keeps expired keys for a grace period. The caller cannot see a deadline.
+        if (entry is null or { IsOverdue: true } || (Absolute(entry.Value.Span) is > 0 and var end && end <= Now))
+        {
+            return null;
+        }
+
+        if (Sliding(entry.Value.Span) > 0)
         {
             try
             {
@@ -135,6 +143,29 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         }
 
         return entry;
+    }
+
+    /// <summary>
+    /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
+    /// that a key has expired, a command without effect lets the cluster decide. A wrong clock here thus ends no sliding expiration.
+    /// </summary>
+    private async Task<KeyEntry?> GetCurrentAsync(string key, CancellationToken token)
+    {
+        var entry = await keys.GetAsync(key, token).ConfigureAwait(false);
+        if (entry is not { IsOverdue: false, Expires: { } expires } || expires > time.GetUtcNow())
+        {
+            return entry;
+        }
+
+        try
+        {
+            _ = await keys.DeleteAsync(key, expectedRevision: 0, token).ConfigureAwait(false);
+            return null;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
+        {
+            return await keys.GetAsync(key, token).ConfigureAwait(false);
+        }
     }
 
     /// <summary>A key that is too long is replaced by '#' and its hash. So is one that starts with '#', so that none collide.</summary>

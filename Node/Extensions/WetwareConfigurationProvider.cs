@@ -116,7 +116,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
                     }
 
                     break;
-                case KeyChangeKind.Put when change.Key.Length > source.Prefix.Length:
+                case KeyChangeKind.Put when change.Key.Length > source.Prefix.Length && !change.IsOverdue:
                     values[change.Key[source.Prefix.Length..].Replace('/', ':')] = Encoding.UTF8.GetString(change.Value.Span);
                     break;
             }

@@ -15,4 +15,8 @@ public readonly record struct KeyValue(
     ulong Revision,
     ulong Expires = 0,
     bool IsDeleted = false
-);
+)
+{
+    /// <summary>Whether it has expired during a long stop, and exists only for the grace period.</summary>
+    internal bool IsOverdue { get; init; }
+}

@@ -481,7 +481,10 @@ public static class QueueCodec
         for (var i = 0; i < keys.Length; i++)
         {
             var wire = list[i];
-            keys[i] = new KeyValue(wire.Key.ToArray(), wire.Value.ToArray(), wire.Revision, wire.Expires, wire.IsDeleted);
+            keys[i] = new KeyValue(wire.Key.ToArray(), wire.Value.ToArray(), wire.Revision, wire.Expires, wire.IsDeleted)
+            {
+                IsOverdue = wire.IsOverdue,
+            };
         }
 
         return keys;

@@ -605,6 +605,9 @@ struct KeyValue {
 
   isDeleted @4 :Bool;
   # In changes only.
+
+  isOverdue @5 :Bool;
+  # It has expired during a long stop, and exists only for the grace period. Not in changes.
 }
 
 struct Answer {

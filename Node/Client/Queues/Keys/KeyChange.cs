@@ -8,4 +8,8 @@ namespace Wetware.Client;
 /// The revision of the change. The changes of a transaction or a batch share one, so a watch from the next revision can miss some. To
 /// continue later, watch from this one, and skip the changes of it that you have handled. Keys in a listing are no place to continue from.
 /// </param>
-public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<byte> Value, ulong Revision);
+public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<byte> Value, ulong Revision)
+{
+    /// <inheritdoc cref="Protocol.Queues.KeyValue.IsOverdue"/>
+    internal bool IsOverdue { get; init; }
+}

@@ -277,8 +277,8 @@ public sealed class KeyClient : IKeyClient
     }
 
     internal static KeyEntry Entry(string name, in KeyValue key) =>
-        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires));
+        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires)) { IsOverdue = key.IsOverdue };
 
     private static KeyChange Change(in KeyValue key) =>
-        new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision);
+        new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision) { IsOverdue = key.IsOverdue };
 }

@@ -5,4 +5,8 @@ namespace Wetware.Client;
 /// <param name="Value">The value.</param>
 /// <param name="Revision">The revision of its last change, for conditions.</param>
 /// <param name="Expires">When it is deleted; null for never.</param>
-public sealed record KeyEntry(string Key, ReadOnlyMemory<byte> Value, ulong Revision, DateTimeOffset? Expires);
+public sealed record KeyEntry(string Key, ReadOnlyMemory<byte> Value, ulong Revision, DateTimeOffset? Expires)
+{
+    /// <inheritdoc cref="Protocol.Queues.KeyValue.IsOverdue"/>
+    internal bool IsOverdue { get; init; }
+}

@@ -5259,6 +5259,9 @@ internal static class KeyValue
         /// <summary>In changes only.</summary>
         public bool IsDeleted => _raw.GetBool(128);
 
+        /// <summary>It has expired during a long stop, and exists only for the grace period. Not in changes.</summary>
+        public bool IsOverdue => _raw.GetBool(129);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -5330,6 +5333,13 @@ internal static class KeyValue
         {
             get => _raw.GetBool(128);
             set => _raw.SetBool(128, value);
+        }
+
+        /// <summary>It has expired during a long stop, and exists only for the grace period. Not in changes.</summary>
+        public bool IsOverdue
+        {
+            get => _raw.GetBool(129);
+            set => _raw.SetBool(129, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.Extensions;
+using Wetware.Testing;
+
+namespace Wetware.Host.Tests.Extensions;
+
+/// <summary>The adapters in the grace period, in which the cluster keeps expired keys.</summary>
+public sealed class LongStopTests
+{
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task What_has_expired_during_a_stop_is_not_served()
+    {
+        var (clock, brief, lasting) = (new LateClock(), TimeSpan.FromMinutes(30), TimeSpan.FromDays(1));
+        await using var cluster = await TestCluster.StartAsync(
+            1,
+            (options, _) => options with { Clock = clock, KeepsDates = true },
+            null,
+            Limit
+        );
+        var cache = Cache();
+        await cache.SetAsync("absolute", [1], new() { AbsoluteExpirationRelativeToNow = brief }, Limit);
+        await cache.SetAsync("sliding", [1], new() { SlidingExpiration = brief }, Limit);
+        await cache.SetAsync("both", [1], new() { SlidingExpiration = brief, AbsoluteExpirationRelativeToNow = lasting }, Limit);
+        await cache.SetAsync("lasting", [1], new() { SlidingExpiration = lasting }, Limit);
+        await cluster.Nodes[0].Session.Keys.PutAsync("config/brief", "1"u8.ToArray(), new() { TimeToLive = brief }, Limit);
+        await cluster.Nodes[0].Session.Keys.PutAsync("config/endless", "1"u8.ToArray(), default, Limit);
+
+        await cluster.KillAsync(cluster.Nodes[0]);
+        clock.Shift = TimeSpan.FromHours(8);
+        await cluster.RestartAsync(cluster.Nodes[0], Limit);
+
+        cache = Cache();
+        await cache.RefreshAsync("sliding", Limit);
+        Assert.Null(await cache.GetAsync("absolute", Limit));
+        Assert.Null(await cache.GetAsync("sliding", Limit));
+        Assert.Null(await cache.GetAsync("both", Limit));
+        Assert.NotNull(await cache.GetAsync("lasting", Limit));
+        Assert.NotNull(await cluster.Nodes[0].Session.Keys.GetAsync("cache/sliding", Limit));
+        await cache.SetAsync("sliding", [2], new() { SlidingExpiration = brief }, Limit);
+        Assert.Equal([2], await cache.GetAsync("sliding", Limit));
+        using var configuration = new ConfigurationManager();
+        configuration.AddWetwareKeys(cluster.Nodes[0].Session.Keys, static source => source.Timeout = TimeSpan.FromMinutes(2));
+        Assert.Equal("endless", Assert.Single(configuration.GetChildren()).Key);
+
+        IDistributedCache Cache() =>
+            new ServiceCollection()
+                .AddSingleton(cluster.Nodes[0].Session)
+                .AddSingleton<TimeProvider>(clock)
+                .AddWetwareCache()
+                .Configure<WetwareAdapterOptions>(static options => options.CacheTimeout = TimeSpan.FromMinutes(2))
+                .BuildServiceProvider()
+                .GetRequiredService<IDistributedCache>();
+    }
+
+    private sealed class LateClock : TimeProvider
+    {
+        public TimeSpan Shift { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
+    }
+}
