@@ -130,7 +130,9 @@ internal static class KeyCommand
         };
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
-            await foreach (var change in keys.WatchAsync(parsed.GetValue(prefix)!, parsed.GetValue(from), stop).ConfigureAwait(false))
+            await foreach (
+                var change in keys.FailingInOutages.WatchAsync(parsed.GetValue(prefix)!, parsed.GetValue(from), stop).ConfigureAwait(false)
+            )
             {
                 ProgramOutput.WriteLine(parsed.GetValue(json) ? Json(change) : Text(change));
             }

@@ -94,7 +94,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
     private async Task LoadUntilChangeAsync(TaskCompletionSource<bool> loaded, CancellationToken stop)
     {
         var (values, isListed) = (new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase), false);
-        await foreach (var change in keys.ListAndWatchAsync(source.Prefix, from: 0, stop).ConfigureAwait(false))
+        await foreach (var change in keys.FailingInOutages.ListAndWatchAsync(source.Prefix, from: 0, stop).ConfigureAwait(false))
         {
             if (isListed)
             {

@@ -47,7 +47,7 @@ internal sealed class SessionEntry(WetwareSession session) : ProgramEntry
             : throw new WetwareException(FailureReason.NotFound, key);
 
     public override IAsyncEnumerable<string> WatchAsync(string prefix) =>
-        from change in session.Keys.WatchAsync(prefix)
+        from change in session.Keys.FailingInOutages.WatchAsync(prefix)
         where change.Kind == KeyChangeKind.Put
         select Text(change.Value);
 

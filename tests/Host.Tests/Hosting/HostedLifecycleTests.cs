@@ -215,6 +215,34 @@ public sealed class HostedLifecycleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_watch_reports_an_outage_and_waits_until_it_ends_or_is_cancelled()
+    {
+        var address = $"/ip4/127.0.0.1/tcp/{Ports.Take()}";
+        var options = Options("b") with { Join = [address], ProposalTimeout = TimeSpan.FromSeconds(1) };
+        using var host = Build(services => services.AddWetware(_ => options));
+        await host.StartAsync(Limit);
+        var node = host.Services.GetRequiredService<WetwareNode>();
+        var brief = WetwareClientOptions.Default with { OutageMax = 2 * options.ProposalTimeout };
+        await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], brief, Limit);
+        using var reports = new SemaphoreSlim(0);
+        using var stop = new CancellationTokenSource();
+        client.Session.Keys.Owner!.Log = _ => reports.Release();
+        var waiting = client
+            .Session.Keys.WatchAsync("k", 0, Limit)
+            .FirstAsync(static change => change.Kind == KeyChangeKind.Put, Limit)
+            .AsTask();
+        var cancelled = client.Session.Keys.WatchAsync("other", 1, stop.Token).CountAsync(Limit).AsTask();
+
+        await Task.WhenAny(waiting, cancelled, Task.WhenAll(reports.WaitAsync(Limit), reports.WaitAsync(Limit)));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+        await using var first = await WetwareNode.StartAsync(Options("a") with { Listen = [address] }, cancellationToken: Limit);
+        await first.Session.Keys.PutAsync("k", "1"u8.ToArray(), default, Limit);
+        Assert.Equal("k", (await waiting).Key);
+        await host.StopAsync(Limit);
+    }
+
+    [Fact]
     public async Task An_open_node_that_others_can_reach_says_so_and_stays_ready()
     {
         // A relay with a name makes the node public, though it listens on loopback.

@@ -35,6 +35,11 @@ public sealed class KeyClient : IKeyClient
     /// <summary>The <see cref="QueueQuery.Window"/> of its watches.</summary>
     internal (ulong Token, ushort Ahead) Window { get; init; }
 
+    /// <summary>The same keys, for a caller that handles outages itself: a watch fails when a read would.</summary>
+    internal KeyClient FailingInOutages => new(_commands, _group, _isStale) { Window = Window, FailsInOutages = true };
+
+    private bool FailsInOutages { get; init; }
+
     private KeyCalls Calls => new(_commands, _group, _isStale);
 
     /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
@@ -121,7 +126,7 @@ public sealed class KeyClient : IKeyClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        await foreach (var page in PagesAsync(_commands.Current, prefix, cancellationToken).ConfigureAwait(false))
+        await foreach (var page in PagesAsync(_commands.Current, prefix, isWatch: false, cancellationToken).ConfigureAwait(false))
         {
             foreach (var key in page.Keys)
             {
@@ -132,12 +137,13 @@ public sealed class KeyClient : IKeyClient
 
     /// <summary>
     /// The changes of keys with a prefix, in their order, without gaps. It continues when its node is lost. If it is away for too long,
-    /// or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys.
+    /// or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys. It waits through an outage
+    /// of any length, and reports it to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
     /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">No node with a quorum answered for a minute.</exception>
+    /// <exception cref="WetwareException">The watch is refused, for example because the account may not read the keys.</exception>
     public IAsyncEnumerable<KeyChange> WatchAsync(string prefix = "", ulong from = 0, CancellationToken cancellationToken = default) =>
         ListAndWatchAsync(prefix, from, cancellationToken).Where(static change => change.Kind != KeyChangeKind.Listed);
 
@@ -170,7 +176,7 @@ public sealed class KeyClient : IKeyClient
             {
                 return await changes.MoveNextAsync().ConfigureAwait(false);
             }
-            catch (IncarnationException)
+            catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
             {
                 return false;
             }
@@ -191,12 +197,13 @@ public sealed class KeyClient : IKeyClient
             var answer =
                 from == 0
                     ? new QueueAnswer { Status = QueueStatus.Compacted }
-                    : await NextChangesAsync(commands, start, from, cancellationToken).ConfigureAwait(false);
+                    : await OutlastAsync(() => NextChangesAsync(commands, start, from, cancellationToken), prefix, cancellationToken)
+                        .ConfigureAwait(false);
             if (answer.Status == QueueStatus.Compacted)
             {
                 from = 0;
                 yield return new KeyChange(KeyChangeKind.Reset, "", default, 0);
-                await foreach (var page in PagesAsync(commands, prefix, cancellationToken).ConfigureAwait(false))
+                await foreach (var page in PagesAsync(commands, prefix, isWatch: true, cancellationToken).ConfigureAwait(false))
                 {
                     // Keys that change while they are listed are changes after the first page.
                     from = from == 0 ? page.Revision + 1 : from;
@@ -217,6 +224,36 @@ public sealed class KeyClient : IKeyClient
             }
 
             from = answer.Revision;
+        }
+    }
+
+    /// <summary>Repeats a read of a watch until the cluster answers, and reports each outage once.</summary>
+    private async Task<QueueAnswer> OutlastAsync(Func<Task<QueueAnswer>> read, string prefix, CancellationToken stop)
+    {
+        for (Retry? retry = null; ; )
+        {
+            try
+            {
+                return await read().ConfigureAwait(false);
+            }
+            catch (WetwareException failure)
+                when (!FailsInOutages
+                    && QueueProcessor.IsOutage(failure)
+                    && !IncarnationException.HasCaused(failure)
+                    && Owner?.EndReason is null
+                )
+            {
+                if (retry is null)
+                {
+                    var report = $"the watch of the keys '{prefix}' waits for the cluster: {failure.Message}";
+                    ConsumerErrors.Report(callback: null, Owner, new(failure.Reason, report, failure));
+                    retry = QueueProcessor.OutageRetry();
+                }
+            }
+
+            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop, Owner?.Ended ?? default);
+            await retry.DelayAsync(pause.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
         }
     }
 
@@ -252,13 +289,14 @@ public sealed class KeyClient : IKeyClient
     private async IAsyncEnumerable<QueueAnswer> PagesAsync(
         PinnedCommands commands,
         string prefix,
+        bool isWatch,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         var (start, after) = (Encoding.UTF8.GetBytes(prefix), ReadOnlyMemory<byte>.Empty);
         while (true)
         {
-            var page = await AskAsync(commands, QueueQuery.List(start, after), cancellationToken).ConfigureAwait(false);
+            var page = await (isWatch ? OutlastAsync(ReadAsync, prefix, cancellationToken) : ReadAsync()).ConfigureAwait(false);
             yield return page;
             if (page.IsLast || page.Keys.Count == 0)
             {
@@ -267,6 +305,8 @@ public sealed class KeyClient : IKeyClient
 
             after = page.Keys[^1].Key;
         }
+
+        Task<QueueAnswer> ReadAsync() => AskAsync(commands, QueueQuery.List(start, after), cancellationToken);
     }
 
     private async Task<QueueAnswer> AskAsync(PinnedCommands commands, QueueQuery query, CancellationToken cancellationToken)
@@ -277,8 +317,14 @@ public sealed class KeyClient : IKeyClient
     }
 
     internal static KeyEntry Entry(string name, in KeyValue key) =>
-        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires)) { IsOverdue = key.IsOverdue };
+        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires))
+        {
+            IsOverdue = key.IsOverdue,
+        };
 
     private static KeyChange Change(in KeyValue key) =>
-        new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision) { IsOverdue = key.IsOverdue };
+        new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision)
+        {
+            IsOverdue = key.IsOverdue,
+        };
 }

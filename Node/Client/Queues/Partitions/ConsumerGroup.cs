@@ -123,7 +123,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
         {
             try
             {
-                await foreach (var change in _keys.WatchAsync(_prefix, 0, _stop.Token).ConfigureAwait(false))
+                await foreach (var change in _keys.FailingInOutages.WatchAsync(_prefix, 0, _stop.Token).ConfigureAwait(false))
                 {
                     Apply(change);
                 }

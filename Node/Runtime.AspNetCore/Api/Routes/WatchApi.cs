@@ -50,7 +50,7 @@ internal static class WatchApi
         var start = call.Get(s_last) ?? new(incarnation, call.Get(s_from), 0);
         start = start.Incarnation == incarnation ? start : default;
         var at = new Position(incarnation, start.Revision, 0);
-        await foreach (var change in call.Session.Keys.In(call.Group).ListAndWatchAsync(prefix, start.Revision, stop))
+        await foreach (var change in call.Session.Keys.In(call.Group).FailingInOutages.ListAndWatchAsync(prefix, start.Revision, stop))
         {
             (start, at) = change.Kind switch
             {
