@@ -144,6 +144,25 @@ public sealed class TopicHubTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_read_that_is_cancelled_during_a_delivery_loses_no_message()
+    {
+        using var queue = _hub.Subscribe("t", 1);
+        for (var i = 0; i < 5_000; i++)
+        {
+            using var stop = new CancellationTokenSource();
+            var taking = queue.TakeAsync(stop.Token).AsTask();
+            var cancelling = stop.CancelAsync();
+            Deliver("t", BitConverter.GetBytes(i));
+            await Task.WhenAny(Task.WhenAll(cancelling, taking));
+            taking = taking.IsCanceled ? queue.TakeAsync(TestContext.Current.CancellationToken).AsTask() : taking;
+            Assert.True(taking.IsCompleted);
+            Assert.Equal(i, BitConverter.ToInt32((await taking).Message.Span));
+        }
+
+        Assert.Equal(0, _hub.BytesKept);
+    }
+
+    [Fact]
     [Long]
     public void Subscriptions_and_their_memory_are_bounded_per_node()
     {

@@ -34,7 +34,13 @@ internal sealed class TopicQueue : IDisposable
     /// <summary>Waits for the next message. Also returns how many messages were dropped before it.</summary>
     public async ValueTask<(ReadOnlyMemory<byte> Message, ulong Lost)> TakeAsync(CancellationToken cancellationToken)
     {
-        var message = await _messages.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        // A ReadAsync that is cancelled during a write can lose the item in .NET 10 (dotnet/runtime#132094). Waiting takes none.
+        ReadOnlyMemory<byte> message;
+        do
+        {
+            _ = await _messages.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
+        } while (!_messages.Reader.TryRead(out message));
+
         _hub.Taken(this, message);
         return (message, (ulong)Interlocked.Exchange(ref _lost, 0));
     }
