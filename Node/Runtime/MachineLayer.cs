@@ -26,7 +26,7 @@ internal sealed class MachineLayer : IAsyncDisposable
         var placement = new MachinePlacement(options.Machines, consensus.Group, machines, directory, router, sites, versions);
         _local = NewDirectory(isLinear: false);
         Coverage = new(_local, consensus.Group);
-        Replicas = new MachineReplicas(consensus.StoredLog, publisher, peers, env.Logger);
+        Replicas = new MachineReplicas(consensus.StoredLog, publisher, peers, consensus.Group, env.Logger);
         Locator = new MachineLocator(options.Machines, machines, _local, directory, router, peers);
         Admin = new MachineAdmin(machines, directory, router, versions, Locator, options.ProposalTimeout);
         _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, env.Jobs);

@@ -57,7 +57,16 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
     private void Apply(in CommandTag tag, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         effects.BeginCommand(tag);
-        machine.Apply(effects, command, NewResult());
+        try
+        {
+            machine.Apply(effects, command, NewResult());
+        }
+        catch (Exception failure) when (tag.RejectsBadEffects && effects.RuleBehind(failure) is { } rule)
+        {
+            // Every replica has got equally far, so what the command has done until then stays.
+            effects.Reject(rule);
+        }
+
         var status =
             effects.Rejection is not null ? MachineStatus.Rejected
             : _result.WrittenCount > MachineLimits.ReplyBytesMax ? MachineStatus.TooLarge

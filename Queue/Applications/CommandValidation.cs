@@ -53,6 +53,7 @@ internal static class CommandValidation
             }
 
             tag = level >= ClusterLevel.Seventh ? tag : tag with { Alias = UInt128.Zero };
+            tag = tag with { RejectsBadEffects = level >= ClusterLevel.Eighth };
             (tag with { Needed = needed, KeySeconds = keySeconds, IsValidated = validator is not null }).Write(entry, command);
         }
     }

@@ -33,6 +33,7 @@ internal sealed class MachineEffects : MachineContext
     private long _timerBytes;
     private int _commandVersion = 1;
     private bool _isValidated;
+    private (Exception Thrown, string Rule)? _refusal;
 
     public override LogIndex Index => _index;
 
@@ -95,6 +96,7 @@ internal sealed class MachineEffects : MachineContext
     public void BeginCommand(in CommandTag tag)
     {
         Rejection = null;
+        _refusal = null;
         Commands++;
         _commandVersion = tag.Version;
         _isValidated = tag.IsValidated;
@@ -106,6 +108,12 @@ internal sealed class MachineEffects : MachineContext
         _commandVersion = 1;
     }
 
+    /// <summary>The broken rule, if an exception is or wraps the last refusal of an argument; otherwise null.</summary>
+    public string? RuleBehind(Exception? failure) =>
+        failure is null || _refusal is not var (thrown, rule) ? null
+        : failure == thrown ? rule
+        : RuleBehind(failure.InnerException);
+
     public void Switch(int version) => _version = version;
 
     public override void SetTimer(string name, DateTimeOffset time) => Set(name, time, flag: 0);
@@ -114,6 +122,11 @@ internal sealed class MachineEffects : MachineContext
 
     public override bool CancelTimer(string name)
     {
+        if (name is null)
+        {
+            throw Refuse(new ArgumentNullException(nameof(name)), "a timer has a name");
+        }
+
         var wasSet = _timers.Remove(name, out var due) && ScheduleOf(due).Remove((due, name));
         _timerBytes -= wasSet ? Cost(name) : 0;
         Checksum += wasSet ? StateHash.Mix(HashOf(name), _index.Value) : 0;
@@ -125,11 +138,17 @@ internal sealed class MachineEffects : MachineContext
 
     public override void Publish(string queue, ReadOnlySpan<byte> payload)
     {
-        RequireName(queue, QueueLimits.QueueNameBytesMax);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(payload.Length, MachineLimits.CommandBytesMax, nameof(payload));
+        RequireName(queue, QueueLimits.QueueNameBytesMax, "queue");
+        if (payload.Length > MachineLimits.CommandBytesMax)
+        {
+            var rule = $"a published message has at most {MachineLimits.CommandBytesMax} bytes";
+            throw Refuse(new ArgumentOutOfRangeException(nameof(payload), payload.Length, rule), rule);
+        }
+
         if (queue.StartsWith("ww/", StringComparison.Ordinal) || queue.AsSpan().ContainsAnyInRange('\0', '\x1f'))
         {
-            throw new ArgumentException("the name of a queue has no control characters, and does not start with 'ww/'", nameof(queue));
+            const string Rule = "the name of a queue has no control characters, and does not start with 'ww/'";
+            throw Refuse(new ArgumentException(Rule, nameof(queue)), Rule);
         }
 
         Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(payload));
@@ -199,17 +218,32 @@ internal sealed class MachineEffects : MachineContext
     private static long Cost(in PublishedMessage message) => MessageBytes + message.Queue.Length + message.Payload.Length;
 
     /// <summary>Text that is not valid would be another one after a snapshot.</summary>
-    private static void RequireName(string name, int bytesMax)
+    private void RequireName(string name, int bytesMax, string owner)
     {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(s_strict.GetByteCount(name), bytesMax, nameof(name));
+        try
+        {
+            ArgumentException.ThrowIfNullOrEmpty(name);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(s_strict.GetByteCount(name), bytesMax, nameof(name));
+        }
+        catch (ArgumentException failure)
+        {
+            _ = Refuse(failure, $"the name of a {owner} is valid text of 1 to {bytesMax} bytes");
+            throw;
+        }
+    }
+
+    /// <summary>Notes a refusal. Its rule becomes a reply, which is replicated, so it must not depend on the runtime's wording.</summary>
+    private ArgumentException Refuse(ArgumentException thrown, string rule)
+    {
+        _refusal = (thrown, rule);
+        return thrown;
     }
 
     private SortedSet<(ulong Due, string Name)> ScheduleOf(ulong due) => due < DateFlag ? _schedule : _calendar;
 
     private void Set(string name, DateTimeOffset time, ulong flag)
     {
-        RequireName(name, MachineLimits.NameBytesMax);
+        RequireName(name, MachineLimits.NameBytesMax, "timer");
 
         // Rounded up, so that no timer fires early.
         var ticks = Math.Max(1, (time - DateTimeOffset.UnixEpoch).Ticks);

@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Machines;
 /// <summary>
 /// What travels with a command in <see cref="MachineRequestKind.ExecuteTagged"/> and <see cref="MachineRequestKind.Admitted"/>. The status
 /// byte of its item has flags: whether the fields precede the command, in little-endian order, <see cref="IsValidated"/>,
-/// <see cref="MarksReplay"/>, and whether the fields end with an <see cref="Alias"/>.
+/// <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the fields end with an <see cref="Alias"/>.
 /// </summary>
 /// <param name="Version">The version in which the client has written the command.</param>
 /// <param name="Needed">The version that the group must have; <see cref="Unreadable"/> if the reason takes the place of the command.</param>
@@ -24,6 +24,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     private const int ValidatedFlag = 2;
     private const int MarksReplayFlag = 4;
     private const int AliasFlag = 8;
+    private const int RejectsBadEffectsFlag = 16;
     private const int AliasBytes = 16;
 
     /// <summary>The tag of a command that has none.</summary>
@@ -37,6 +38,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
 
     /// <summary>The hash that the key has when its account sends it over HTTP; 0 for none. Needs cluster level 7.</summary>
     public UInt128 Alias { get; init; }
+
+    /// <summary>Whether an argument that the context refuses fails the command instead of the machine. Set from cluster level 8 on.</summary>
+    public bool RejectsBadEffects { get; init; }
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
@@ -82,6 +86,11 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
             tag = tag with { IsValidated = true };
         }
 
+        if ((flags & RejectsBadEffectsFlag) != 0)
+        {
+            tag = tag with { RejectsBadEffects = true };
+        }
+
         return tag.Version > 0 && command.Length <= MachineLimits.CommandBytesMax;
     }
 
@@ -106,6 +115,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         var fieldBytes = (HasFields ? FieldBytes : 0) + (hasAlias ? AliasBytes : 0);
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
         item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
+        item[0] |= (byte)(RejectsBadEffects ? RejectsBadEffectsFlag : 0);
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
         var body = item[MachineRequest.ItemBytes..];
         if (fieldBytes > 0)

@@ -40,6 +40,9 @@ internal sealed class ScriptedMachine : IReplicatedMachine
             case ["publish", var queue, var text]:
                 context.Publish(queue, Encoding.UTF8.GetBytes(text));
                 break;
+            case ["inflate"]:
+                context.Publish("large", new byte[MachineLimits.CommandBytesMax + 1]);
+                break;
             case ["timer", var name]:
                 context.SetTimer(name, context.Time.AddMilliseconds(50));
                 break;

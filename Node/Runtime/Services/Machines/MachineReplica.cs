@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Machines;
 using Wetware.Host.Replication;
@@ -16,10 +17,13 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="slot">The machine.</param>
 /// <param name="checks">Knows its level.</param>
 /// <param name="others">Its other replicas.</param>
-internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others)
+/// <param name="first">The first group, which knows the level of the cluster before a new group does.</param>
+internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others, RaftGroup first)
 {
     private readonly GuardedCancellation<ReplyWaiter> _abandonReply = new(replica.Loop.Jobs.Guard, static waiter => waiter.Abandon());
     private readonly GuardedCancellation<QueryJob> _abandonQuery = new(replica.Loop.Jobs.Guard, static job => job.Abandon());
+
+    private int Level => Math.Max(replica.Group.Status.Level, first.Status.Level);
 
     private string Subject => $"the replica on member {replica.Group.Topology.Node}";
 
@@ -92,7 +96,13 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         header.Kind switch
         {
             MachineRequestKind.Query => QueryAsync(runner, request, recipient, stop),
-            MachineRequestKind.Execute when runner.Validator is null => ExecuteAsync(runner, header, request, recipient, stop),
+            MachineRequestKind.Execute when runner.Validator is null && Level < ClusterLevel.Eighth => ExecuteAsync(
+                runner,
+                header,
+                request,
+                recipient,
+                stop
+            ),
             _ when header.HasCommands && checks.HasFourthLevel(runner) => AdmitAsync(runner, header, request, recipient, stop),
             MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
             _ => ExecuteAsync(runner, header, request, recipient, stop),
@@ -111,14 +121,14 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             runner.Validator is not null && others.MayBeOlder(runner)
                 ? await others.ValidateAsync(request.Bytes, runner, stop).ConfigureAwait(false)
                 : null;
-        if (!Thread.CurrentThread.IsThreadPoolThread)
+        if (runner.Validator is not null && !Thread.CurrentThread.IsThreadPoolThread)
         {
             // The code of the application must not hold up a thread that reads connections.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
         var entry = PooledBuffer.Rent();
-        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, replica.Group.Status.Level);
+        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, Level);
         var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
         entry.Return();
         return outcome;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Machines;
 using Wetware.Host.Replication;
@@ -12,7 +13,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.</summary>
-internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publisher, MachinePeers peers, ILogger logger)
+internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publisher, MachinePeers peers, RaftGroup first, ILogger logger)
 {
     private readonly ConcurrentDictionary<GroupId, Hosted> _groups = new();
 
@@ -44,7 +45,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         var checks = new MachineChecks(replica.Loop, replica, slot, others, logger);
         replica.Loop.Jobs.Guard.Register(upkeep.Dispose, replica.Ended);
         replica.Loop.Jobs.Guard.Register(checks.Dispose, replica.Ended);
-        return new(new(replica, slot, checks, others), upkeep, checks);
+        return new(new(replica, slot, checks, others, first), upkeep, checks);
     }
 
     private sealed record Hosted(MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupMachine
