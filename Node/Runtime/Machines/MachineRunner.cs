@@ -31,6 +31,7 @@ internal sealed class MachineRunner : IMachineState
     private volatile bool _isChecked;
     private volatile bool _isOutvoted;
     private volatile bool _hasOldCommands;
+    private SharedStateCheck? _sharing;
     private long _bytes;
     private long _savedBytes;
 
@@ -210,7 +211,9 @@ internal sealed class MachineRunner : IMachineState
 
     private void Load(MachineCore core, StoredMachine? stored)
     {
+        _sharing = new(Registration, core.Machine);
         stored?.LoadInto(core);
+        _sharing.Observe();
         // The watchdog runs while work waits. The entries in a snapshot can hang like any others.
         _watched = core;
         _ = CallAsync(static _ => true);
@@ -246,6 +249,7 @@ internal sealed class MachineRunner : IMachineState
         var request = MachineRequest.Read(entry);
         var version = core.Version;
         var reply = core.Apply(index, time, entry);
+        _sharing?.Observe();
         _isOutvoted = core.Divergence is { IsOutvoted: true };
         if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
         {
