@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
@@ -84,7 +85,8 @@ internal sealed class KeyStore
     private static OrleansException Explain(string key, WetwareException failure) =>
         new($"Wetware key '{key}': {failure.Message} ({failure.Reason})");
 
-    /// <summary>A conflict gives the default value.</summary>
+    /// <summary>A conflict gives the default value. No failure has an inner exception, which could be one of Wetware.</summary>
+    [SuppressMessage("Design", "MA0054", Justification = "Orleans cannot serialize an inner exception of Wetware.")]
     private async Task<T> RunAsync<T>(string key, Func<CancellationToken, Task<T>> call, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -95,7 +97,12 @@ internal sealed class KeyStore
         }
         catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
         {
-            throw new TimeoutException($"no Wetware quorum answered within {_timeout} for '{key}'; a write may still take effect", late);
+            var why = late.InnerException is { } cause ? $" ({cause.Message})" : "";
+            throw new TimeoutException($"no Wetware quorum answered within {_timeout} for '{key}'{why}; a write may still take effect");
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            throw new OperationCanceledException(cancelled.Message, stop);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
         {
@@ -104,6 +111,10 @@ internal sealed class KeyStore
         catch (WetwareException failure)
         {
             throw Explain(key, failure);
+        }
+        catch (Exception failure) when (failure.InnerException is not null)
+        {
+            throw new OrleansException($"Wetware key '{key}': {failure.Message} ({failure.GetType().Name})");
         }
     }
 }

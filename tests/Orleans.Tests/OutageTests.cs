@@ -1,9 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans.Serialization;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Host.Backup;
+using Wetware.Host.Hosting;
 using Wetware.Testing;
 
 namespace Wetware.Orleans.Tests;
@@ -32,6 +34,34 @@ public sealed class OutageTests : IDisposable
 
         // Each of them would take this long.
         await host.StopAsync(Stop).WaitAsync(TimeSpan.FromMinutes(1), Stop);
+    }
+
+    [Fact]
+    [Long]
+    public async Task Orleans_can_serialize_the_timeout_of_a_call_without_a_quorum()
+    {
+        // The node has no cluster, and refuses each attempt before the call times out.
+        var options = new WetwareOptions
+        {
+            DataFolder = Path.Combine(_folder, "data"),
+            Listen = [$"/ip4/127.0.0.1/tcp/{Ports.Take()}"],
+            Join = [$"/ip4/127.0.0.1/tcp/{Ports.Take()}"],
+            ProposalTimeout = TimeSpan.FromSeconds(1),
+        };
+        using var host = new HostBuilder().ConfigureServices(services => services.AddWetware(_ => options)).Build();
+        await host.StartAsync(Stop);
+        using var silo = Providers.On(host.Services.GetRequiredService<WetwareNode>().Session, static one =>
+            one.Timeout = TimeSpan.FromSeconds(3)
+        );
+
+        var failure = await Assert.ThrowsAsync<TimeoutException>(() =>
+            silo.Storage.ReadStateAsync("state", GrainId.Create("a", "b"), new GrainState<int>())
+        );
+
+        var serializer = silo.Services.GetRequiredService<Serializer>();
+        Assert.Null(failure.InnerException);
+        Assert.Equal(failure.Message, serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(failure))!.Message);
+        await host.StopAsync(Stop);
     }
 
     [Fact]
