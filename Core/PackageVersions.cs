@@ -82,7 +82,9 @@ internal static class PackageVersions
         // Plugins in other load contexts can have a release of their own.
         var context = AssemblyLoadContext.GetLoadContext(typeof(PackageVersions).Assembly) ?? AssemblyLoadContext.Default;
         var names = Names;
-        if (context == AssemblyLoadContext.Default)
+
+        // ww ships its assemblies together, and loads the web server only if it serves HTTP.
+        if (context == AssemblyLoadContext.Default && !(AppContext.TryGetSwitch("Wetware.IsBundled", out var isBundled) && isBundled))
         {
             LoadReferenced(names);
         }
