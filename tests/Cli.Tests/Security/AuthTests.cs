@@ -46,7 +46,7 @@ public sealed class AuthTests : IDisposable
         var (identity, alice, policy) = (Path.Combine(node.Data, "identity.pem"), _folder.File("alice.pem"), _folder.File("policy.toml"));
         (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--namespace", "lab")).Succeeded();
         (await Ww.RunAsync("auth", "issue", alice, "--key", key, "--namespace", "lab")).Succeeded();
-        await File.WriteAllTextAsync(policy, "");
+        await File.WriteAllTextAsync(policy, "[anyone]");
         await node.StartAsync(null, "--authority", authority);
 
         (await Ww.RunAsync("policy", "check", policy, "--as", alice)).Refused(1, "is not for namespace 'ww'");
