@@ -34,6 +34,11 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
         var reply = pending.CopyReply();
         pending.Return();
+        if (command.Kind == CommandKind.CreateQueue && reply.Status == QueueStatus.Ok)
+        {
+            Telemetry.LearnName(reply.Queue, command.Name);
+        }
+
         return reply;
     }
 
