@@ -66,7 +66,8 @@ public sealed class RunTests
 
         var (few, many) = (Join([.. Enumerable.Repeat(publish, 2)]), Join([.. Enumerable.Repeat(publish, 102)]));
 
-        Assert.Equal(100 * (256 + 8), many.Length - few.Length);
+        // The thread's builder keeps its size from earlier commands. If a command outgrows it, each further segment takes two words.
+        Assert.InRange(many.Length - few.Length - (100 * (256 + 8)), -48, 48);
     }
 
     [Theory]
