@@ -13,8 +13,9 @@ internal static class GroupBench
     public static Command Command() =>
         SmokeOption.Command(
             "groups",
-            "Placement groups: publishing to 1, 4 and 16 of them; 1,000 idle ones; the placement of 100,000 on paper.",
+            "Placement groups: publishing to 1, 4 and 16 of them; backups of 16; 1,000 idle ones; the placement of 100,000 on paper.",
             ("publish", isSmoke => PublishAsync(isSmoke).GetAwaiter().GetResult()),
+            ("backup", isSmoke => BackupPause.RunAsync(isSmoke).GetAwaiter().GetResult()),
             ("idle", isSmoke => IdleAsync(isSmoke).GetAwaiter().GetResult()),
             ("placement", PaperCluster.Run)
         );

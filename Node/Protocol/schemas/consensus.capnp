@@ -84,6 +84,26 @@ interface Consensus {
 
   storedTerms @19 (group :UInt64) -> (compacted :UInt64, commit :UInt64, ranges :List(StoredTerm));
   # What is certain about the terms of the callee's log, for a member that has lost some of its own. Empty if it has no replica.
+
+  cut @20 (group :UInt64) -> (cut :Cut);
+  # Begins this replica's part of a backup of all groups. The replica stores no other snapshot until the capability is released, or until
+  # `ready` has not been called for 12 seconds. Releases up to 0.6.3 lack it.
+
+  interface Cut {
+    # The caller takes each step in all groups before it takes the next in any.
+
+    ready @0 () -> (isReady :Bool);
+    # Whether the state can be captured at once. It cannot while an earlier snapshot is written.
+
+    pause @1 (milliseconds :UInt32) -> ();
+    # The leader appends no command until `capture`, or for this time.
+
+    capture @2 () -> (isTaken :Bool);
+    # Captures the state, and ends the pause. Not taken if the state has entries from after the start of the pause.
+
+    open @3 () -> (backup :Member.Backup, size :UInt64, index :UInt64, warnings :List(Text));
+    # Stores the captured state, and opens it.
+  }
 }
 
 struct StoredTerm {

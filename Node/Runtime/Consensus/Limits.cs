@@ -109,6 +109,9 @@ internal static class Limits
     /// <summary>How long a backup waits for a copy of the state: as long as writing the largest one takes on a slow disk.</summary>
     public static readonly TimeSpan BackupTakenWithin = TimeSpan.FromMinutes(10);
 
+    /// <summary>The longest pause of writes for a backup: well below the time that a command may take.</summary>
+    public const uint BackupPauseMillisecondsMax = 2_400;
+
     /// <summary>How long a node keeps the copy after the last read, so that an interrupted backup can continue.</summary>
     public static readonly TimeSpan BackupKept = TimeSpan.FromMinutes(10);
 

@@ -53,6 +53,9 @@ internal sealed class RaftGroup
     private int _appendsInFlight;
     private int _idleTicks;
 
+    // Until this time on the loop's clock, commands wait for a backup.
+    private long _pausedUntil;
+
     // Whether the state of a leader's snapshot is being read.
     private bool _isInstalling;
 
@@ -267,7 +270,7 @@ internal sealed class RaftGroup
     public void Pump(ref long effort, long now, bool holdsApply)
     {
         _node.HoldsApply = holdsApply || _machine.IsBacklogged || _prefetch.IsHolding;
-        if (!_arrived.IsEmpty && !(_notices.IsBusy && _arrived.CanWaitForCommit))
+        if (!_arrived.IsEmpty && now >= _pausedUntil && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             KeepDate(now);
             _arrived.Propose(_heartbeats.Time(now), Refusal);
@@ -316,6 +319,26 @@ internal sealed class RaftGroup
 
     /// <summary>The snapshots of the group. Must be used on the loop.</summary>
     public GroupSnapshots Snapshots => _snapshots;
+
+    /// <summary>The last applied entry. Must be used on the loop.</summary>
+    public (LogIndex Index, Term Term) Applied => (_applied, _appliedTerm);
+
+    /// <summary>Lets commands wait until a time on the loop's clock. Must be called on the loop.</summary>
+    /// <returns>The end of the log and the current term; null if this member does not lead.</returns>
+    public (LogIndex Index, Term Term)? Pause(long until)
+    {
+        if (_node.SoftState.Role != Role.Leader)
+        {
+            return null;
+        }
+
+        _idleTicks = 0;
+        _pausedUntil = until;
+        return (_node.LastIndex, _node.HardState.Term);
+    }
+
+    /// <summary>Ends a <see cref="Pause"/> early. Must be called on the loop.</summary>
+    public void Resume() => _pausedUntil = 0;
 
     /// <summary>Carries out the next step of an operator's order. Must be called on the loop.</summary>
     public Verdict Order(MemberOrder order) => _members.Order(order);
@@ -366,7 +389,11 @@ internal sealed class RaftGroup
 
     private void KeepDate(long now)
     {
-        if (_node.SoftState.Role == Role.Leader && _dates?.Next(_heartbeats.Time(now), now, isUrgent: !_arrived.IsEmpty) is { } command)
+        if (
+            now >= _pausedUntil
+            && _node.SoftState.Role == Role.Leader
+            && _dates?.Next(_heartbeats.Time(now), now, isUrgent: !_arrived.IsEmpty) is { } command
+        )
         {
             // At once, because its date must be from the moment of its stamp.
             _arrived.Prepend(command);

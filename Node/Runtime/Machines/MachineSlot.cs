@@ -160,6 +160,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 
     private sealed class Joined(MachineNames names, ulong clock, IStateCapture machine, IStateCapture queues) : IStateCapture
     {
+        public bool BlocksCommands => machine.BlocksCommands;
+
         public void WriteTo(IBufferWriter<byte> output)
         {
             StoredMachine.WriteHead(output, names, clock);

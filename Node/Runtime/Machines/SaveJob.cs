@@ -18,6 +18,8 @@ internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachine
     /// <summary>Completes when the writer no longer uses the machine.</summary>
     public Task Written => _written.Task;
 
+    public bool BlocksCommands => true;
+
     public void Run(MachineCore core)
     {
         if (core.Divergence is { IsOutvoted: true } divergence)

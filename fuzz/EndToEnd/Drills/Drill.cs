@@ -4,6 +4,7 @@ using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host;
+using Wetware.Host.Backup;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Testing;
@@ -150,6 +151,22 @@ internal sealed class Drill(SimulatedCluster cluster)
     {
         await Client.DisposeAsync();
         Client = await ConnectAsync(node);
+    }
+
+    /// <summary>Loses all disks, and restores a backup on the first node.</summary>
+    public async Task RestoreAsync(byte[] backup)
+    {
+        Nodes.ForEach(static node => node.LoseDisk());
+        Nodes.RemoveRange(1, Nodes.Count - 1);
+        Nodes[0].BeforeStart = () =>
+        {
+            File.WriteAllBytes("backup", backup);
+            Expect.Same([], Verifier.Verify("backup").Problems);
+            Restorer.Restore("backup", Options);
+        };
+        Nodes[0].Host.Start();
+        await Expect.UntilAsync(10, Nodes[0].IsReadyAsync);
+        await ReconnectAsync(Nodes[0]);
     }
 
     /// <summary>Cuts a node off from the members, but not from clients.</summary>

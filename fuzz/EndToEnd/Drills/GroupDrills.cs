@@ -1,6 +1,5 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Backup;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Placement;
 using Wetware.Protocol.Health;
@@ -153,18 +152,7 @@ internal static class GroupDrills
         var backups = Task.WhenAll(drill.Nodes.Select(static node => node.BackUpAsync()));
         await Expect.WithinAsync(10, Task.WhenAll(backups, moving, drill.Session.Groups.GrowAsync(4, 3, Drill.Timeout)));
         await Expect.UntilAsync(5, async () => (await second.StatsAsync()).Ready == 40);
-        var backup = drill.Pick((await backups).AsEnumerable());
-        drill.Nodes.ForEach(static node => node.LoseDisk());
-        drill.Nodes.RemoveRange(1, drill.Nodes.Count - 1);
-        drill.Nodes[0].BeforeStart = () =>
-        {
-            File.WriteAllBytes("backup", backup);
-            Expect.Same([], Verifier.Verify("backup").Problems);
-            Restorer.Restore("backup", drill.Options);
-        };
-        drill.Nodes[0].Host.Start();
-        await Expect.UntilAsync(10, drill.Nodes[0].IsReadyAsync);
-        await drill.ReconnectAsync(drill.Nodes[0]);
+        await drill.RestoreAsync(drill.Pick((await backups).AsEnumerable()));
         await Expect.PassesAsync(5, async () =>
             Expect.Same(
                 Enumerable.Sequence(0L, 39, 1),

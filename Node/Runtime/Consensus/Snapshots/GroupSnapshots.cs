@@ -62,7 +62,13 @@ internal sealed class GroupSnapshots(
     private ConfState? _members = node.ConfState;
 
     /// <summary>Whether work on the state is in progress or due.</summary>
-    public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0;
+    public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0 || Reservations > 0;
+
+    /// <summary>Whether a state is captured and not yet stored. There can be one at a time.</summary>
+    public bool IsStoring => _isStoring;
+
+    /// <summary>The backups that are about to capture the state. No snapshot is due meanwhile.</summary>
+    public int Reservations { get; set; }
 
     /// <summary>Whether the last snapshot could not be stored. Other threads may read an old value.</summary>
     public bool HasFailed { get; private set; }
@@ -222,7 +228,7 @@ internal sealed class GroupSnapshots(
             Answer(stored);
         }
 
-        if (_isStoring || _pause > 0 || applied == _latest)
+        if (_isStoring || _pause > 0 || applied == _latest || Reservations > 0)
         {
             return;
         }
@@ -240,38 +246,30 @@ internal sealed class GroupSnapshots(
             return;
         }
 
-        Store(applied, term);
+        var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
+        Store(Capture(applied, term, isEarly: !isLogLong || _wanted.Count > 0));
     }
 
-    // Apart from its caller, which would otherwise allocate the closure at each turn.
-    private void Store(LogIndex applied, Term term)
+    /// <summary>Captures the state for a backup, which must <see cref="Store"/> or <see cref="Discard"/> it.</summary>
+    /// <returns>Null if the latest snapshot has this state.</returns>
+    public CapturedState? CaptureEarly(LogIndex applied, Term term) => applied == _latest ? null : Capture(applied, term, isEarly: true);
+
+    /// <summary>Writes a captured state on another thread.</summary>
+    public void Store(CapturedState state)
     {
-        var members = new ArrayBufferWriter<byte>();
-        directory.Save(members);
-        var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
-        var capture = isLogLong && _wanted.Count == 0 ? machine.Capture() : machine.CaptureEarly();
+        Invariant.Check(_isStoring);
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
-        var before = _latest;
-        var captured = machine.Bytes;
-        var written = captured - machine.SharedBytes;
         var hasBorrowed =
-            HasFailed && FreesRoom && log.TryBorrowRoom(id, written, FreedBytesMin + Math.Min(captured - _latestBytes, written));
-        _latest = applied;
+            HasFailed
+            && FreesRoom
+            && log.TryBorrowRoom(id, state.OwnBytes, FreedBytesMin + Math.Min(state.Bytes - _latestBytes, state.OwnBytes));
         _policy.CountSnapshot();
-        _isStoring = true;
-        _members = node.ConfState;
-        void Write(IBufferWriter<byte> output)
+        log.StoreSnapshot(id, state.Metadata, state.WriteTo, stored =>
         {
-            output.Write(members.WrittenSpan);
-            capture.WriteTo(output);
-        }
-
-        log.StoreSnapshot(id, new SnapshotMetadata(applied, term, node.ConfState), Write, stored =>
-        {
-            capture.Dispose();
-            _isStoring = false;
             HasFailed = stored is null;
+            var isLatest = _latest == state.Metadata.Index;
+            Release(state, isStored: stored is not null);
             if (hasBorrowed)
             {
                 log.ReturnRoom(hasHelped: !HasFailed);
@@ -279,20 +277,60 @@ internal sealed class GroupSnapshots(
 
             if (stored is not null)
             {
-                var needed = NeededNext();
-                _policy.StoredStateBytes = captured;
-                _writtenBytes = written;
-                _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
-                _lentBytes = needed != LogIndex.Zero && needed <= applied ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
-                _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
+                Adopt(state, stored, keep);
             }
-            else if (_latest == applied)
+            else if (isLatest)
             {
                 // A new member may be waiting for the snapshot, and nothing can be applied until it has arrived.
-                (_latest, _pause, _members) = (before, PauseTicks, null);
+                _pause = PauseTicks;
                 Answer(null);
             }
         });
+    }
+
+    /// <summary>Drops a captured state that is not to be stored.</summary>
+    public void Discard(CapturedState state) => Release(state, isStored: false);
+
+    private CapturedState Capture(LogIndex applied, Term term, bool isEarly)
+    {
+        Invariant.Check(!_isStoring);
+        var members = new ArrayBufferWriter<byte>();
+        directory.Save(members);
+        var capture = isEarly ? machine.CaptureEarly() : machine.Capture();
+        var state = new CapturedState(new(applied, term, node.ConfState), members.WrittenMemory, capture)
+        {
+            Previous = _latest,
+            Bytes = machine.Bytes,
+            OwnBytes = machine.Bytes - machine.SharedBytes,
+        };
+        _latest = applied;
+        _isStoring = true;
+        _members = node.ConfState;
+        return state;
+    }
+
+    private void Release(CapturedState state, bool isStored)
+    {
+        Invariant.Check(_isStoring);
+        state.Capture.Dispose();
+        _isStoring = false;
+
+        // A leader's snapshot may have replaced the state in the meantime.
+        if (!isStored && _latest == state.Metadata.Index)
+        {
+            _latest = state.Previous;
+            _members = null;
+        }
+    }
+
+    private void Adopt(CapturedState state, Snapshot stored, LogRetention keep)
+    {
+        var needed = NeededNext();
+        _policy.StoredStateBytes = state.Bytes;
+        _writtenBytes = state.OwnBytes;
+        _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
+        _lentBytes = needed != LogIndex.Zero && needed <= state.Metadata.Index ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
+        _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
     }
 
     /// <summary>

@@ -8,6 +8,9 @@ namespace Wetware.Host.Consensus.StateMachines;
 /// </summary>
 internal interface IStateCapture : IDisposable
 {
+    /// <summary>Whether commands wait until the state is written, which must therefore begin at once.</summary>
+    bool BlocksCommands => false;
+
     /// <summary>Writes the state. Can be called on any thread.</summary>
     void WriteTo(IBufferWriter<byte> output);
 }

@@ -74,7 +74,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
 
     private async Task RenewAsync()
     {
-        using var timer = new PeriodicTimer(s_life / 4);
+        using var timer = new PeriodicTimer(s_life / 4, _queues.Time);
         while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
         {
             await ChangeAllAsync(Put()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -7,7 +7,6 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Wire;
@@ -26,6 +25,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
     private readonly KeptBackup _kept = new(peers.Time);
 
+    /// <summary>The copies of this node's replicas.</summary>
+    public ReplicaCopies Own { get; } = new(backups, queues);
+
     /// <summary>Opens a new backup, or with an id, that one again. A partial one leaves out the groups that do not answer.</summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
     public async Task<BackupCopy> OpenAsync(ulong id, bool isPartial, CancellationToken stop)
@@ -41,10 +43,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         {
             if (id == 0)
             {
-                var lacking = await OpenNewAsync(opened, isPartial, stop).ConfigureAwait(false);
-                warnings.AddRange(
-                    lacking.Select(static group => $"the backup lacks group {group}, which does not answer; a restore leaves it empty")
-                );
+                warnings.AddRange(await OpenNewAsync(opened, isPartial, stop).ConfigureAwait(false));
                 warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
                 var blobs = await BlobArchive
                     .OpenAsync(pinned.Pins, pinned.Exchange, queues.First.Group.Status.Level, stop)
@@ -59,7 +58,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             else
             {
                 // A backup of one group outlives a restart, as long as it is the latest snapshot.
-                opened[GroupInfo.First] = Serve(await backups.OpenFromAsync(GroupInfo.First, LogIndex.Zero).ConfigureAwait(false));
+                opened[GroupInfo.First] = await Own.OpenLatestAsync(GroupInfo.First).ConfigureAwait(false);
             }
 
             // The first group comes last. So a file that was cut between two groups is not taken for a backup.
@@ -77,18 +76,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         }
         catch
         {
-            opened.Values.ToList().ForEach(static part => part.Dispose());
+            Release(opened);
             throw;
         }
-    }
-
-    /// <summary>Opens a copy of this node's replica of a group.</summary>
-    public async Task<BackupCopy> OpenOwnAsync(GroupId group)
-    {
-        await (queues.FindLocal(group)?.CheckpointAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
-        using var copy = Serve(await backups.OpenAsync(group).ConfigureAwait(false));
-        var warnings = queues.FindQueues(group) is { } replica ? await BackupDamage.FindAsync(replica).ConfigureAwait(false) : [];
-        return copy.AddRef() with { Warnings = warnings };
     }
 
     public void Dispose() => _kept.Dispose();
@@ -105,26 +95,44 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         return BinaryPrimitives.ReadUInt64BigEndian(hash.GetHashAndReset()) | 1;
     }
 
-    private BackupCopy Serve(SnapshotReader reader) =>
-        new(Wire.Backup.Client.Serve(new BackupServer(backups, reader.Group, reader)), (ulong)reader.FileBytes, reader.Metadata.Index);
+    private static void Release(ConcurrentDictionary<GroupId, BackupCopy> parts)
+    {
+        foreach (var part in parts.Values)
+        {
+            part.Dispose();
+        }
+
+        parts.Clear();
+    }
+
+    private static Task OpenAllAsync(
+        IEnumerable<GroupId> groups,
+        ConcurrentDictionary<GroupId, BackupCopy> parts,
+        Func<GroupId, CancellationToken, Task<BackupCopy>> open,
+        CancellationToken stop
+    ) =>
+        Parallel.ForEachAsync(
+            groups,
+            new ParallelOptions { MaxDegreeOfParallelism = OpeningMax, CancellationToken = stop },
+            async (group, limit) => parts[group] = await open(group, limit).ConfigureAwait(false)
+        );
 
     /// <summary>A group that was never founded has no data.</summary>
     private async Task<List<Placement.GroupPlace>> ListFilledAsync() =>
         (await directory.ReadAsync().ConfigureAwait(false)).FindAll(static place => place.IsFounded || place.Epoch > 0);
 
-    /// <returns>The groups that are left out.</returns>
-    private async Task<List<GroupId>> OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, bool isPartial, CancellationToken stop)
+    /// <returns>Warnings about the backup as a whole.</returns>
+    private async Task<List<string>> OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, bool isPartial, CancellationToken stop)
     {
         if ((await directory.ReadAsync().ConfigureAwait(false)).Count == 0)
         {
-            parts[GroupInfo.First] = await OpenOwnAsync(GroupInfo.First).ConfigureAwait(false);
+            parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
             if ((await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Count == 0)
             {
                 return [];
             }
 
-            parts[GroupInfo.First].Dispose();
-            parts.Clear();
+            Release(parts);
         }
 
         // Asked before the hold, so that a lost group does not stop the deliveries between the others.
@@ -140,22 +148,58 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             );
         }
 
-        var hold = new DeliveryHold(queues);
-        await using (hold.ConfigureAwait(false))
+        var warnings = lacking.ConvertAll(static group =>
+            $"the backup lacks group {group}, which does not answer; a restore leaves it empty"
+        );
+        if (!await OpenGroupsAsync(parts, lacking, stop).ConfigureAwait(false))
         {
-            await hold.AddAsync(GroupInfo.First, stop).ConfigureAwait(false);
-            List<GroupId> groups = [.. (await ListFilledAsync().ConfigureAwait(false)).Select(static place => place.Id).Except(lacking)];
-            await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
-            parts[GroupInfo.First] = await OpenOwnAsync(GroupInfo.First).ConfigureAwait(false);
-            var options = new ParallelOptions { MaxDegreeOfParallelism = OpeningMax, CancellationToken = stop };
-            await Parallel
-                .ForEachAsync(groups, options, async (group, limit) =>
-                    parts[group] = await OpenAnyAsync(group, limit).ConfigureAwait(false)
-                )
-                .ConfigureAwait(false);
-            await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
-            Invariant.Check(parts.Count == groups.Count + 1);
-            return lacking;
+            warnings.Add(
+                "the groups were copied at different moments, because a member runs release 0.6.3 or older; after a restore, a message can "
+                    + "be handled again, or lack a write of its handler to a group other than 1; upgrade all members"
+            );
+        }
+
+        return warnings;
+    }
+
+    /// <returns>Whether the copies are a consistent cut.</returns>
+    private async Task<bool> OpenGroupsAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, List<GroupId> lacking, CancellationToken stop)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            using var cut = new ClusterCut(queues, Own);
+            List<GroupId> groups;
+
+            // The hold keeps out splits, whose steps a restore cannot continue, new groups, and other backups.
+            var hold = new DeliveryHold(queues);
+            await using (hold.ConfigureAwait(false))
+            {
+                await hold.AddAsync(GroupInfo.First, stop).ConfigureAwait(false);
+                groups = [.. (await ListFilledAsync().ConfigureAwait(false)).Select(static place => place.Id).Except(lacking)];
+                await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
+                if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
+                {
+                    // Keys and locks are in the first group by default. If it comes last, it has the writes of each acknowledged message.
+                    await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
+                    parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
+                    await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
+                    return false;
+                }
+
+                await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
+            }
+
+            try
+            {
+                await OpenAllAsync([GroupInfo.First, .. groups], parts, cut.OpenAsync, stop).ConfigureAwait(false);
+                Invariant.Check(parts.Count == groups.Count + 1);
+                return true;
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable && attempt == 1)
+            {
+                // If a leader was lost with its captured state, the next one can provide another.
+                Release(parts);
+            }
         }
     }
 
@@ -168,7 +212,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             try
             {
                 return await (
-                    member == peers.Self ? OpenOwnAsync(group) : peers.CallAsync(member, Consensus.Limits.BackupTakenWithin, AskAsync, stop)
+                    member == peers.Self
+                        ? Own.OpenAsync(group)
+                        : peers.CallAsync(member, Consensus.Limits.BackupTakenWithin, AskAsync, stop)
                 ).ConfigureAwait(false);
             }
             catch (WetwareException failure)

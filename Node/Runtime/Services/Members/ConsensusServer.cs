@@ -188,6 +188,9 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ConsensusLayer 
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         handlers.Groups.CopyAsync(peer, call);
 
+    public ValueTask CutAsync(CallContext<Wire.Consensus.CutParams.Reader, Wire.Consensus.CutResults.Builder> call) =>
+        handlers.Groups.CutAsync(peer, call);
+
     public ValueTask PayloadAsync(CallContext<Wire.Consensus.PayloadParams.Reader, Wire.Consensus.PayloadResults.Builder> call) =>
         handlers.Groups.PayloadAsync(peer, call);
 

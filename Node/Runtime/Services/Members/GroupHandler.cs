@@ -49,10 +49,19 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
 
     public async ValueTask CopyAsync(PeerId peer, CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call)
     {
-        using var copy = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
+        using var copy = await backups.Own.OpenAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
         call.Results.SetBackup(copy.Client);
         call.Results.Size = copy.Size;
         TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
+    }
+
+    /// <summary>Also for the first group.</summary>
+    public ValueTask CutAsync(PeerId peer, CallContext<Wire.Consensus.CutParams.Reader, Wire.Consensus.CutResults.Builder> call)
+    {
+        RequireMember(peer);
+        using var cut = backups.Own.BeginCut(new GroupId(call.Params.Group));
+        call.Results.SetCut(cut);
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Also for the first group.</summary>

@@ -1,0 +1,29 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>The content of a snapshot that is not stored yet.</summary>
+/// <param name="Metadata">Its place in the log.</param>
+/// <param name="Members">The encoded members of the group.</param>
+/// <param name="Capture">The state of the state machine.</param>
+internal sealed record CapturedState(SnapshotMetadata Metadata, ReadOnlyMemory<byte> Members, IStateCapture Capture)
+{
+    /// <summary>The index of the snapshot before it.</summary>
+    public required LogIndex Previous { get; init; }
+
+    /// <summary>The size of the state.</summary>
+    public required long Bytes { get; init; }
+
+    /// <summary>The part of the state that the snapshot writes to its own file.</summary>
+    public required long OwnBytes { get; init; }
+
+    /// <summary>Can be called on any thread.</summary>
+    public void WriteTo(IBufferWriter<byte> output)
+    {
+        output.Write(Members.Span);
+        Capture.WriteTo(output);
+    }
+}

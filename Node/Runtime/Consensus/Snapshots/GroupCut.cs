@@ -1,0 +1,136 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>
+/// A leader's part in a consistent cut: it pauses its group, and captures the state once all groups have paused. Owned by the loop.
+/// </summary>
+/// <remarks>
+/// Let T be the moment at which the last group has paused. A linearizable read after T shows that the state has every entry that was
+/// committed before T. <see cref="TryCapture"/> checks that it has none that was appended after T. So the cut does not rely on the length
+/// of the pause, which only makes it likely that the check passes.
+/// <para>
+/// For example, a leader pauses with entries up to 20 in term 3, of which 18 are committed. States at 18, 19 and 20 all belong to a cut,
+/// because no client can have seen 19 or 20 before T unless the read finds them committed. If the pause runs out and entry 21 is applied
+/// first, the capture fails. So it does if a new leader has replaced entry 20 by one of term 4.
+/// </para>
+/// </remarks>
+internal sealed class GroupCut(RaftGroup group)
+{
+    private Step _step;
+    private (LogIndex Index, Term Term) _end;
+
+    // The state until it is stored. Null if the latest snapshot has it.
+    private CapturedState? _captured;
+
+    private readonly TaskCompletionSource<bool> _stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private enum Step
+    {
+        New,
+        Reserved,
+        Paused,
+        Captured,
+        Storing,
+        Ended,
+    }
+
+    /// <summary>The index of the captured state.</summary>
+    public LogIndex Index { get; private set; }
+
+    /// <summary>Completes when the captured state is the latest snapshot, or with false if it will not be.</summary>
+    public Task<bool> Stored => _stored.Task;
+
+    /// <summary>Keeps further snapshots from starting, and says whether the last one is written.</summary>
+    public bool Reserve()
+    {
+        if (_step == Step.New)
+        {
+            group.Snapshots.Reservations++;
+            _step = Step.Reserved;
+        }
+
+        return !group.Snapshots.IsStoring;
+    }
+
+    /// <param name="until">When the pause ends by itself, on the loop's clock.</param>
+    /// <returns>False if this member does not lead, or the cut has ended.</returns>
+    public bool TryPause(long until)
+    {
+        if (_step != Step.Reserved || group.Pause(until) is not { } end)
+        {
+            return false;
+        }
+
+        _end = end;
+        _step = Step.Paused;
+        return true;
+    }
+
+    /// <summary>Ends the pause. Must be called at the moment of a linearizable read that began after all groups had paused.</summary>
+    public bool TryCapture()
+    {
+        var (index, term) = group.Applied;
+        if (_step != Step.Paused || index > _end.Index || term > _end.Term || group.Snapshots.IsStoring)
+        {
+            End();
+            return false;
+        }
+
+        group.Resume();
+        Index = index;
+        _captured = group.Snapshots.CaptureEarly(index, term);
+        _step = Step.Captured;
+        if (_captured is { Capture.BlocksCommands: true })
+        {
+            Store();
+        }
+
+        return true;
+    }
+
+    /// <summary>Starts to store the captured state, unless that has begun.</summary>
+    public void Store()
+    {
+        if (_step < Step.Captured)
+        {
+            End();
+        }
+
+        if (_step != Step.Captured)
+        {
+            return;
+        }
+
+        _step = Step.Storing;
+        group.Snapshots.Want(Index, snapshot => _stored.TrySetResult(snapshot?.Metadata.Index == Index));
+        if (_captured is { } state)
+        {
+            _captured = null;
+            group.Snapshots.Store(state);
+        }
+    }
+
+    /// <summary>Lets the group go on as before, after any step.</summary>
+    public void End()
+    {
+        if (_step == Step.Paused)
+        {
+            group.Resume();
+        }
+
+        if (_captured is { } state)
+        {
+            _captured = null;
+            group.Snapshots.Discard(state);
+        }
+
+        if (_step is not (Step.New or Step.Ended))
+        {
+            Invariant.Check(--group.Snapshots.Reservations >= 0);
+        }
+
+        _step = Step.Ended;
+        _stored.TrySetResult(false);
+    }
+}
