@@ -56,6 +56,9 @@ public sealed class PartStore
 
     internal PartFiles Files { get; }
 
+    /// <summary>Whether <see cref="Compact"/> still works in the background.</summary>
+    internal bool IsCompacting => Volatile.Read(ref _isCompacting);
+
     /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
     /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
     /// <returns>The part. It stays until it is disposed of and no snapshot refers to it.</returns>
@@ -359,10 +362,12 @@ public sealed class PartStore
     /// its part on the disk, and not its segment. Call it once a second.
     /// </summary>
     /// <param name="isUrgent">Whether the disk is short of room.</param>
-    internal void Compact(bool isUrgent)
+    /// <param name="prepare">Learns how many bytes will be written, before that begins.</param>
+    internal void Compact(bool isUrgent, Action<long>? prepare = null)
     {
-        if (!Volatile.Read(ref _isCompacting) && Files.Segments.Look(isUrgent) is [_, ..] parts)
+        if (!IsCompacting && Files.Segments.Look(isUrgent) is [_, ..] parts)
         {
+            prepare?.Invoke(parts.Sum(static part => (long)part.Bytes));
             _isCompacting = true;
             _ = _files.Start(() => Detach(parts, isUrgent));
         }

@@ -11,7 +11,7 @@ internal sealed class SegmentUses
     /// <summary>Looks without a change after which a sparse segment is emptied. Until then, a consumer may be about to finish it.</summary>
     private const int QuietLooks = 10;
 
-    /// <summary>Looks before a segment that could not be emptied is tried again.</summary>
+    /// <summary>Looks before a segment that could not be emptied is tried again, unless the disk is short of room.</summary>
     private const int PauseLooks = 60;
 
     /// <summary>Sparse segments that can wait for that. Further ones are emptied at once.</summary>
@@ -124,7 +124,7 @@ internal sealed class SegmentUses
                 return [];
             }
 
-            due.Looks = -PauseLooks;
+            due.Looks = isUrgent ? -QuietLooks : -PauseLooks;
             return [.. due.Parts];
         }
     }

@@ -24,6 +24,7 @@ internal sealed class LogWriter : ILogWriter
     private readonly ILogScheduler _work;
     private readonly ILogger _logger;
     private readonly DiskMonitor _disk;
+    private readonly SegmentCompactor _compactor;
     private readonly Action _flush;
     private readonly Action _reclaim;
     private readonly Dictionary<GroupId, (long Written, long Grown)> _snapshotBytes = [];
@@ -58,6 +59,7 @@ internal sealed class LogWriter : ILogWriter
         _work = work;
         _logger = logger;
         _disk = new DiskMonitor(logger);
+        _compactor = new(log);
         (_flush, _reclaim) = (RunFlush, RunReclaim);
     }
 
@@ -225,7 +227,7 @@ internal sealed class LogWriter : ILogWriter
         }
 
         Look();
-        _log.Snapshots.Parts.Compact(isUrgent: Space != LogSpace.Enough);
+        _compactor.Look(isShort: Space != LogSpace.Enough);
         _isFileCheckDue = true;
         _recentBytes = (0, _recentBytes.Current);
         // After a crash, the commit index decides which voters this member knows, and which entries it defends.

@@ -1,0 +1,41 @@
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>Starts to empty sparse segments, and finds the room for that on a full disk. Owned by the loop.</summary>
+/// <remarks>
+/// After a purge, one chunk of 1 MiB may keep a segment of 64 MiB, while ballast has taken all the room that the purge has freed. The copy of
+/// the chunk then borrows ballast. The loan is safe, because the segment that it frees is more than twice as large.
+/// </remarks>
+internal sealed class SegmentCompactor
+{
+    private readonly WriteAheadLog _log;
+    private readonly Action<long> _borrow;
+    private bool _hasLoan;
+
+    public SegmentCompactor(WriteAheadLog log)
+    {
+        _log = log;
+        _borrow = bytes => _hasLoan = log.Room.TryLend(bytes);
+    }
+
+    /// <summary>Called once a second.</summary>
+    /// <param name="isShort">Whether the disk is short of room.</param>
+    public void Look(bool isShort)
+    {
+        var parts = _log.Snapshots.Parts;
+        if (parts.IsCompacting)
+        {
+            return;
+        }
+
+        if (_hasLoan)
+        {
+            _hasLoan = false;
+            _log.Room.EndLoan();
+            return;
+        }
+
+        parts.Compact(isShort, prepare: isShort ? _borrow : null);
+    }
+}
