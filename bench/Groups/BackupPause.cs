@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Wetware.Bench.Brokers;
+using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;
-using Wetware.Tooling;
 
 namespace Wetware.Bench.Groups;
 
