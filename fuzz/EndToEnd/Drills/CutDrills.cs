@@ -51,8 +51,8 @@ internal static class CutDrills
         await drill.ServeAsync(PauseSecondsMax, () => Expect.UntilAsync(15, () => !drill.Besides(node).Exists(IsReserved)));
         Revive(drill, node);
         await backup;
-        await drill.Pick(drill.Nodes).BackUpAsync();
         await drill.SettleAsync();
+        await drill.Pick(drill.Nodes).BackUpAsync();
     }
 
     /// <summary>Members of an earlier release cannot pause. A handler's writes to the first group are safe nevertheless.</summary>
