@@ -411,6 +411,12 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         {
             Meet(address, now);
         }
+
+        // A client takes the addresses as soon as this completes. It may be able to reach only the last one of a machine.
+        if (_found.Length > 0)
+        {
+            _met.TrySetResult();
+        }
     }
 
     /// <summary>A node waits neither to join a peer that it would refuse, nor for such a peer to found the cluster.</summary>
@@ -456,6 +462,5 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
 
         WhenFound?.Invoke(address);
-        _met.TrySetResult();
     }
 }
