@@ -23,14 +23,20 @@ public static class ArchivedBody
             return null;
         }
 
+        return await DecodeAsync(headers, rest[..^"\r\n\r\n".Length]).ConfigureAwait(false);
+    }
+
+    /// <summary>A stored body without the codings that its headers name; null if it cannot be decoded.</summary>
+    internal static async Task<ReadOnlyMemory<byte>?> DecodeAsync(ResponseHeaders headers, ArraySegment<byte> stored)
+    {
         var codings = $"{headers.Joined("Content-Encoding")},{headers.Joined("X-Crawler-Transfer-Encoding")}";
-        var body = await new Body(rest[..^"\r\n\r\n".Length], IsCut: false)
+        var body = await new Body(stored, IsCut: false)
             .DecodeAsync(codings.Replace("chunked", "", StringComparison.OrdinalIgnoreCase), Limits.BodyBytesMax, null)
             .ConfigureAwait(false);
         return body is { IsCut: false } whole ? (ReadOnlyMemory<byte>?)whole.Bytes : default;
     }
 
-    private static ResponseHeaders TakeHead(ref ArraySegment<byte> bytes)
+    internal static ResponseHeaders TakeHead(ref ArraySegment<byte> bytes)
     {
         var length = bytes.AsSpan().IndexOf("\r\n\r\n"u8) is >= 0 and var end ? end + "\r\n\r\n".Length : bytes.Count;
         var lines = Encoding.Latin1.GetString(bytes[..length]).Split("\r\n").Select(static line => line.Split(": ", 2));

@@ -32,8 +32,15 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             : await ReadErrorBodyAsync(stream, cancellationToken).ConfigureAwait(false);
         sent = sent with { IsCut = sent.IsCut || (head.Status == 206 && message.Content.Headers.ContentRange?.Length != sent.Bytes.Count) };
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
-        return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
+        var response = isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
+        var mayBeCut = isSuccess && !request.IsRobots && ContentType.IsHtml(type) && EndsWithConnection(message);
+        return mayBeCut && HtmlEnd.IsMissing(response.Body.Span) ? response with { IsCut = true } : response;
     }
+
+    /// <summary>Whether nothing but the end of its connection marks the end of a body (RFC 9112, section 6.3).</summary>
+    private static bool EndsWithConnection(HttpResponseMessage message) =>
+        message is { Version.Major: 1, Content.Headers: { ContentLength: null, ContentEncoding.Count: 0 } }
+        && message.Headers.TransferEncodingChunked != true;
 
     /// <summary>Only the archive wants the body of a redirect or an error. If it breaks off or stalls, the head still counts.</summary>
     private async Task<Body> ReadErrorBodyAsync(Stream stream, CancellationToken cancellationToken)

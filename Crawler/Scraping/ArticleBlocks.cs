@@ -111,14 +111,14 @@ internal sealed class ArticleBlocks
             _tree.CheckTime();
             var (element, outer) = (_tree[i].Element, _contexts[_tree[i].Parent]);
             var isMinor = !IsMajor(i) && (element.ClassName is null || FoundIn(i) == 0 || 2 * shares[KindOf(i)] < FoundIn(0));
-            var isJudged = isMinor && !outer.IsHidden && !outer.IsForeign && outer.Unit == 0;
+            var isJudged = isMinor && !outer.IsHidden && !outer.IsForeign && outer.Unit == 0 && !Formulas.IsFormula(element);
             var names = isJudged ? ArticleMarkup.NamesOf(element) : "";
             var isCaption = isJudged && (ArticleMarkup.IsCaption(element, names) || IsCaptioned(i, names));
             var isForeign = outer.IsForeign || isCaption || (isJudged && ArticleMarkup.IsForeign(element, names));
             var isNote = isJudged && PageText.IsBlock(element) && Boilerplate.IsFootnote(element);
             _contexts[i] = new()
             {
-                Block = PageText.IsBlock(element) ? i : outer.Block,
+                Block = PageText.IsBlock(element) || isCaption ? i : outer.Block,
                 Unit = outer.Unit == 0 && IsUnit(i, isMinor) ? i : outer.Unit,
                 IsHidden = outer.IsHidden || Boilerplate.IsNeverText(element) || (isMinor && IsUnseen(element)),
                 IsLinked = outer.IsLinked || IsLink(element, _tree[outer.Block].Element),

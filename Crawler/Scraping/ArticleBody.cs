@@ -1,3 +1,5 @@
+using AngleSharp.Dom;
+
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
@@ -85,6 +87,11 @@ internal sealed class ArticleBody
         }
 
         var isAmongText = block.Element.LocalName == "li" && _blocks.Skip(at - 2).Take(5).Any(one => IsSibling(one) && !one.IsMostlyLinks);
+
+        // The links under "In progress:" are what that entry says.
+        isAmongText |=
+            block is { IsFound: true, Element: { LocalName: "li", ParentElement.ParentElement: { LocalName: "li" } outer } }
+            && outer.ChildNodes.Any(static one => one is IText text && !string.IsNullOrWhiteSpace(text.Data));
 
         // A review links the heading of each section to its product.
         var headsText =

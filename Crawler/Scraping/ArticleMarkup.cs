@@ -8,6 +8,9 @@ internal static partial class ArticleMarkup
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
+    /// <summary>Characters of an appeal that only names a channel. A longer text is news about that channel.</summary>
+    private const int ChannelCharactersMax = 160;
+
     [GeneratedRegex(
         "credit|copyright|byline|author|related|recommend|recirc|similar|popular|trending|most-?read|outbrain|taboola|read-?(also|next)|"
             + "comment(?!ary)|kommentar|disqus|newsletter|subscri|sign-?up|paywall-(box|header|message|offer|template)|pull-?quote|lightbox|placeholder|promo|sponsor|advert|affiliate|disclaimer|consent|cookie|privacy|breadcrumb|"
@@ -97,7 +100,7 @@ internal static partial class ArticleMarkup
         var isAside = 5 * block.Aside > 4 * block.Length;
         return Appeal.IsMatch(block.Text)
             || (isAside && block.Linked > 0)
-            || ((isAside || block.Linked > 0) && Channel.IsMatch(block.Text));
+            || ((isAside || (block.Linked > 0 && block.Length <= ChannelCharactersMax)) && Channel.IsMatch(block.Text));
     }
 
     /// <summary>Its class and id, with a hyphen between the words of camel case. The id of a heading or a section is made of its text.</summary>

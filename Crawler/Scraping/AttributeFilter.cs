@@ -30,7 +30,17 @@ internal sealed partial class AttributeFilter(string selectors, bool takesText)
         // These decide the text of an element: formulas, twins, line numbers and icons.
         || (
             takesText
-            && name is "class" or "style" or "hidden" or "aria-hidden" or "aria-label" or "alt" or "title" or "data-latex" or "data-tex"
+            && name
+                is "class"
+                    or "style"
+                    or "hidden"
+                    or "aria-hidden"
+                    or "aria-label"
+                    or "alt"
+                    or "title"
+                    or "data-latex"
+                    or "data-tex"
+                    or "data-c"
         )
         || _names.AsSpan().IndexOf(name) >= 0
         || name.Contains('.');

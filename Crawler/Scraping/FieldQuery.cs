@@ -14,6 +14,9 @@ internal sealed partial class FieldQuery
     private readonly Step? _path;
     private readonly List<Step> _steps = [];
 
+    /// <summary>The names with which the path starts: <c>$.data.items</c> of <c>$.data.items[*]</c>.</summary>
+    private readonly JsonPath? _start;
+
     /// <summary>Whether it ends with a path to at most one value, such as <c>$.tags</c>. If that is an array, it stands for its entries.</summary>
     private bool _isSingular;
 
@@ -28,6 +31,7 @@ internal sealed partial class FieldQuery
         text = text.Trim();
         var end = EndOfSource(text);
         _path = text.StartsWith('$') ? PathOf(text[..end].TrimEnd()) : null;
+        _start = _path is not null && JsonPath.TryParse(LeadingNames.Match(text).Value, out var start) ? start : null;
         Selector = _path is null ? new(text[..end]) { KeepsScripts = end < text.Length } : null;
 
         // An expression can have any brackets, so a step ends only where the next one starts.
@@ -58,6 +62,13 @@ internal sealed partial class FieldQuery
     [GeneratedRegex(@"::(?<step>json|re)\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex StepStart { get; }
 
+    [GeneratedRegex(@"^\$(\.\w+|\['[^'\\]*'\]|\[""[^""\\]*""\])+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex LeadingNames { get; }
+
+    /// <summary>The P with which Python, and so Scrapy, starts the name of a group.</summary>
+    [GeneratedRegex(@"(?<=(?<!\\)\(\?)P(?=<\w+>)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex PythonGroup { get; }
+
     /// <summary>The library runs the expressions of these functions with backtracking, and nothing can stop it.</summary>
     [GeneratedRegex(@"\b(match|search)\s*\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex UnboundedFunction { get; }
@@ -76,6 +87,9 @@ internal sealed partial class FieldQuery
         return isList && _isSingular ? values.SelectMany(static one => one is JsonArray list ? list.OfType<JsonNode>() : [one]) : values;
     }
 
+    /// <summary>Whether a value has the members that the path starts with, even if they are empty or null.</summary>
+    public bool HasStart(JsonNode? root) => _start is null || _start.Evaluate(root).Matches.Count > 0;
+
     private static int EndOfSource(string text) =>
         SelectorText
             .Find(text, ":")
@@ -91,7 +105,7 @@ internal sealed partial class FieldQuery
         var path =
             text.StartsWith('$') && JsonPath.TryParse(text, out var parsed)
                 ? parsed
-                : throw new FormatException($"'{text}' is not a JSONPath");
+                : throw new FormatException($"'{text}' is not a JSONPath, such as $.items[*].name or $['unit-price']");
         _isSingular = path.IsSingular;
         var isStep = _path is not null || Selector is not null;
         return (value, page) =>
@@ -120,16 +134,17 @@ internal sealed partial class FieldQuery
         try
         {
             expression = new(
-                text.Length > 0 ? text : throw new FormatException("::re() needs an expression"),
+                text.Length > 0 ? PythonGroup.Replace(text, "") : throw new FormatException("::re() needs an expression"),
                 RegexOptions.NonBacktracking | RegexOptions.CultureInvariant
             );
         }
-        catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
+        catch (ArgumentException failure)
         {
-            throw new FormatException(
-                $"'{text}' is not a regular expression without lookarounds and backreferences: {failure.Message}",
-                failure
-            );
+            throw new FormatException($"'{text}' is not a regular expression: {failure.Message}", failure);
+        }
+        catch (NotSupportedException failure)
+        {
+            throw new FormatException($"'{text}' cannot run in linear time; avoid lookarounds, backreferences and large counts", failure);
         }
 
         return Find;

@@ -32,7 +32,12 @@ internal static class Formulas
 
         var math =
             element.LocalName == "math" ? element : element.Descendants<IElement>().FirstOrDefault(static one => one.LocalName == "math");
-        var source = (math is null ? null : SourceOf(math)) ?? SourceOf(element);
+        var root = math ?? element.Descendants<IElement>().FirstOrDefault(static one => one.HasAttribute("data-latex"));
+        var source = (root is null ? null : SourceOf(root)) ?? SourceOf(element);
+        math ??=
+            element.LocalName == "mjx-container" ? MathJaxLayout.MathOf(element, tree)
+            : HasClass(element, "katex") && element.ChildElementCount > 0 ? KatexLayout.MathOf(element, tree)
+            : null;
         return source is not null ? (Clean(source), true)
             : math is not null ? (MathText.Of(math, tree), false)
             : null;

@@ -8,6 +8,9 @@ internal static class HiddenContent
     /// <summary>Characters of a noscript element that only asks for scripts.</summary>
     private const int NoticeCharactersMax = 400;
 
+    /// <summary>Whether a page can have parts for <see cref="PlaceStreamed"/>.</summary>
+    public static bool MayBeStreamed(ReadOnlySpan<char> html) => html.Contains("<template id=", StringComparison.Ordinal);
+
     /// <summary>
     /// Does what the scripts of React's streaming do: the hidden element S:1 takes the place of the template B:1 with its placeholder, or
     /// of the template P:1. Returns whether the page has any.

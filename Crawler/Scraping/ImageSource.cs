@@ -19,6 +19,17 @@ internal static class ImageSource
             )
             .Where(static one => !string.IsNullOrWhiteSpace(one));
 
+    /// <summary>The characters that an image stands for; null if it is no emoji.</summary>
+    public static string? EmojiOf(IElement element) =>
+        element.LocalName == "img" && element.ClassList.Contains("emoji") && element.GetAttribute("alt") is { Length: > 0 } alt
+            ? alt
+            : null;
+
+    /// <summary>Whether a font draws the text of an element as an icon.</summary>
+    public static bool IsNamedIcon(IElement element) =>
+        element.ClassName is { } names
+        && (names.Contains("material-icons", StringComparison.Ordinal) || names.Contains("material-symbols", StringComparison.Ordinal));
+
     /// <summary>The labels of the icons in an element, or its own.</summary>
     public static IEnumerable<string> Labels(IElement element, PageTree tree)
     {

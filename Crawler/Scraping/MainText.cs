@@ -16,7 +16,7 @@ internal sealed class MainText
 
     public MainText(PageTree tree, ContentFavor favor)
     {
-        _tree = HiddenContent.PlaceStreamed(tree) ? tree.Renumber() : tree;
+        _tree = tree;
         _content = new(_tree, favor);
         Text = PageText.Main(_tree, _content, isMarkdown: false);
         if (Text.Length > TinyCharactersMax)

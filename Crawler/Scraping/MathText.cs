@@ -6,6 +6,8 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Writes MathML on one line. Brackets replace what the layout shows, so the value stays: (a+b)/2, 3 1/2, (1/2)x.</summary>
 internal sealed class MathText(PageTree tree)
 {
+    public const string Overline = "\u203E";
+
     public static string Of(IElement math, PageTree tree) => new MathText(tree).Write(math).Trim();
 
     /// <summary>A number, a name, or one pair of brackets needs no further ones.</summary>
@@ -64,6 +66,7 @@ internal sealed class MathText(PageTree tree)
                 $"{Group(above)} choose {Group(below)}",
             ("mfrac", [var above, var below]) => $"{Group(above)}/{Group(below)}",
             ("msqrt", _) => "\u221A" + Group(Row(element, parts)),
+            ("menclose", _) => Enclosed(element.GetAttribute("notation") ?? "", Row(element, parts)),
             ("mroot", [var radicand, var degree]) => $"{Group(radicand)}^(1/{Group(degree)})",
             ("msup", [var stem, "\u2032" or "\u2033" or "'" or "\u00B0"]) => Stem(stem) + parts[1],
             ("msup" or "mover", [var stem, var above]) => $"{Stem(stem)}^{Group(above)}",
@@ -81,6 +84,13 @@ internal sealed class MathText(PageTree tree)
 
         string Stem(string text) => Core(element.FirstElementChild!).ChildElementCount == 0 ? text : Group(text);
     }
+
+    /// <summary>A box or a circle only highlights its content.</summary>
+    private static string Enclosed(string notation, string text) =>
+        notation.Contains("strike", StringComparison.Ordinal) ? $"cancel({text})"
+        : notation.Trim() == "radical" ? "\u221A" + Group(text)
+        : notation.Trim() == "top" ? $"{Group(text)}^{Overline}"
+        : text;
 
     private static string Scripts(IElement element, string stem, string[] parts)
     {

@@ -12,6 +12,9 @@ internal static partial class PageKind
     /// <summary>Pieces of code, defined terms, or headings that link to themselves, that make a page a manual.</summary>
     private const int ManualSignsMin = 3;
 
+    /// <summary>The part of a page in links or teasers that makes it a list.</summary>
+    private const double ListShareMin = 0.6;
+
     [Flags]
     private enum Claims
     {
@@ -66,6 +69,12 @@ internal static partial class PageKind
     {
         isDeclared = false;
         if (!wide.HasArticle || wide.IsProduct)
+        {
+            return false;
+        }
+
+        // Many sites declare their lists articles too.
+        if (!isStrict && (wide.LinkShare > ListShareMin || wide.MeasureTeaserShare() > ListShareMin))
         {
             return false;
         }

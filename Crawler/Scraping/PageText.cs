@@ -220,6 +220,12 @@ internal sealed class PageText
 
     private void WriteInline(IElement element)
     {
+        if (ImageSource.EmojiOf(element) is { } emoji)
+        {
+            _paragraph.AddWords(emoji, _style);
+            return;
+        }
+
         if (
             _isMarkdown
             && element.LocalName == "img"
@@ -235,6 +241,8 @@ internal sealed class PageText
         {
             "img" or "input" or "button" or "textarea" or "text" => (" ", " "),
             _ when Twins.IsSpoken(element) && element.TextContent.Any(char.IsLetterOrDigit) => (" ", " "),
+            // A sort key and the name of an icon are no part of the word beside them.
+            _ when element.Attributes.Length > 0 && (Boilerplate.IsHidden(element) || ImageSource.IsNamedIcon(element)) => (" ", " "),
             "rt" => ("(", ")"),
             _ => ScriptMarks.Of(element, _paragraph.Last),
         };

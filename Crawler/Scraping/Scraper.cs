@@ -7,6 +7,9 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Makes the items of a page in HTML or JSON. Only this folder uses the HTML library. Safe for concurrent use.</summary>
 internal sealed class Scraper
 {
+    /// <summary>The error of a response in JSON that lacks the list of the items, as <c>{"error": "slow down"}</c> does.</summary>
+    public const string NoList = "the JSON lacks the member that has the items";
+
     private readonly (ExtractField Field, FieldQuery Query)[] _fields;
     private readonly FieldQuery? _each;
     private readonly PageParts _parts;
@@ -62,8 +65,15 @@ internal sealed class Scraper
     {
         try
         {
-            using var document = new PageParser(html, stop) { Attributes = _attributes, IsEnough = TestOfStart(html, url, stop) }.Parse();
-            return ReadItems(new(new PageTree(document, url, stop), stop), default);
+            // The end of a streamed page replaces placeholders in its start.
+            var isStreamed = HiddenContent.MayBeStreamed(html.Span);
+            using var document = new PageParser(html, stop)
+            {
+                Attributes = isStreamed ? null : _attributes,
+                IsEnough = isStreamed ? null : TestOfStart(html, url, stop),
+            }.Parse();
+            var tree = new PageTree(document, url, stop);
+            return ReadItems(new(isStreamed && HiddenContent.PlaceStreamed(tree) ? tree.Renumber() : tree, stop), default);
         }
         catch (InvalidDataException limit)
         {
@@ -77,7 +87,9 @@ internal sealed class Scraper
     {
         try
         {
-            return JsonText.TryParse(json, out var root) ? ReadItems(new(tree: null, stop), new(0, root)) : null;
+            return !JsonText.TryParse(json, out var root) ? null
+                : _each?.HasStart(root) == false ? new ItemExtract("", NoList)
+                : ReadItems(new(tree: null, stop), new(0, root));
         }
         catch (InvalidDataException limit)
         {

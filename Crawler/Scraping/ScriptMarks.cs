@@ -16,6 +16,12 @@ internal static class ScriptMarks
             "sub" => "_",
             _ => "",
         };
+        if (element.LocalName == "span" && char.IsDigit(before) && element.ClassName?.Contains("frac", StringComparison.Ordinal) == true)
+        {
+            // The fraction of a mixed number has a slash, and the cents of a price have none.
+            return (element.TextContent.AsSpan().ContainsAny('/', '\u2044') ? " " : "", "");
+        }
+
         if (mark is "" || element.TextContent.Trim() is not [var first, ..] text)
         {
             return ("", "");
@@ -43,7 +49,9 @@ internal static class ScriptMarks
             return ("", "");
         }
 
-        var isOneTerm = text is ['(', .., ')'] || (text.Skip(1).All(char.IsLetterOrDigit) && !char.IsLetterOrDigit(after));
+        var unsigned = char.IsLetterOrDigit(first) ? text : text[1..];
+        var isOneTerm =
+            text is ['(', .., ')'] || ((unsigned.All(char.IsDigit) || unsigned.All(char.IsLetter)) && !char.IsLetterOrDigit(after));
         return isOneTerm ? (mark, "") : (mark + "(", ")");
     }
 

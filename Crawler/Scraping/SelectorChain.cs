@@ -44,7 +44,7 @@ internal sealed class SelectorChain
 
         _ = combinator == ' ' ? 0 : throw Invalid();
 
-        FormatException Invalid() => new($"'{text.Trim()}' is not a CSS selector");
+        FormatException Invalid() => new($"'{text.Trim()}' is not a CSS selector; a JSONPath starts with '$'");
     }
 
     /// <summary>

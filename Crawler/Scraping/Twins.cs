@@ -26,6 +26,21 @@ internal static partial class Twins
     )]
     private static partial Regex ResponsiveName { get; }
 
+    /// <summary>The classes of Tailwind and Bootstrap that hide an element from a width on, or show it only below one.</summary>
+    [GeneratedRegex(
+        @"(^|\s)((?<width>sm|md|lg|xl):hidden|d-(?<width>sm|md|lg|xl)-none|visible-(?<width>xs))(?![a-z])",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex NarrowName { get; }
+
+    [GeneratedRegex(
+        @"(^|\s)((?<width>sm|md|lg|xl):(inline|block|flex)|d-(?<width>sm|md|lg|xl)-(inline|block|flex)|max-(?<width>sm|md|lg|xl):hidden|hidden-(?<width>xs))(?![a-z])",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex WideName { get; }
+
     /// <summary>Whether only screen readers get an element.</summary>
     public static bool IsSpoken(IElement element) => element.ClassName is { Length: > 0 } names && SpokenName.IsMatch(names);
 
@@ -43,9 +58,20 @@ internal static partial class Twins
             return false;
         }
 
+        if (IsNarrowTwin(element, other))
+        {
+            return true;
+        }
+
         var (isMute, isSpoken) = (IsMute(element), IsSpoken(other));
         var isResponsive =
-            isLater && !isMute && !isSpoken && IsResponsive(element) && IsResponsive(other) && element.ClassName != other.ClassName;
+            isLater
+            && !isMute
+            && !isSpoken
+            && !IsNarrowTwin(other, element)
+            && IsResponsive(element)
+            && IsResponsive(other)
+            && element.ClassName != other.ClassName;
         if (
             !(isMute || isSpoken || isResponsive)
             || Boilerplate.IsHidden(other)
@@ -68,6 +94,16 @@ internal static partial class Twins
                     : signs.Equals(saidSigns, StringComparison.OrdinalIgnoreCase)
             );
     }
+
+    /// <summary>Whether an element takes the place of another on a narrow screen, as "Jan" does that of "January".</summary>
+    private static bool IsNarrowTwin(IElement narrow, IElement wide) =>
+        narrow.LocalName == wide.LocalName
+        && IsResponsive(narrow)
+        && IsResponsive(wide)
+        && NarrowName.Match(narrow.ClassName!) is { Success: true } below
+        && WideName.Match(wide.ClassName!).Groups["width"].Value == below.Groups["width"].Value
+        && TextOf(narrow) is not null
+        && !string.IsNullOrWhiteSpace(TextOf(wide));
 
     private static bool IsMute(IElement element) => element.GetAttribute("aria-hidden") == "true";
 

@@ -14,9 +14,17 @@ internal sealed class WideContent
     /// <summary>Characters of paragraphs and lists beside an article that show that its text continues there. Less than this is not worth leaving out of a main element.</summary>
     private const int FlowCharactersMin = 200;
 
+    /// <summary>Characters of a teaser, which are more than a label and less than a section.</summary>
+    private const int TeaserCharactersMin = 25;
+    private const int TeaserCharactersMax = 1200;
+
+    /// <summary>Teasers side by side that make a list.</summary>
+    private const int TeasersMin = 3;
+
     private readonly PageTree _tree;
     private readonly Weight[] _weights;
     private readonly int _root;
+    private readonly int _frame;
 
     public WideContent(PageTree tree, HashSet<int> article)
     {
@@ -40,7 +48,7 @@ internal sealed class WideContent
                 .Concat(NotesAfter(root, frame))
                 .Select(i => tree[i].Element),
         ];
-        (_root, HasArticle) = (root, _weights[0].Article >= ArticleCharactersMin / 2);
+        (_root, _frame, HasArticle) = (root, frame, _weights[0].Article >= ArticleCharactersMin / 2);
 
         bool IsTitle(int index) => tree[index].Element.LocalName == "h1";
     }
@@ -61,6 +69,41 @@ internal sealed class WideContent
 
     /// <summary>The elements of the content.</summary>
     public IEnumerable<IElement> Elements => Shown(_root).Select(i => _tree[i].Element);
+
+    /// <summary>The part of the page's main element that is in lists of teasers, such as cards, results or posts.</summary>
+    public double MeasureTeaserShare()
+    {
+        var (teasers, characters, end) = (new HashSet<int>(), 0, 0);
+        foreach (var i in Shown(_frame).Where(i => i >= end))
+        {
+            if (teasers.Contains(i))
+            {
+                characters += _weights[i].Shown;
+                end = _tree[i].End;
+                continue;
+            }
+
+            teasers.UnionWith(
+                from child in _tree.ChildrenOf(i)
+                where IsTeaser(child)
+                group child by (_tree[child].Element.LocalName, _tree[child].Element.ClassName?.Split(' ')[0]) into alike
+                where alike.Count() >= TeasersMin
+                from child in alike
+                select child
+            );
+        }
+
+        return characters / (_weights[_frame].Shown + 1.0);
+    }
+
+    /// <summary>Whether an element is a short text with a link, and with a heading, an image or a date.</summary>
+    private bool IsTeaser(int index)
+    {
+        _tree.CheckTime();
+        return _weights[index] is { Linked: > 0, Shown: >= TeaserCharactersMin and < TeaserCharactersMax }
+            && _tree[index].Element.LocalName is not ("p" or "tr" or "ul" or "ol" or "h2" or "h3")
+            && Shown(index).Any(i => _tree[i].Element.LocalName is ['h', >= '2' and <= '6'] or "img" or "time");
+    }
 
     private bool Omits(IElement element) => Omitted.Contains(element);
 

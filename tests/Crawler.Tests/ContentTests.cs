@@ -25,6 +25,9 @@ public class ContentTests
 
     [Theory]
     [InlineData("<msqrt><mn>49</mn></msqrt>", "√49")]
+    [InlineData("<menclose notation=radical><mn>49</mn></menclose>", "√49")]
+    [InlineData("<mn>0.</mn><menclose notation=top><mn>3</mn></menclose>", "0.3^‾")]
+    [InlineData("<menclose notation=updiagonalstrike><mn>5</mn></menclose><mn>3</mn>", "cancel(5)3")]
     [InlineData("<msqrt><mi>x</mi><mo>+</mo><mn>1</mn></msqrt>", "√(x+1)")]
     [InlineData("<msqrt><mn>2</mn></msqrt><mi>x</mi>", "√2 x")]
     [InlineData("<mroot><mn>27</mn><mn>3</mn></mroot>", "27^(1/3)")]
@@ -67,6 +70,12 @@ public class ContentTests
     [InlineData("<span class=sr-only>Price</span><span aria-hidden=true>$19</span>", "Price $19")]
     [InlineData("<span class=digit>1</span><span class=digit>1</span>", "11")]
     [InlineData("3<sup>1</sup>&frasl;<sub>2</sub>", "3 1⁄2")]
+    [InlineData("3<span class=frac><span>1</span>⁄<span>2</span></span> e<sup>2x</sup>", "3 1⁄2 e^(2x)")]
+    [InlineData("<span class='hidden md:inline'>$1,200</span><span class=md:hidden>$1.2k</span>", "$1,200")]
+    [InlineData("<span class=d-md-none>Jan</span><span class='d-none d-md-inline'>January</span>", "January")]
+    [InlineData("<span class=d-md-none>May</span><span class='d-none d-md-inline'>May</span>", "May")]
+    [InlineData("<i class=material-icons>check</i>In stock", "check In stock")]
+    [InlineData("I <img class=emoji alt=❤ src=a> it", "I ❤ it")]
     public void Twins_are_written_once_and_other_neighbours_stay(string html, string text)
     {
         Assert.Equal(text, Read($"<p>{html}", PageParts.Text));
@@ -80,6 +89,51 @@ public class ContentTests
     [InlineData("<table><tr><td class=lntd><pre><span class=lnt>1\n</span><span class=lnt>2</span></pre><td><pre>a = 7\n b</pre></table>")]
     [InlineData("<table><tr><td class=blob-num>1<td class=blob-code>a = 7<tr><td class=blob-num>2<td class=blob-code> b</table>")]
     public void Code_has_no_line_numbers(string html) => Assert.Equal("```\na = 7\n b\n```", Read(html, PageParts.Markdown));
+
+    [Theory]
+    [InlineData("<i>3</i><i class=mfrac>[<i>2</i>|<i class=frac-line></i>|<i>1</i>]</i>", "3 1/2")]
+    [InlineData("<i class=mfrac>[<i>2</i>|<i class=frac-line></i>|<i>a</i><i>+</i><i>b</i>]</i>", "(a+b)/2")]
+    [InlineData("<i class='mord sqrt'><i class=root>[<i>3</i>]</i>[<i>27</i>|<svg></svg>]</i>", "27^(1/3)")]
+    [InlineData("<i>lo<i>g</i></i><i>8</i>", "log 8")]
+    [InlineData("<i>1</i><i><i>0</i><i class=msupsub>[<i>−</i><i>3</i>]</i></i>", "10^(−3)")]
+    [InlineData("<i>1</i><i style=color:transparent>0</i><i>+</i><i class=sqrt>[<i>49</i>|<svg></svg>]</i>", "1+√49")]
+    public void A_formula_that_KaTeX_has_only_laid_out_keeps_its_value(string layout, string text)
+    {
+        var html = layout
+            .Replace("[", "<i class=vlist-t><i class=vlist-r><i class=vlist><i>", StringComparison.Ordinal)
+            .Replace("|", "</i><i>", StringComparison.Ordinal)
+            .Replace("]", "</i></i><i class=vlist-s>\u200B</i></i></i>", StringComparison.Ordinal);
+        Assert.Equal(text, Select($"<p><span class=katex>{html}</span>", "p"));
+    }
+
+    [Theory]
+    [InlineData(
+        "<mjx-mroot><mjx-root><mjx-mn><mjx-c class=mjx-c33></mjx-c></mjx-mn></mjx-root><mjx-sqrt><mjx-surd><mjx-mo></mjx-mo></mjx-surd>"
+            + "<mjx-box><mjx-mi><mjx-c class='mjx-c1D465 TEX-I'></mjx-c></mjx-mi></mjx-box></mjx-sqrt></mjx-mroot>"
+    )]
+    [InlineData(
+        "<svg><g data-mml-node=mroot><g><g data-mml-node=mi><path data-c=1D465 /></g></g><g data-mml-node=mn><use data-c=33 /></g>"
+            + "<g data-mml-node=mo><use data-c=221A /></g><rect /></g></svg>"
+    )]
+    public void A_formula_that_MathJax_has_only_laid_out_keeps_its_value(string html)
+    {
+        Assert.Equal("is x^(1/3).", Read($"<p>is <mjx-container>{html}</mjx-container>.", PageParts.Text));
+        Assert.Equal("is x^(1/3).", Select($"<p>is <mjx-container>{html}</mjx-container>.", "p"));
+    }
+
+    [Fact]
+    public void A_hidden_sort_key_does_not_join_the_value_of_a_field() =>
+        Assert.Equal("00012 12", Select("<p><span style=display:none>00012</span>12", "p"));
+
+    [Fact]
+    public void A_selector_reads_what_React_has_streamed_and_not_its_placeholder() =>
+        Assert.Equal(
+            "$42",
+            Select(
+                $"<main><!--$?--><template id=B:0></template><b>$0</b><!--/$--></main>{s_prose}<div hidden id=S:0><b>$42</b></div>",
+                "main > b"
+            )
+        );
 
     [Fact]
     public void A_cell_with_only_an_icon_has_its_label() =>
@@ -169,6 +223,29 @@ public class ContentTests
         Assert.Equal(25, text.Split("kettle").Length);
         Assert.Contains("![](http://site.example/a)", text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_list_keeps_its_linked_headings_although_it_calls_itself_an_article()
+    {
+        var cards = Enumerable
+            .Range(0, 8)
+            .Select(static i =>
+                $"<div class=card><h3><a href=/{i}>Story {i}</a></h3><p>The kettle boils, the tea steeps, and the cups wait by the window.</div>"
+            );
+        var text = Read($"<meta property=article:published_time content=2024><main>{string.Concat(cards)}</main>", PageParts.Text);
+        Assert.Equal(9, text.Split("Story").Length);
+    }
+
+    [Theory]
+    [InlineData("<p><span class=caption>© Agency</span> Nintendo has surprised the world with its first game for phones.", "Nintendo")]
+    [InlineData("<mjx-container class='MathJax CtxtMenu_Attached_0'><math><msqrt><mn>49</mn></msqrt></math></mjx-container>", "√49")]
+    [InlineData("<ul><li>We have these in progress, as of today:<ul><li><a href=/1>Bug 1</a><li><a href=/2>Bug 2</a></ul></ul>", "Bug 2")]
+    public void An_article_keeps_text_that_only_looks_like_clutter(string html, string text) =>
+        Assert.Contains(
+            text,
+            Read($"<meta property=og:type content=article><article>{s_prose}{html}{s_prose}</article>", PageParts.Text),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void A_product_keeps_its_price() =>

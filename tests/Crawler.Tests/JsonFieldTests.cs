@@ -47,6 +47,7 @@ public class JsonFieldTests
     [InlineData(@"h1::text::re(\((.*)\),)", "\"green\"")]
     [InlineData("h1::re([)'])", "\")\"")]
     [InlineData("h1::re(GBP)", "")]
+    [InlineData("h1::re((?P<n>[0-9]+) USD)", "\"11\"")]
     public async Task Steps_take_values_from_a_page(string query, string values) =>
         Assert.Equal(
             [$"{{\"a\":[{values}]}}"],

@@ -50,6 +50,15 @@ public class OddServerTests
     public async Task A_status_line_is_read_as_browsers_do(string start) =>
         Assert.Equal(200, (await FetchAsync(start + "\r\nContent-Length: 0\r\n\r\n")).Status);
 
+    [Theory]
+    [InlineData("", "<html><head></head><body><p>Half of", true)]
+    [InlineData("", "<a href=/1>1</a><a hre", true)]
+    [InlineData("", "<html><head></HEAD><body><p>All</BODY>\n<!-- 3 ms -->", false)]
+    [InlineData("", "<title>t</title><p>1 < 2", false)]
+    [InlineData("Content-Length: 13\r\n", "<head></head>", false)]
+    public async Task A_page_that_ends_with_its_connection_is_cut_if_its_markup_shows_that(string header, string page, bool isCut) =>
+        Assert.Equal(isCut, (await FetchAsync($"HTTP/1.1 200 OK\r\n{Html}\r\n{header}Connection: close\r\n\r\n{page}")).IsCut);
+
     [Fact]
     public async Task A_rest_is_heard_among_too_many_headers()
     {

@@ -56,6 +56,10 @@ internal sealed class RawServer : IDisposable
                 }
 
                 await reader.BaseStream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
+                if (bytes.Contains("\r\nConnection: close\r\n\r\n", StringComparison.Ordinal))
+                {
+                    return;
+                }
             }
         }
     }
