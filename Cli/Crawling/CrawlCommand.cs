@@ -108,7 +108,7 @@ internal sealed class CrawlCommand
         var marker = data is null ? null : new ResumeMarker(data);
         var unfinished = marker?.FindUnfinished(inputs);
         using var files = new CrawlFiles(plan);
-        files.Open(inputs);
+        await files.OpenAsync(inputs, stop).ConfigureAwait(false);
         var job = new CrawlJob(plan, files, isResumed: unfinished is not null);
         job.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
         WarnOfInexactDepth(plan.Request, isRecrawl: parsed.GetValue(_sources.Recrawl) is not null);

@@ -26,15 +26,18 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     /// <summary>The rows of the file that the output would replace; null if there is none, or if it has no such rows.</summary>
     public EarlierRows? Replaced { get; private set; }
 
-    /// <summary>Needs <see cref="Open"/> first.</summary>
-    public RowAudit Audit => field ??= new(plan, Replaced);
+    /// <summary>The same for an archive, or else for a mirror.</summary>
+    public EarlierBodies? ReplacedBodies { get; private set; }
+
+    /// <summary>Needs <see cref="OpenAsync"/> first.</summary>
+    public RowAudit Audit => field ??= new(plan, Replaced, ReplacedBodies);
 
     public EarlierPages Earlier { get; } = new();
 
     public static string ListOf(string output) => output + ".missing";
 
     /// <summary>Fails before anything is fetched if an output cannot be written.</summary>
-    public void Open(CrawlInputs inputs)
+    public async Task OpenAsync(CrawlInputs inputs, CancellationToken stop)
     {
         if (plan.Mirror is not null)
         {
@@ -47,16 +50,14 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             : plan.Format == ResultFormat.Csv ? CsvText.Header(LinkReport.Columns, plan.Csv)
             : ""
         );
-        if (
-            Output is { IsAtomic: true }
-            && plan.HasRows
-            && !plan.Request.CheckLinks
-            && new FileInfo(Output.Target) is { Exists: true, Length: > 0 }
-        )
+        if (Output is { IsAtomic: true } && !plan.Request.CheckLinks && new FileInfo(Output.Target) is { Exists: true, Length: > 0 })
         {
-            Replaced = EarlierRows.Read(Output.Target, plan.Format, plan.Request.Extract.Names);
-            _isUncompared = Replaced is null;
+            Replaced = plan.HasRows ? EarlierRows.Read(Output.Target, plan.Format, plan.Request.Extract.Names) : null;
+            ReplacedBodies = plan.HasRows ? null : await EarlierBodies.ReadArchiveAsync(Output.Target, stop).ConfigureAwait(false);
+            _isUncompared = Replaced is null && ReplacedBodies is null;
         }
+
+        ReplacedBodies ??= plan.Mirror is null ? null : EarlierBodies.OfMirror(plan.Mirror);
 
         if (Output is not { IsAtomic: false } && plan.Stem is { } stem)
         {
@@ -83,8 +84,11 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             Audit.AddLoss(status.OverBudget, "links are over the default limit of pages (--pages)");
         }
 
-        _hasResponses = Audit.Lost > 0;
+        _hasResponses = Audit.Lost > 0 || Audit.Faults.Count > 0;
     }
+
+    /// <summary>Whether the run may replace what an earlier one has written. Needs <see cref="Finish"/> first.</summary>
+    public bool IsComplete(CrawlStatus status) => status.State == CrawlState.Done && Audit.IsPassed;
 
     /// <summary>Takes a response, after all results. A copy for a retry doubles the space, which a mere 404 is not worth.</summary>
     public void Take(ArchivedResponse response)
@@ -119,7 +123,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     /// <param name="isBrokenOff">Whether it has dropped URLs without a result, which no retry would find.</param>
     public List<string> Commit(CrawlStatus status, bool isBrokenOff)
     {
-        var isComplete = status.State == CrawlState.Done && Audit.IsPassed;
+        var isComplete = IsComplete(status);
         var keepsEarlier = !isComplete && Output is { IsAtomic: true } && File.Exists(Output.Target);
         var canRetry = _retry is not null && (plan.NeedsResponses ? _hasResponses : _missing > 0 || !Audit.IsPassed) && !isBrokenOff;
         if (_list is not null)
@@ -155,7 +159,9 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             File.Delete(ListOf(plan.Stem!));
         }
 
-        notes.AddRange(_isUncompared ? [$"the earlier {plan.File} has no rows of such a crawl, so this run was not compared with it"] : []);
+        notes.AddRange(
+            _isUncompared ? [$"the earlier {plan.File} is not from such a crawl, or is damaged, so this run was not compared with it"] : []
+        );
         notes.AddRange(status.Pages > 0 || Audit.Lost > 0 ? Audit.Notes : []);
         notes.AddRange(
             keepsEarlier ? [$"{plan.File} is unchanged{(status.Pages > 0 ? $"; this run is in {Output!.Target}{Partial}" : "")}"] : []

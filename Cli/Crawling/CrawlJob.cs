@@ -23,7 +23,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     /// <summary>Takes the results of the run that is retried. It reads them twice, because some are in doubt only in the light of all.</summary>
     public void TakeEarlier(Action<Action<PageItem>> read)
     {
-        var (audit, listed) = (new RowAudit(plan, files.Replaced), new HashSet<string>(StringComparer.Ordinal));
+        var (audit, listed) = (new RowAudit(plan, files.Replaced, files.ReplacedBodies), new HashSet<string>(StringComparer.Ordinal));
         read(item => Note(audit.Take(item, isLoginLost: false)));
         audit.Finish().ForEach(Note);
         listed.UnionWith(audit.Doubted);
@@ -99,10 +99,12 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         files.Finish(status);
         if (plan.NeedsResponses)
         {
+            _mirror?.KeepsEarlier = !files.IsComplete(status);
             await WriteArchivesAsync(watch, ids, stop).ConfigureAwait(false);
         }
 
         var notes = files.Commit(status, IsBrokenOff(status));
+        notes.AddRange(_mirror is { Kept: > 0 } ? [$"the files that {plan.Mirror} already had are unchanged"] : []);
         var code = await watch.SummarizeAsync(status, stop).ConfigureAwait(false);
         return (
             !files.Audit.IsPassed && (status.Pages > 0 || files.Audit.Lost > 0) && !IsBrokenOff(status) ? ExitCode.Incomplete : code,

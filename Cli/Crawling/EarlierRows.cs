@@ -11,6 +11,9 @@ internal sealed class EarlierRows
     /// <summary>Characters of a record of CSV, more than the items of a page have. A longer one shows that a quote is not closed.</summary>
     private const int RecordCharactersMax = 16 << 20;
 
+    /// <summary>Lines before the header of CSV, such as a title.</summary>
+    private const int PreambleLinesMax = 10;
+
     private readonly Dictionary<long, PageRows> _pages = [];
     private readonly IReadOnlyList<string> _fields;
 
@@ -52,10 +55,11 @@ internal sealed class EarlierRows
         let record = JsonNode.Parse(line) as JsonObject ?? throw new InvalidDataException()
         select new Func<string, string>(name => ResultWriter.Cell(record[name]));
 
-    /// <summary>A spreadsheet may have saved the file with another separator.</summary>
+    /// <summary>A spreadsheet may have saved the file with another separator, and with a title.</summary>
     private static IEnumerable<Func<string, string>> CsvRecords(IEnumerable<string> lines)
     {
         var (text, quotes, separator) = (new StringBuilder(), 0, "");
+        var preamble = 0;
         List<string>? header = null;
         foreach (var line in lines)
         {
@@ -70,29 +74,39 @@ internal sealed class EarlierRows
             if (header is null)
             {
                 separator = line.AsSpan().IndexOfAny(",;\t") is >= 0 and var at ? line[at..(at + 1)] : ",";
-                header = CsvCells.Split(line, separator);
-                _ = header.Contains("url") ? 0 : throw new InvalidDataException();
+                header = CsvCells.Split(line, separator) is var names && ColumnOf(names, "url") >= 0 ? names : null;
+                _ = header is not null || ++preamble <= PreambleLinesMax ? 0 : throw new InvalidDataException();
             }
             else if (text.Length > 1)
             {
                 var cells = CsvCells.Split(text.ToString(), separator);
-                yield return name => cells.ElementAtOrDefault(header.IndexOf(name)) ?? "";
+                yield return name => cells.ElementAtOrDefault(ColumnOf(header, name)) ?? "";
             }
 
             (text.Length, quotes) = (0, 0);
         }
+
+        _ = header ?? throw new InvalidDataException();
     }
+
+    private static int ColumnOf(List<string> header, string name) =>
+        header.IndexOf(name) is >= 0 and var at ? at : header.FindIndex(one => one.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private void Add(Func<string, string> cell)
     {
-        if (_fields.Count == 0 && cell("outcome") is "Failed" or "Refused")
+        // Someone may have added a line with totals.
+        var hasUrls = !_fields.Contains("url", StringComparer.Ordinal);
+        if (
+            (hasUrls && !cell("url").Contains("://", StringComparison.Ordinal))
+            || (_fields.Count == 0 && cell("outcome") is "Failed" or "Refused")
+        )
         {
             return;
         }
 
         var row = new Row(Row.NamesOf(_fields).Select(cell));
         Totals.Add(row);
-        if (!_fields.Contains("url", StringComparer.Ordinal))
+        if (hasUrls)
         {
             var key = Row.DigestOf(cell(_fields.Count == 0 ? "finalUrl" : "url"));
             _pages[key] = _pages.GetValueOrDefault(key).With(row);

@@ -26,4 +26,7 @@ internal enum MissingKind
 
     /// <summary>Its response looks normal, but the earlier file shows that it should have given more.</summary>
     Changed,
+
+    /// <summary>Its response looks normal, but its siblings show that it should have given more.</summary>
+    Wall,
 }

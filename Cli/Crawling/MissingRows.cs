@@ -1,6 +1,7 @@
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Crawler.Pages;
+using Wetware.Crawler.Scraping;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -21,6 +22,9 @@ internal sealed class MissingRows(CrawlRequest request)
     /// <summary>Whether the user wants rows of a URL.</summary>
     public bool Extracts(string url) => !CanonicalUrl.TryParse(url, out var parsed) || _scope.Extracts(parsed);
 
+    /// <summary>Whether the user has given patterns for the pages with rows, and a URL matches one.</summary>
+    public bool IsNamed(string url) => request.Extract.Pages.Count > 0 && Extracts(url);
+
     private MissingUrl? JudgeError(PageItem item)
     {
         var entry = new MissingUrl(item, KindOf(item), item.FinalUrl == item.Url ? item.Error : $"{item.Error}, at {item.FinalUrl}");
@@ -31,13 +35,14 @@ internal sealed class MissingRows(CrawlRequest request)
         PageReport.ProblemOf(item) switch
         {
             FetchProblem.SignIn => MissingKind.Login,
-            FetchProblem.RedirectKnown or FetchProblem.OutOfScope when IsDiverted(item) => MissingKind.Failed,
+            FetchProblem.RedirectKnown or FetchProblem.OutOfScope when IsDiverted(item) || IsDivertedSitemap(item) => MissingKind.Failed,
             FetchProblem.RedirectKnown => MissingKind.Skipped,
             FetchProblem.OutOfScope
             or FetchProblem.RobotsDisallow
             or FetchProblem.Duplicate
             or FetchProblem.SignOut
             or FetchProblem.ContentTypeUnwanted => MissingKind.Answered,
+            FetchProblem.None when item.Outcome == PageOutcome.Refused && IsNamed(item.Url) && IsTrap(item) => MissingKind.Failed,
             // A trap, or another language.
             FetchProblem.None when item.Outcome == PageOutcome.Refused => MissingKind.Answered,
             _ when request.AcceptedStatuses.Contains((ushort)item.Status) => MissingKind.Answered,
@@ -51,6 +56,10 @@ internal sealed class MissingRows(CrawlRequest request)
             _ => MissingKind.Failed,
         };
 
+    /// <summary>Whether the crawler has refused a URL by its own guess. Similar pages are skipped only if the user asks for it.</summary>
+    private static bool IsTrap(PageItem item) =>
+        item.Error.StartsWith("trap:", StringComparison.Ordinal) && !item.Error.StartsWith("trap: nearly", StringComparison.Ordinal);
+
     /// <summary>
     /// Whether a temporary redirect leads from a URL that the user has asked for to one that gives no row, such as a waiting room.
     /// </summary>
@@ -61,7 +70,15 @@ internal sealed class MissingRows(CrawlRequest request)
             || (IsNamed(item.Url) && !Extracts(item.FinalUrl))
         );
 
-    private bool IsNamed(string url) => request.Extract.Pages.Count > 0 && Extracts(url);
+    /// <summary>A result does not say that its URL was a sitemap, but their names do.</summary>
+    private static bool IsDivertedSitemap(PageItem item)
+    {
+        return item is { IsRedirectTemporary: true, IsGuess: false } && IsSitemap(item.Url) && !IsSitemap(item.FinalUrl);
+
+        static bool IsSitemap(string url) =>
+            url.Split('?')[0] is var path
+            && (path.EndsWith(".xml", StringComparison.Ordinal) || path.EndsWith(".xml.gz", StringComparison.Ordinal));
+    }
 
     /// <summary>A limit that the user has set excludes what is beyond it. A default limit does not.</summary>
     private MissingUrl? JudgeGaps(PageItem item)
@@ -86,12 +103,11 @@ internal sealed class MissingRows(CrawlRequest request)
             return null;
         }
 
-        if (error is not ("" or PageReport.NoIndex))
+        // A page can link to any JSON, such as its manifest.
+        var isOtherJson = error == Scraper.NoList && item.Depth > 0 && !IsNamed(item.Url);
+        if (error is not ("" or PageReport.NoIndex) && !isOtherJson)
         {
-            var mayPass =
-                error is SelectorProcessor.OutOfMemory or SelectorProcessor.NoBody
-                || error.StartsWith(SelectorProcessor.TooSlow, StringComparison.Ordinal);
-            return new(item, mayPass ? MissingKind.Outage : MissingKind.Failed, error);
+            return new(item, error == SelectorProcessor.NoBody ? MissingKind.Outage : MissingKind.Failed, error);
         }
 
         // An API gateway says "try again" in JSON or plain text.

@@ -12,9 +12,23 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// <summary>Characters of a row that shows a wall by shrinking to a tenth.</summary>
     private const int TextCharactersMin = 1000;
 
+    /// <summary>Links of a wall, such as to the home page and to a contact form.</summary>
+    private const uint WallLinksMax = 3;
+
+    /// <summary>Pages with values of their own that show a wall by getting the same one.</summary>
+    private const int MergedMin = 3;
+
     private readonly HashSet<long> _reached = [];
-    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _deadEnds = [];
-    private readonly List<(MissingUrl Page, long Body, PageRows Now, PageRows Before)> _changed = [];
+    private readonly HashSet<long> _referrers = [];
+
+    /// <summary>The bodies of the pages that have their earlier rows.</summary>
+    private readonly HashSet<long> _unchanged = [];
+    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise, uint Links)> _deadEnds = [];
+    private readonly List<(MissingUrl Page, long Body, long Title, PageRows Now, PageRows Before)> _changed = [];
+
+    /// <summary>For each shape of URL, the most links of a page without values.</summary>
+    private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
+    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
 
     /// <summary>The URLs that are not lost, but that a retry should ask for again: with fewer values, or with those of another page.</summary>
     public IEnumerable<string> Doubted =>
@@ -50,8 +64,11 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     }
 
     /// <summary>Takes each result.</summary>
-    public void Reach(PageItem item) =>
+    public void Reach(PageItem item)
+    {
         _reached.UnionWith(new[] { item.Url, item.FinalUrl }.Where(url => earlier.Of(url) is not null).Select(Row.DigestOf));
+        _referrers.Add(Row.DigestOf(item.Referrer));
+    }
 
     /// <summary>Takes a result with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
     public bool Holds(PageItem item, PageRows now, MissingUrl? entry)
@@ -63,28 +80,40 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
 
         if (now.Values > 0)
         {
-            if (earlier.Of(item.FinalUrl) is { } before && before.Digest != now.Digest && item.ContentHash.Length >= sizeof(long))
-            {
-                var page = new MissingUrl(item, MissingKind.Changed, "it had its own values, and has the body of another page");
-                _changed.Add((page, BitConverter.ToInt64(item.ContentHash.Span), now, before));
-            }
+            Compare(item, now);
+            return false;
+        }
 
+        if (item.Links > WallLinksMax && item.FinalUrl == item.Url)
+        {
+            var shape = UrlShape.Of(item.Url);
+            _listLinks[shape] = Math.Max(_listLinks.GetValueOrDefault(shape), item.Links);
             return false;
         }
 
         var isDeadEnd =
             WaitingRooms.HasNoLinks(item) || (item.IsRedirectTemporary && PageReport.ProblemOf(item) == FetchProblem.OutOfScope);
-        if (isDeadEnd)
+        if (!isDeadEnd && item.IsRedirectTemporary && item.FinalUrl != item.Url && item.FinalUrl != item.Url + "/")
         {
-            _deadEnds.Add((new(item, MissingKind.Changed, "it gives neither values nor links, and earlier rows were not reached"), entry));
+            _diverted.Add((Lost($"it is redirected for now to {item.FinalUrl}"), entry));
+            return true;
         }
 
-        return isDeadEnd;
+        var hasFewLinks = item.Links is > 0 and <= WallLinksMax && WaitingRooms.HasNoLinks(item with { Links = 0, Skipped = default });
+        if (isDeadEnd || hasFewLinks)
+        {
+            _deadEnds.Add((Lost("it gives no values and leads to no further page"), entry, isDeadEnd ? 0 : item.Links));
+        }
+
+        return isDeadEnd || hasFewLinks;
+
+        MissingUrl Lost(string reason) => new(item, MissingKind.Changed, $"{reason}, and earlier rows were not reached");
     }
 
     /// <summary>
     /// The entries that have waited. Say that page 2 of a list answers "One moment" with status 200. It never had a row, so it looks
-    /// harmless. But it has no links, and the run has not reached the ten products that the earlier file has from it.
+    /// harmless. But it has no links, and the run has not reached the ten products that the earlier file has from it. The same holds
+    /// if it links only to the home page, or is redirected, while page 1 has many links.
     /// </summary>
     public IEnumerable<MissingUrl> Finish(bool hasFewerRows)
     {
@@ -92,9 +121,51 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
         var shared =
             from one in _changed
             group one by one.Body into same
-            where same.DistinctBy(static one => one.Before.Digest).Skip(1).Any()
+            where _unchanged.Contains(same.Key) || same.DistinctBy(static one => one.Before.Digest).Skip(1).Any()
             from one in same
             select one.Page;
-        return _deadEnds.Select(one => hasUnreached ? one.Lost : one.Otherwise).OfType<MissingUrl>().Concat(shared);
+        var deadEnds =
+            from one in _deadEnds
+            let isWall = one.Links == 0 || (!_referrers.Contains(Row.DigestOf(one.Lost.Url)) && SiblingLinks(one.Lost) > 2 * one.Links)
+            select hasUnreached && isWall ? one.Lost : one.Otherwise;
+        var diverted = _diverted.Select(one => hasUnreached && SiblingLinks(one.Lost) > 0 ? one.Lost : one.Otherwise);
+        return deadEnds.Concat(diverted).OfType<MissingUrl>().Concat(shared).Concat(Merged());
+
+        uint SiblingLinks(MissingUrl page) => _listLinks.GetValueOrDefault(UrlShape.Of(page.Url));
     }
+
+    private void Compare(PageItem item, PageRows now)
+    {
+        if (earlier.Of(item.FinalUrl) is not { } before || item.ContentHash.Length < sizeof(long))
+        {
+            return;
+        }
+
+        var body = BitConverter.ToInt64(item.ContentHash.Span);
+        if (before.Digest == now.Digest)
+        {
+            _unchanged.Add(body);
+            return;
+        }
+
+        var page = new MissingUrl(item, MissingKind.Changed, "it had its own values, and has the body of another page");
+        _changed.Add((page, body, Row.DigestOf(item.Title), now, before));
+    }
+
+    /// <summary>
+    /// Walls with a reference number differ in their bodies. But they replace all values, and have one title and one heading. If the only
+    /// field gets one number, that is rather a sale.
+    /// </summary>
+    private IEnumerable<MissingUrl> Merged() =>
+        from one in _changed
+        where hasOneRowEach && !one.Now.SharesValueWith(one.Before)
+        from place in Enumerable.Range(0, PageRows.MarksMax)
+        where one.Now.HasWordsAt(place) || (one.Now.MarkAt(place) > 0 && one.Before.Values > 1)
+        group (one.Page, Before: one.Before.MarkAt(place)) by (one.Title, place, one.Now.MarkAt(place)) into same
+        where same.DistinctBy(static one => one.Before).Skip(MergedMin - 1).Any()
+        from one in same
+        select one.Page with
+        {
+            Reason = "it has none of its earlier values, but the title and a value of other pages",
+        };
 }

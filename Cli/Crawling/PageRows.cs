@@ -4,11 +4,13 @@ namespace Wetware.Cli.Crawling;
 /// <param name="Digest">Equal for equal rows, in any order.</param>
 /// <param name="Values">The number of values that are not empty.</param>
 /// <param name="Characters">Their length.</param>
-/// <param name="Marks">For each of the first fields of the last row, 16 bits of its digest; 0 if it is empty.</param>
+/// <param name="Marks">For each of the first fields of the last row, two flags and 14 bits of its digest; 0 if it is empty.</param>
 internal readonly record struct PageRows(long Digest, int Values, long Characters, UInt128 Marks)
 {
+    public const int MarksMax = 8;
     private const int MarkBits = 16;
-    private const int MarksMax = 8;
+    private const long Present = 1;
+    private const long Digits = 2;
 
     public PageRows With(Row row) =>
         new(
@@ -21,9 +23,9 @@ internal readonly record struct PageRows(long Digest, int Values, long Character
     /// <summary>Whether a field has the same value in both.</summary>
     public bool SharesValueWith(PageRows other)
     {
-        for (var shift = 0; shift < MarksMax * MarkBits; shift += MarkBits)
+        for (var place = 0; place < MarksMax; place++)
         {
-            if ((ushort)(Marks >> shift) is > 0 and var mark && mark == (ushort)(other.Marks >> shift))
+            if (MarkAt(place) > 0 && MarkAt(place) == other.MarkAt(place))
             {
                 return true;
             }
@@ -32,5 +34,11 @@ internal readonly record struct PageRows(long Digest, int Values, long Character
         return false;
     }
 
-    private static ushort MarkOf(string value) => value.Length == 0 ? default : (ushort)(Row.DigestOf(value) | 1);
+    public ushort MarkAt(int place) => (ushort)(Marks >> (place * MarkBits));
+
+    /// <summary>Whether the field at a place has a value without digits.</summary>
+    public bool HasWordsAt(int place) => (MarkAt(place) & (Present | Digits)) == Present;
+
+    private static ushort MarkOf(string value) =>
+        value.Length == 0 ? default : (ushort)((Row.DigestOf(value) << 2) | Present | (value.Any(char.IsDigit) ? Digits : 0L));
 }

@@ -10,6 +10,9 @@ internal sealed class RowAudit
     private readonly MissingRows _missing;
     private readonly EarlierRows? _earlier;
     private readonly PageChanges? _changes;
+    private readonly BodyChanges? _bodyChanges;
+    private readonly Walls? _walls;
+    private readonly ulong _archivedBefore;
     private readonly WaitingRooms _rooms = new();
     private readonly RowTotals _totals;
     private readonly int[] _required;
@@ -19,7 +22,9 @@ internal sealed class RowAudit
     /// <summary>The URLs that have rows, or are lost.</summary>
     private ulong _expected;
 
-    public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier)
+    private ulong _archived;
+
+    public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier, EarlierBodies? bodies)
     {
         (_rules, _fields, _earlier) = (plan.Rules, plan.Request.Extract.Names, earlier);
         _missing = new(plan.Request);
@@ -28,6 +33,9 @@ internal sealed class RowAudit
 
         // With a fall of the user's choice, single pages count only towards that.
         _changes = earlier is null || _rules.Drop is not null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
+        _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
+        _walls = _rules.Drop is { IsPercent: true, Amount: 100 } ? null : new(plan.Request, _missing);
+        _archivedBefore = bodies?.Count ?? 0;
     }
 
     /// <summary>The number of lost URLs that the list names.</summary>
@@ -38,8 +46,8 @@ internal sealed class RowAudit
 
     public bool IsPassed => Faults.Count == 0 && IsLossAccepted;
 
-    /// <inheritdoc cref="PageChanges.Doubted"/>
-    public IEnumerable<string> Doubted => _changes?.Doubted ?? [];
+    /// <summary>The URLs that are not lost, but that a retry should ask for again.</summary>
+    public IEnumerable<string> Doubted => (_changes?.Doubted ?? []).Concat(_walls?.Doubted ?? []);
 
     /// <summary>What the user must know, with the options that accept it.</summary>
     public IEnumerable<string> Notes =>
@@ -67,9 +75,15 @@ internal sealed class RowAudit
         entry = isLoginLost && entry is not null ? entry with { Kind = MissingKind.Login } : entry;
         _expected += rows.Count > 0 || entry is { IsLost: true } ? 1u : 0;
         _changes?.Reach(item);
-        var isHeld =
-            (_fields.Count > 0 && sum.Values == 0 && entry is not null && _rooms.Holds(item, entry))
-            || _changes?.Holds(item, sum, entry) == true;
+        var isHeld = _fields.Count > 0 && sum.Values == 0 && entry is not null && _rooms.Holds(item, entry);
+        isHeld |= _changes?.Holds(item, sum, entry) == true;
+        isHeld |= _walls?.Holds(item, sum, entry) == true;
+        _archived += item is { Outcome: PageOutcome.Page or PageOutcome.Unchanged, NoArchive: false } ? 1u : 0;
+        if (entry is not { IsLost: true })
+        {
+            isHeld |= _bodyChanges?.Holds(item, entry) == true;
+        }
+
         return isHeld ? null : Count(entry);
     }
 
@@ -87,7 +101,12 @@ internal sealed class RowAudit
     {
         if (_totals.Rows < _rules.RowsMin)
         {
-            Faults.Add($"the run has {_totals.Rows} rows, and --min-rows is {_rules.RowsMin}");
+            Faults.Add($"the run has {_totals.Rows} {(_totals.Rows == 1 ? "row" : "rows")}, and --min-rows is {_rules.RowsMin}");
+        }
+
+        if (_fields.Count > 0 && _totals is { Rows: > 0, HasValues: false } && _walls is not null)
+        {
+            Faults.Add("no row has any value (check --extract; --accept-drop 100% accepts that)");
         }
 
         if (_earlier is not null && _totals.FallFrom(_earlier.Totals, _rules.Drop) is { } fall)
@@ -95,7 +114,24 @@ internal sealed class RowAudit
             Faults.Add($"against the earlier file, {fall} (--accept-drop 100% accepts the change)");
         }
 
-        List<MissingUrl> held = [.. _rooms.Finish(), .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows) ?? []];
+        if (RowTotals.IsSharpFall(_archivedBefore, _archived, _archivedBefore, _rules.Drop))
+        {
+            Faults.Add(
+                $"against the earlier file, the pages fell from {_archivedBefore} to {_archived} (--accept-drop 100% accepts the change)"
+            );
+        }
+
+        // Several checks can hold one URL, and any of them can lose it.
+        List<MissingUrl> all =
+        [
+            .. _rooms.Finish(),
+            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows) ?? [],
+            .. _bodyChanges?.Finish() ?? [],
+            .. _walls?.Finish() ?? [],
+        ];
+        var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal)
+            .Select(static same => same.FirstOrDefault(static one => one.IsLost) ?? same.First())
+            .ToList();
         held.ForEach(entry => Count(entry));
         _expected = Math.Max(_expected, Lost);
         return held;
@@ -108,7 +144,8 @@ internal sealed class RowAudit
             MissingKind.Login => ", because the site did not accept the login; sign in again (--accept-status, if they are forbidden)",
             MissingKind.Invalid => " whose rows lack a field of --require (--accept-loss)",
             MissingKind.Changed => " that gave less than for the earlier file (--accept-drop 100% accepts the change)",
-            _ => " to other failures, which the site has not called final (--accept-status, --exclude, --accept-loss)",
+            MissingKind.Wall => " whose answers look like a wall (if they are real pages: --exclude, --accept-loss, --accept-drop 100%)",
+            _ => " to other failures, which the site has not called final (--exclude, --accept-loss; --accept-status for a status)",
         };
 
     private (MissingUrl? Entry, PageRows Sum) Judge(PageItem item, List<Row> rows)
@@ -122,9 +159,9 @@ internal sealed class RowAudit
         var lacking = _required.Where(i => rows.Exists(row => row.Values[i].Length == 0)).Select(i => Row.NamesOf(_fields)[i]).ToList();
         var isEmpty = _fields.Count > 0 && rows.Count > 0 && sum.Values == 0;
         entry =
-            lacking.Count > 0
-                ? new(item, MissingKind.Invalid, $"a row lacks {string.Join(", ", lacking)}")
-                : _changes?.Judge(item, sum) ?? (isEmpty ? new(item, MissingKind.Empty, "its row has no value") : entry);
+            lacking.Count > 0 ? new(item, MissingKind.Invalid, $"a row lacks {string.Join(", ", lacking)}")
+            : isEmpty && item.ExtractError.Length > 0 ? new(item, MissingKind.Failed, item.ExtractError)
+            : _changes?.Judge(item, sum) ?? (isEmpty ? new(item, MissingKind.Empty, "its row has no value") : entry);
         return (entry, sum);
     }
 

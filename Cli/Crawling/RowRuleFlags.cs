@@ -13,7 +13,11 @@ internal sealed class RowRuleFlags
         Description = "A field that needs a value in every row. A page without it counts as lost. Repeat for several.",
         HelpName = "field",
     };
-    private readonly Option<ulong> _rows = new("--min-rows") { Description = "Fail with fewer rows than this.", HelpName = "count" };
+    private readonly Option<ulong> _rows = new("--min-rows")
+    {
+        Description = "Fail with fewer rows than this; for an archive or a mirror, pages.",
+        HelpName = "count",
+    };
     private readonly Option<string?> _loss = new("--accept-loss")
     {
         Description = "Succeed although so many URLs are lost, such as 3 or 2%. [default: 0]",
@@ -32,17 +36,19 @@ internal sealed class RowRuleFlags
     {
         foreach (var option in Options.Where(option => parsed.GetResult(option) is { Implicit: false }))
         {
-            if (!hasOutput || (!hasRows && option != _loss))
+            if (!hasOutput || (!hasRows && option == _require))
             {
                 throw new WetwareOptionsException(
-                    $"{option.Name} needs {(option == _loss ? "--out or --mirror" : "--out with CSV or JSON Lines")}, and no link check"
+                    $"{option.Name} needs {(option != _require ? "--out or --mirror" : "--out with CSV or JSON Lines")}, and no link check"
                 );
             }
         }
 
         var (required, names) = (parsed.GetValue(_require) ?? [], Row.NamesOf(request.Extract.Names));
         return required.Except(names, StringComparer.Ordinal).FirstOrDefault() is { } unknown
-            ? throw new WetwareOptionsException($"--require takes one of the fields {string.Join(", ", names)}, not '{unknown}'")
+            ? throw new WetwareOptionsException(
+                $"--require names '{unknown}', which is no field; the rows have: {string.Join(", ", names)}"
+            )
             : new()
             {
                 Required = required,

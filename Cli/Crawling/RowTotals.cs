@@ -9,12 +9,18 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
     /// <summary>Characters of a field from which their sum says something.</summary>
     private const ulong CharactersMin = 2000;
 
+    /// <summary>Distinct values of a field that are counted.</summary>
+    private const int VarietyMax = 1000;
+
     private static readonly Allowance s_usual = new(20, IsPercent: true);
     private readonly ulong[] _values = new ulong[names.Count];
     private readonly ulong[] _characters = new ulong[names.Count];
     private readonly HashSet<long> _distinct = [];
+    private readonly HashSet<int>[] _variety = [.. names.Select(static _ => new HashSet<int>())];
 
     public ulong Rows { get; private set; }
+
+    public bool HasValues => Array.Exists(_values, static one => one > 0);
 
     public void Add(Row row)
     {
@@ -24,6 +30,10 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
         {
             _values[i] += value.Length > 0 ? 1u : 0;
             _characters[i] += (ulong)value.Length;
+            if (value.Length > 0 && _variety[i].Count < VarietyMax)
+            {
+                _variety[i].Add(value.GetHashCode(StringComparison.Ordinal));
+            }
         }
     }
 
@@ -51,6 +61,16 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
             return $"the distinct rows fell from {earlier._distinct.Count} to {_distinct.Count}";
         }
 
+        // A site that has noticed the crawl can write "Log in" for every price.
+        foreach (var (i, name) in names.Index())
+        {
+            var (before, now) = ((ulong)earlier._variety[i].Count, (ulong)_variety[i].Count);
+            if (now > 0 && 10 * now <= before && IsSharpFall(before, now, before, accepted))
+            {
+                return $"the distinct values of '{name}' fell from {(before < VarietyMax ? "" : "at least ")}{before} to {now}";
+            }
+        }
+
         // Texts vary more than counts do.
         foreach (var (i, name) in names.Index())
         {
@@ -63,10 +83,12 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
 
         return null;
 
-        // By default, a rare field can vanish: 30 discounts among 1,000 products say nothing about the other rows.
-        bool IsSharp(ulong before, ulong now) =>
-            now < before
-            && !(accepted ?? s_usual).Covers(before - now, before)
-            && (accepted is not null || before - now > Math.Max(now == 0 ? 0 : NoiseRowsMax, earlier.Rows / 20));
+        bool IsSharp(ulong before, ulong now) => IsSharpFall(before, now, earlier.Rows, accepted);
     }
+
+    /// <summary>By default, a rare field can vanish: 30 discounts among 1,000 rows say nothing about the other rows.</summary>
+    public static bool IsSharpFall(ulong before, ulong now, ulong rows, Allowance? accepted) =>
+        now < before
+        && !(accepted ?? s_usual).Covers(before - now, before)
+        && (accepted is not null || before - now > Math.Max(now == 0 ? 0 : NoiseRowsMax, rows / 20));
 }

@@ -10,7 +10,7 @@ namespace Wetware.Cli.Crawling;
 internal sealed class WaitingRooms
 {
     /// <summary>Bytes of a response that is only a message, although it is not HTML.</summary>
-    private const int MessageBytesMax = 256;
+    public const int MessageBytesMax = 256;
 
     /// <summary>Bytes of a page that is only a message, although nofollow hides whether it has links.</summary>
     private const int NoticeBytesMax = 4096;

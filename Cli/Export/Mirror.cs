@@ -15,6 +15,12 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     private readonly Dictionary<string, (CanonicalUrl Url, string Type, string Charset)> _files = new(StringComparer.Ordinal);
     private readonly Redirects _redirects = new(normalization);
 
+    /// <summary>Whether it only adds files. An incomplete run would overwrite pages with walls, and point their links back at the site.</summary>
+    public bool KeepsEarlier { get; set; }
+
+    /// <summary>The files that it has not replaced for that reason.</summary>
+    public ulong Kept { get; private set; }
+
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
@@ -67,6 +73,12 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
         }
 
         var path = Path.Combine(folder, Paths[key]);
+        if (KeepsEarlier && File.Exists(path))
+        {
+            Kept++;
+            return;
+        }
+
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
 
         // A rename also replaces a link, which must not lead the bytes elsewhere. No name of the site starts with a dot.

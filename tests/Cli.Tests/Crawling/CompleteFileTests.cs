@@ -248,6 +248,73 @@ public sealed class CompleteFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--out", "site.warc", "wall")]
+    [InlineData("--out", "site.warc.gz", "wall with a number")]
+    [InlineData("--out", "site.warc.gz", "gone")]
+    [InlineData("--mirror", "site", "wall")]
+    [InlineData("--mirror", "site", "wall with a number")]
+    [InlineData("--mirror", "site", "redirect")]
+    [InlineData("--mirror", "site", "ban")]
+    public async Task An_archive_or_a_mirror_is_replaced_only_by_a_complete_one(string option, string name, string fault)
+    {
+        var (state, version) = ("", 1);
+        await using var site = await StartAsync(
+            (path, _) =>
+                (path, Volatile.Read(ref state)) switch
+                {
+                    ("/robots.txt", _) => null,
+                    ("/", _) => $"version {version}" + Links(Enumerable.Range(0, 10).Select(static i => $"/p/{i}")),
+                    ("/p/0" or "/wait", _) or (_, "") => $"<title>{path}</title>version {version}",
+                    (_, "wall") => "<script src=/p/0></script>",
+                    (_, "wall with a number") => $"<title>One moment</title>Reference {Guid.NewGuid()}",
+                    (_, "redirect") => Results.Redirect("/wait"),
+                    (_, var other) => Results.StatusCode(other == "ban" ? 403 : 404),
+                }
+        );
+        var output = _folder.File(name);
+        string[] command = ["crawl", site.Root, option, output, "--min-rows=2", "--data", _folder.File("data")];
+        (await Ww.RunAsync(command)).Succeeded();
+        var files = option == "--out" ? [output] : Directory.GetFiles(output, "*.html", SearchOption.AllDirectories);
+        var earlier = Array.ConvertAll(files, File.ReadAllBytes);
+        version++;
+        Volatile.Write(ref state, fault);
+
+        var ended = await Ww.RunAsync(command);
+
+        Assert.True(ended.Code == ExitCode.Incomplete, ended.ToString());
+        Assert.Equal(earlier, Array.ConvertAll(files, File.ReadAllBytes));
+        Volatile.Write(ref state, "");
+        (await Ww.RunAsync([.. command, "--retry"])).Succeeded();
+        Assert.All(files.Zip(earlier), static one => Assert.NotEqual(one.Second, File.ReadAllBytes(one.First)));
+        Volatile.Write(ref state, fault);
+        (await Ww.RunAsync([.. command, "--accept-drop=100%", "--accept-status=403"])).Succeeded();
+    }
+
+    [Theory]
+    [InlineData("""{"items":[]}""", ExitCode.Success)]
+    [InlineData("""{"items":null}""", ExitCode.Success)]
+    [InlineData("""{"error":"slow down"}""", ExitCode.Incomplete)]
+    public async Task A_message_of_an_API_is_told_from_an_empty_list(string last, int code)
+    {
+        await using var site = await StartAsync(
+            (path, _) => Results.Text(path == "/1" ? """{"items":[{"n":1}]}""" : last, "application/json")
+        );
+        var pages = Enumerable.Range(1, 4).Select(i => $"{site.Root}/{i}");
+
+        var ended = await Ww.RunAsync([
+            "crawl",
+            .. pages,
+            "--each=$.items[*]",
+            "--extract=n=$.n",
+            "--out=-",
+            "--data",
+            _folder.File("data"),
+        ]);
+
+        Assert.True(ended.Code == code, ended.ToString());
+    }
+
+    [Theory]
     [InlineData("--out=-")]
     [InlineData("--check-links")]
     public async Task A_retry_without_a_file_to_complete_is_refused(string option) =>

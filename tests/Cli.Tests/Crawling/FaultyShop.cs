@@ -40,6 +40,9 @@ internal sealed class FaultyShop
     /// <summary>The faults by path, each with the status that it uses if it needs one.</summary>
     public IReadOnlyDictionary<string, (Fault Kind, int Status)> Faults { get; set; } = new Dictionary<string, (Fault, int)>();
 
+    /// <summary>Whether the products link to the first list, as those of a real shop do.</summary>
+    public bool HasNavigation { get; init; }
+
     public object? Answer(string path, HttpContext context)
     {
         var (body, type) = (BodyOf(path, context), path == "/sitemap.xml" ? "application/xml" : "text/html");
@@ -83,7 +86,7 @@ internal sealed class FaultyShop
         }
     }
 
-    private static string? BodyOf(string path, HttpContext context) =>
+    private string? BodyOf(string path, HttpContext context) =>
         path.Split('/') switch
         {
             [_, "wait"] => "<p>Please wait",
@@ -98,7 +101,7 @@ internal sealed class FaultyShop
             [_, "list", [var digit]] when digit - '0' is var list => "<body>"
                 + Links(Enumerable.Range(list * ProductsOfList, ProductsOfList).Select(static i => $"/p/{i}"))
                 + Links($"/list/{Math.Min(list + 1, Lists - 1)}"),
-            [_, "p", var number] => $"<body><h1>Item {number}</h1><p class=price>{number}.50</p>",
+            [_, "p", var number] => $"<body><h1>Item {number}</h1><p class=price>{number}.50</p>" + (HasNavigation ? Links("/list/0") : ""),
             _ => null,
         };
 

@@ -138,8 +138,127 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Theory]
-    [InlineData("\uFEFFurl,name\r\nu,\"a\r\n\r\nb\"\r\n\r\nv,\r\n", 2)]
-    [InlineData("\"name\";\"url\"\na;u", 1)]
+    [InlineData(null, 1)]
+    [InlineData("Access denied", 1)]
+    [InlineData(null, 30)]
+    [InlineData("Access denied", 30)]
+    public void A_first_run_loses_the_pages_that_lack_the_navigation_and_the_values_of_their_siblings(string? name, int walls)
+    {
+        var shop = Shop(i => i < walls ? Product(i, name, null) : Product(i) with { Links = 20 });
+        Assert.Equal((ulong)walls, Audit(shop, new()).Lost);
+        Assert.True(Audit(shop, new() { Drop = new(100, IsPercent: true) }).IsPassed);
+    }
+
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData(null, 20)]
+    [InlineData("Too many requests", 0)]
+    [InlineData("Too many requests", 20)]
+    public void A_first_run_loses_the_pages_that_share_one_answer_with_fewer_values(string? name, uint links)
+    {
+        var wall = Product(0, name, null);
+        Assert.Equal(3UL, Audit(Shop(i => (i < 3 ? Alias(wall, $"/p/{i}") : Product(i)) with { Links = links }), new()).Lost);
+    }
+
+    [Fact]
+    public void A_first_run_loses_a_wall_that_has_all_fields_if_it_repeats_among_real_pages()
+    {
+        var shop = Shop(static i => i < 5 ? Product(i, "Wait", "0") : Product(i) with { Links = 20, Length = 9000 });
+        Assert.Equal(5UL, Audit(shop, new()).Lost);
+    }
+
+    [Fact]
+    public void A_first_run_loses_a_list_without_links_and_a_start_page_that_gives_nothing()
+    {
+        var (list, shop) = (Product(0) with { Items = [] }, Shop(static i => Product(i) with { Links = 20 }));
+        Assert.Equal(1UL, Audit([Alias(list, "/list/1") with { Links = 9 }, Alias(list, "/list/2"), .. shop], new()).Lost);
+        Assert.Equal(1UL, Audit([Alias(list, "/") with { Depth = 0 }], new()).Lost);
+        Assert.True(Audit([Alias(list, "/") with { Links = 9 }, Alias(list, "/about"), .. shop], new()).IsPassed);
+    }
+
+    [Fact]
+    public void Pages_that_only_lack_values_are_no_walls()
+    {
+        var (shop, mug) = (Shop(static i => Product(i) with { Links = 20 }), Product(0, price: null) with { Links = 20 });
+        Assert.True(
+            Audit(Shop(static i => (i < 9 ? Product(i, null, null) : Product(i)) with { Links = 20, Title = $"{i}" }), new()).IsPassed
+        );
+        Assert.True(Audit(Shop(static i => i < 2 ? Product(i, null, null) : Product(i, price: i < 20 ? null : "1")), new()).IsPassed);
+        Assert.True(Audit([Product(50, null, null) with { LastModified = "Mon, 01 Jan 2024 00:00:00 GMT" }, .. shop], new()).IsPassed);
+        Assert.True(Audit([Alias(mug, "/p/mug"), Alias(mug, "/p/sale/mug"), Alias(mug, "/p/mug?colour=red"), .. shop], new()).IsPassed);
+    }
+
+    [Theory]
+    [InlineData("/p/1", "trap: a calendar", true)]
+    [InlineData("/calendar/1", "trap: a calendar", false)]
+    [InlineData("/p/1", "trap: nearly the same as another page", false)]
+    public void A_suspected_trap_is_lost_if_the_user_wants_its_row(string path, string error, bool isLost) =>
+        Assert.Equal(
+            isLost,
+            new MissingRows(s_request).Judge(Alias(Failure(1, 0), path) with { Error = error, Outcome = PageOutcome.Refused })!.IsLost
+        );
+
+    [Theory]
+    [InlineData("wall", 38, 1)]
+    [InlineData("wall", 40, 0)]
+    [InlineData("redirect", 38, 1)]
+    [InlineData("redirect", 40, 0)]
+    [InlineData("short list", 38, 0)]
+    public void A_list_that_leads_only_back_is_lost_if_earlier_rows_are_not_reached(string kind, int reached, ulong lost)
+    {
+        var first = Alias(Product(0), "/list/1") with { Items = [], Links = 30 };
+        var second = Alias(first, "/list/2") with { Links = 1 };
+        var known = second with { FinalUrl = first.Url, Links = 0, Outcome = PageOutcome.Refused, Error = "redirected to a known URL" };
+        second = kind == "redirect" ? known with { IsRedirectTemporary = true } : second;
+        var shop = Shop(i => Product(i) with { Referrer = kind == "short list" && i == 0 ? second.Url : first.Url });
+        Assert.Equal(lost, Audit([first, second, .. shop[..reached]], new(), Earlier(ResultFormat.Csv)).Lost);
+    }
+
+    [Fact]
+    public void Pages_that_trade_all_their_values_for_one_heading_are_lost() =>
+        Assert.Equal(
+            4UL,
+            Audit(Shop(static i => i < 4 ? Product(i, "Denied", $"#{i}") : Product(i)), new(), Earlier(ResultFormat.Csv)).Lost
+        );
+
+    [Fact]
+    public void A_page_with_the_body_of_an_unchanged_one_is_lost() =>
+        Assert.Equal(1UL, Audit(Shop(static i => Alias(Product(i == 3 ? 0 : i), $"/p/{i}")), new(), Earlier(ResultFormat.Csv)).Lost);
+
+    [Fact]
+    public void A_field_whose_values_all_become_one_fails_a_run()
+    {
+        var (before, now) = (new RowTotals(["name", "price"]), new RowTotals(["name", "price"]));
+        for (var i = 0; i < 20; i++)
+        {
+            before.Add(new([$"{i}", $"{i}.50"]));
+            now.Add(new([$"{i}", "Log in"]));
+        }
+
+        Assert.Equal("the distinct values of 'price' fell from 20 to 1", now.FallFrom(before, null));
+    }
+
+    [Theory]
+    [InlineData("/", true)]
+    [InlineData("/maps/3.xml.gz", false)]
+    public void A_sitemap_that_is_redirected_for_now_to_a_page_is_lost(string target, bool isLost)
+    {
+        var item = Failure(1, 302) with { Url = Site + "/3.xml", FinalUrl = Site + target, IsRedirectTemporary = true };
+        item = item with { Outcome = PageOutcome.Refused, Error = "redirected to a known URL" };
+        Assert.Equal(isLost, new MissingRows(s_request).Judge(item)!.IsLost);
+    }
+
+    [Fact]
+    public void Rows_without_any_value_fail_a_run() => Assert.Single(Audit([Product(1, null, null) with { Links = 9 }], new()).Faults);
+
+    [Fact]
+    public void A_row_that_an_error_has_left_empty_is_lost() =>
+        Assert.Equal(1UL, Audit([Product(1, null, null) with { Links = 9, ExtractError = "the JSON is not valid" }], new()).Lost);
+
+    [Theory]
+    [InlineData("\uFEFFurl,name\r\nhttp://u,\"a\r\n\r\nb\"\r\n\r\nhttp://v,\r\n", 2)]
+    [InlineData("\"name\";\"url\"\na;http://u", 1)]
+    [InlineData("Prices\n\nURL,Name\nhttp://u,a\n \n---,---\nTotal,1", 1)]
     [InlineData("yesterday", -1)]
     public async Task An_earlier_file_is_read_as_a_spreadsheet_leaves_it(string text, int rows)
     {
@@ -159,6 +278,8 @@ public sealed class RowAuditTests : IDisposable
     }
 
     private static PageItem[] Shop(Func<int, PageItem> page) => [.. Enumerable.Range(0, 40).Select(page)];
+
+    private static PageItem Alias(PageItem page, string path) => page with { Url = Site + path, FinalUrl = Site + path };
 
     private static PageItem Product(int number, string? name = "#", string? price = "4.50")
     {
@@ -188,7 +309,8 @@ public sealed class RowAuditTests : IDisposable
     {
         var audit = new RowAudit(
             new(s_request, "items.csv", ResultFormat.Csv, CsvMode.Safe, null, IsRetry: false) { Rules = rules },
-            earlier
+            earlier,
+            bodies: null
         );
         Array.ForEach(results, item => audit.Take(item, isLoginLost: false));
         audit.Finish();

@@ -14,8 +14,10 @@ public sealed class SiteFaultTests
 {
     private static readonly int[] s_statuses = [400, 401, 403, 405, 406, 409, 418, 423, 429, 451, 500, 501, 503, 507, 525, 530, 999];
 
-    [Fact]
-    public async Task A_run_gives_the_clean_rows_or_keeps_the_earlier_file_and_a_retry_heals_it()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_run_gives_the_clean_rows_or_fails_and_keeps_any_earlier_file_and_a_retry_heals_it(bool hasEarlier)
     {
         var (seed, kinds) = (Property.Seed(), Enum.GetValues<Fault>());
         var cases = int.Parse(Environment.GetEnvironmentVariable("WW_CASES") ?? $"{kinds.Length + 3}", CultureInfo.InvariantCulture);
@@ -25,7 +27,7 @@ public sealed class SiteFaultTests
         {
             // Each kind comes alone first, so that no other one can give it away.
             var faults = Generate(new Random(unchecked((int)seed + number)), number < kinds.Length ? [kinds[number]] : kinds);
-            if (await FindViolationAsync(faults) is not { } violation)
+            if (await FindViolationAsync(faults, hasEarlier) is not { } violation)
             {
                 return;
             }
@@ -33,7 +35,7 @@ public sealed class SiteFaultTests
             foreach (var path in faults.Keys.Take(8).ToList())
             {
                 var fewer = faults.Where(one => one.Key != path).ToDictionary();
-                if (await FindViolationAsync(fewer) is { } smaller)
+                if (await FindViolationAsync(fewer, hasEarlier) is { } smaller)
                 {
                     (faults, violation) = (fewer, smaller);
                 }
@@ -57,16 +59,16 @@ public sealed class SiteFaultTests
             .ToDictionary(static path => path, _ => (kinds[random.Next(kinds.Length)], s_statuses[random.Next(s_statuses.Length)]));
     }
 
-    private static async Task<string?> FindViolationAsync(Dictionary<string, (Fault, int)> faults)
+    private static async Task<string?> FindViolationAsync(Dictionary<string, (Fault, int)> faults, bool hasEarlier)
     {
         using var folder = new Folder();
-        var (shop, csv) = (new FaultyShop { Faults = faults }, folder.File("items.csv"));
+        var (shop, csv) = (new FaultyShop { Faults = faults, HasNavigation = !hasEarlier }, folder.File("items.csv"));
         await using var site = await ScriptedSite.StartAsync(shop.Answer);
         string[] clean = ["url,name,price", .. Enumerable.Range(0, Products).Select(i => $"{site.Root}/p/{i},Item {i},{i}.50")];
 
         // Its line ends tell the earlier file from one that a run has written.
         var earlier = string.Join('\n', clean);
-        await File.WriteAllTextAsync(csv, earlier);
+        await (hasEarlier ? File.WriteAllTextAsync(csv, earlier) : Task.CompletedTask);
         string[] command =
         [
             "crawl",
@@ -86,7 +88,7 @@ public sealed class SiteFaultTests
             return IsClean() ? null : $"it succeeded with other rows: {ended}";
         }
 
-        if (await File.ReadAllTextAsync(csv) != earlier)
+        if (hasEarlier && await File.ReadAllTextAsync(csv) != earlier)
         {
             return $"it failed, and changed the earlier file: {ended}";
         }

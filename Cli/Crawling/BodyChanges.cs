@@ -1,0 +1,79 @@
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Finds the walls that no status or header declares, by comparing each page with its body in the earlier archive or mirror.</summary>
+internal sealed class BodyChanges(EarlierBodies earlier)
+{
+    /// <summary>Bytes of a page that shows a wall by shrinking to a tenth.</summary>
+    private const ulong PageBytesMin = 1000;
+
+    /// <summary>Titles that show a wall by becoming one.</summary>
+    private const int TitlesMin = 3;
+
+    /// <summary>By their places. A place that two URLs share has null, because the earlier page can be that of either.</summary>
+    private readonly Dictionary<string, Pair?> _pairs = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The entries that stand unless their pages have changed.</summary>
+    private readonly List<MissingUrl> _held = [];
+
+    /// <summary>Takes a result that is not lost with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
+    public bool Holds(PageItem item, MissingUrl? entry)
+    {
+        var isDiverted = item.IsRedirectTemporary && item.FinalUrl != item.Url;
+        if (!isDiverted && item.Outcome != PageOutcome.Page)
+        {
+            return false;
+        }
+
+        var place = earlier.PlaceOf(isDiverted ? item.Url : item.FinalUrl);
+        if (earlier.At(place) is not { } before)
+        {
+            return false;
+        }
+
+        var reason =
+            isDiverted ? $"it had a page, and is redirected for now to {item.FinalUrl}"
+            : before.Length >= PageBytesMin && 10 * item.Length < before.Length ? $"it shrank from {before.Length} to {item.Length} bytes"
+            : before.HasLinks && WaitingRooms.HasNoLinks(item) && 2 * item.Length < before.Length ? "it had links, and has none"
+            : !ContentType.IsHtml(item.ContentType) && WaitingRooms.HasNoLinks(item) ? $"it was HTML, and is {item.ContentType}"
+            : "";
+        var body = item.ContentHash.Length >= sizeof(long) ? BitConverter.ToInt64(item.ContentHash.Span) : 0;
+        var title = item.Title.Length > 0 ? Row.DigestOf(item.Title) : 0;
+        _pairs[place] = _pairs.ContainsKey(place) ? null : new(new(item, MissingKind.Changed, reason), before, body, title);
+        _held.AddRange(entry is null ? [] : [entry]);
+        return true;
+    }
+
+    /// <summary>The pages that give less than they did, and the entries that have waited.</summary>
+    public IEnumerable<MissingUrl> Finish()
+    {
+        var pairs = _pairs.Values.OfType<Pair>().ToList();
+        var bodies = Merged(static one => one.Body, static one => one.Text, 2);
+        var titles = Merged(static one => one.Title, static one => one.Title, TitlesMin);
+        var changed =
+            from one in pairs
+            let reason = one.Page.Reason.Length > 0 ? one.Page.Reason
+            : bodies.Contains(one.Body) ? "it had its own text, and has the body of another page"
+            : titles.Contains(one.Title) ? "it had its own title, and has that of other pages"
+            : null
+            where reason is not null
+            select one.Page with
+            {
+                Reason = reason,
+            };
+        return changed.Concat(_held);
+
+        HashSet<long> Merged(Func<Pair, long> now, Func<EarlierBodies.Page, long> before, int least) =>
+            [
+                .. from one in pairs
+                group before(one.Before) by now(one) into same
+                where same.Key != 0 && same.Distinct().Skip(least - 1).Any()
+                select same.Key,
+            ];
+    }
+
+    /// <summary>A page with the digests of its body and its title, which are 0 if it has none.</summary>
+    private sealed record Pair(MissingUrl Page, EarlierBodies.Page Before, long Body, long Title);
+}

@@ -1,0 +1,82 @@
+using System.IO.Compression;
+using System.Text;
+using System.Text.RegularExpressions;
+using Wetware.Cli.Export;
+using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The pages in HTML of the archive or the mirror that a run would replace.</summary>
+internal sealed partial class EarlierBodies
+{
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.NonBacktracking;
+
+    private readonly Dictionary<long, Page> _archived = [];
+    private readonly string? _mirror;
+
+    private EarlierBodies(string? mirror) => _mirror = mirror;
+
+    /// <summary>The URLs that an archive has content for. It is 0 for a mirror, from which a run deletes nothing.</summary>
+    public ulong Count { get; private set; }
+
+    [GeneratedRegex("<[^>]*>", Options, Timeout.Infinite)]
+    private static partial Regex Tag { get; }
+
+    [GeneratedRegex("<title[^>]*>[^<]*", Options, Timeout.Infinite)]
+    private static partial Regex Title { get; }
+
+    [GeneratedRegex(@"<a\s[^>]*href", Options, Timeout.Infinite)]
+    private static partial Regex Link { get; }
+
+    public static EarlierBodies OfMirror(string folder) => new(folder);
+
+    /// <summary>Returns null if the file is no WARC file.</summary>
+    public static async Task<EarlierBodies?> ReadArchiveAsync(string path, CancellationToken stop)
+    {
+        var (bodies, urls) = (new EarlierBodies(mirror: null), new HashSet<long>());
+        await using var file = File.OpenRead(path);
+        var isPacked = file.ReadByte() == 0x1F;
+        file.Position = 0;
+        await using var records = new BufferedStream(isPacked ? new GZipStream(file, CompressionMode.Decompress) : file);
+        try
+        {
+            await foreach (var (url, html) in WarcReader.ReadPagesAsync(records, stop).ConfigureAwait(false))
+            {
+                urls.Add(Row.DigestOf(url));
+                if (html is { } body)
+                {
+                    bodies._archived[Row.DigestOf(url)] = PageOf(body.Span);
+                }
+            }
+        }
+        catch (Exception failure) when (failure is InvalidDataException or EndOfStreamException)
+        {
+            return null;
+        }
+
+        bodies.Count = (ulong)urls.Count;
+        return bodies;
+    }
+
+    /// <summary>Where the page of a URL is, unless another URL has the same place.</summary>
+    public string PlaceOf(string url) =>
+        _mirror is not null && CanonicalUrl.TryParse(url, out var parsed) ? new MirrorNames().NameOf(parsed, "text/html") : url;
+
+    /// <summary>Returns null if there is no page in HTML.</summary>
+    public Page? At(string place) =>
+        _mirror is null ? _archived.GetValueOrDefault(Row.DigestOf(place))
+        : new FileInfo(Path.Join(_mirror, place)) is { Exists: true, LinkTarget: null, Length: > 0 and <= Limits.BodyBytesMax } file
+            ? PageOf(File.ReadAllBytes(file.FullName))
+        : null;
+
+    /// <summary>A mirror rewrites the links of a page, so only the text between its tags counts.</summary>
+    private static Page PageOf(ReadOnlySpan<byte> body)
+    {
+        var html = Encoding.Latin1.GetString(body);
+        return new((ulong)body.Length, Link.IsMatch(html), Row.DigestOf(Tag.Replace(html, "")), Row.DigestOf(Title.Match(html).Value));
+    }
+
+    /// <summary>A page, with the digests of its text and its title.</summary>
+    internal sealed record Page(ulong Length, bool HasLinks, long Text, long Title);
+}

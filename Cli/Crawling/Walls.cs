@@ -1,0 +1,219 @@
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>
+/// Finds the walls that nothing declares, without an earlier file, by comparing each page with its siblings. A page may lack values: a
+/// product can be sold out, and a category can be empty. But such a page still has the navigation of its site, and a body of its own.
+/// A wall lacks one of the two.
+/// </summary>
+internal sealed class Walls(CrawlRequest request, MissingRows missing)
+{
+    /// <summary>URLs with the same answer that are no coincidence.</summary>
+    private const int AlikeMin = 3;
+
+    /// <summary>Pages with links that show what is usual.</summary>
+    private const int LinkedMin = 2;
+
+    /// <summary>Bytes of a page that is made from the template of a site.</summary>
+    private const ulong TemplateBytesMin = 2048;
+
+    /// <summary>Scripts and styles of a wall, which count as links if the crawl follows assets.</summary>
+    private const uint AssetsMax = 2;
+
+    private readonly int _fields = request.Extract.Names.Count;
+    private readonly bool _hasOneRowEach = request.Extract.Each.Length == 0;
+    private readonly Dictionary<string, Site> _sites = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Family> _families = new(StringComparer.Ordinal);
+    private readonly List<Suspect> _suspects = [];
+    private bool _hasValues;
+
+    /// <summary>The URLs that a retry should ask for again, because they lack links and values, although that proves nothing.</summary>
+    public IEnumerable<string> Doubted =>
+        _suspects
+            .Where(one => _fields > 0 && one.IsBare && one.Values < Math.Max(1, one.Family.ValuesMax))
+            .Select(static one => one.Page.Url);
+
+    /// <summary>Takes a result with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
+    public bool Holds(PageItem item, PageRows rows, MissingUrl? entry)
+    {
+        _hasValues |= rows.Values > 0;
+        if (entry is { IsLost: true } || item.Outcome != PageOutcome.Page || !CanonicalUrl.TryParse(item.FinalUrl, out var url))
+        {
+            return false;
+        }
+
+        var (isBare, isNamed) = (IsBare(item), missing.IsNamed(item.FinalUrl));
+        if (!isBare && !ContentType.IsHtml(item.ContentType) && item.Items.Count == 0)
+        {
+            return false;
+        }
+
+        var site = Get(_sites, url.Authority);
+        var family = Get(_families, isNamed ? url.Authority : UrlShape.Of(url));
+        var isFull = _hasOneRowEach ? rows.Values >= _fields : rows.Values > 0;
+        var isLinked = !isBare && ContentType.IsHtml(item.ContentType);
+        site.Take(isLinked && rows.Values > 0, isBare && isFull);
+        family.Take(isLinked, rows.Values, item.Length);
+
+        // With --each, a page with links and without items is an empty list.
+        if (!isBare && (isFull || !_hasOneRowEach || !missing.Extracts(item.FinalUrl)))
+        {
+            return false;
+        }
+
+        _suspects.Add(
+            new(new(item, MissingKind.Wall, ""), entry, site, family, rows.Values)
+            {
+                IsBare = isBare,
+                IsFile = item.LastModified.Length > 0,
+                IsAsked = isNamed || item.Depth == 0,
+                IsExtracted = _fields > 0 && missing.Extracts(item.FinalUrl),
+                Name = Row.DigestOf(NameOf(url)),
+                Body = item.ContentHash.Length >= sizeof(long) ? BitConverter.ToInt64(item.ContentHash.Span) : 0,
+                Look = Row.DigestOf($"{item.Title}\0{rows.Digest}\0{(isBare ? 0 : item.Length)}"),
+            }
+        );
+        return true;
+    }
+
+    /// <summary>The entries that have waited.</summary>
+    public IEnumerable<MissingUrl> Finish()
+    {
+        var (bodies, looks) = (Repeated(static one => one.Body), Repeated(static one => one.Look));
+        return _suspects
+            .Select(one =>
+                Judge(one, bodies.Contains((one.Family, one.Body)), looks.Contains((one.Family, one.Look))) is { } reason
+                    ? one.Page with
+                    {
+                        Reason = reason,
+                    }
+                    : one.Otherwise
+            )
+            .OfType<MissingUrl>();
+    }
+
+    private static T Get<T>(Dictionary<string, T> all, string key)
+        where T : new() => all.TryGetValue(key, out var one) ? one : all[key] = new();
+
+    /// <summary>Equal for the URLs that one page tends to have: "/p/mug", "/sale/mug" and "/p/mug?colour=red", but not "/p?id=1" and "/p?id=2".</summary>
+    private static string NameOf(CanonicalUrl url)
+    {
+        var path = url.Path.TrimEnd('/');
+        var query = url.PathAndQuery[url.Path.Length..].ToString();
+        return $"{path[(path.LastIndexOf('/') + 1)..]}?{string.Concat(query.Where(char.IsAsciiDigit))}";
+    }
+
+    private bool IsBare(PageItem item)
+    {
+        // The scraper itself tells an empty list in JSON from a message.
+        var isList = request.Extract.Each.StartsWith('$') && item.Title.Length == 0 && item.Length <= WaitingRooms.MessageBytesMax;
+        var isText = ContentType.IsHtml(item.ContentType) || ContentType.IsJson(item.ContentType) || item.ContentType == "text/plain";
+        var hasOnlyAssets = _fields == 0 && item.Links <= AssetsMax && (request.Fetch.Follow & LinkKinds.Assets) != 0;
+        return isText
+            && !(isList && item.Items.Count == 0)
+            && item.ExtractError.Length == 0
+            && WaitingRooms.HasNoLinks(hasOnlyAssets ? item with { Links = 0 } : item);
+    }
+
+    private HashSet<(Family, long)> Repeated(Func<Suspect, long> mark) =>
+        [
+            .. from one in _suspects
+            group one.Name by (one.Family, mark(one)) into names
+            where names.Distinct().Skip(AlikeMin - 1).Any()
+            select names.Key,
+        ];
+
+    /// <summary>Says why a page is a wall; null if it is none.</summary>
+    /// <param name="page">The page.</param>
+    /// <param name="sharesBody">Whether other URLs have the same bytes.</param>
+    /// <param name="sharesLook">Whether they have the same title and values, as walls with a reference number do.</param>
+    private string? Judge(Suspect page, bool sharesBody, bool sharesLook)
+    {
+        var (family, isEmpty) = (page.Family, _fields > 0 && page.Values == 0);
+        var hasLess = _fields > 0 && page.Values < family.ValuesMax && (_hasOneRowEach || isEmpty);
+        if (hasLess && (sharesBody || (sharesLook && isEmpty)))
+        {
+            return "other URLs have the same answer, with fewer values than their siblings";
+        }
+
+        // A file with a date is what the site has stored under this URL.
+        if (!page.IsBare || page.IsFile)
+        {
+            return null;
+        }
+
+        if (isEmpty && ((page.IsAsked && !_hasValues) || (page.IsExtracted && sharesBody)))
+        {
+            return "it has neither values nor links";
+        }
+
+        var fallsShort = isEmpty ? page.IsAsked || family.Linked > 0 : hasLess && page.Values < family.LinkedValuesMin;
+        return fallsShort && page.Site.HasNavigation ? "it lacks the links and the values that the other pages have"
+            : sharesLook && family is { Linked: >= LinkedMin, LinkedBytesMin: >= TemplateBytesMin }
+                ? "other URLs have the same answer, without the links that their siblings have"
+            : null;
+    }
+
+    /// <summary>The pages of a host.</summary>
+    private sealed class Site
+    {
+        private long _linked;
+        private long _bare;
+
+        /// <summary>Whether nine in ten of its pages with values have links.</summary>
+        public bool HasNavigation => _linked >= LinkedMin && 9 * _bare <= _linked;
+
+        public void Take(bool isLinked, bool isBare)
+        {
+            _linked += isLinked ? 1 : 0;
+            _bare += isBare ? 1 : 0;
+        }
+    }
+
+    /// <summary>Siblings: the pages of a host that match <c>--extract-on</c>, or else those whose URLs have one shape.</summary>
+    private sealed class Family
+    {
+        public int ValuesMax { get; private set; }
+
+        /// <summary>The pages with links.</summary>
+        public long Linked { get; private set; }
+
+        /// <summary>The fewest values of such a page that has any; 0 if none has.</summary>
+        public int LinkedValuesMin { get; private set; }
+
+        public ulong LinkedBytesMin { get; private set; } = ulong.MaxValue;
+
+        public void Take(bool isLinked, int values, ulong bytes)
+        {
+            ValuesMax = Math.Max(ValuesMax, values);
+            if (isLinked)
+            {
+                Linked++;
+                LinkedBytesMin = Math.Min(LinkedBytesMin, bytes);
+                LinkedValuesMin = values > 0 && (LinkedValuesMin == 0 || values < LinkedValuesMin) ? values : LinkedValuesMin;
+            }
+        }
+    }
+
+    /// <summary>A page that lacks links or values, with its entry if it is a wall, and if it is none.</summary>
+    private sealed record Suspect(MissingUrl Page, MissingUrl? Otherwise, Site Site, Family Family, int Values)
+    {
+        /// <summary>Whether it has no links.</summary>
+        public bool IsBare { get; init; }
+
+        public bool IsFile { get; init; }
+
+        /// <summary>Whether it is a start URL, or matches <c>--extract-on</c>.</summary>
+        public bool IsAsked { get; init; }
+
+        public bool IsExtracted { get; init; }
+
+        public long Name { get; init; }
+
+        public long Body { get; init; }
+
+        public long Look { get; init; }
+    }
+}
