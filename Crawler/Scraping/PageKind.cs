@@ -12,7 +12,7 @@ internal static partial class PageKind
     /// <summary>Pieces of code, defined terms, or headings that link to themselves, that make a page a manual.</summary>
     private const int ManualSignsMin = 3;
 
-    /// <summary>The part of a page in links or teasers that makes it a list.</summary>
+    /// <summary>The part of the content in links, or of the article in teasers, that makes a page a list.</summary>
     private const double ListShareMin = 0.6;
 
     [Flags]
@@ -73,16 +73,17 @@ internal static partial class PageKind
             return false;
         }
 
-        // Many sites declare their lists articles too.
-        if (!isStrict && (wide.LinkShare > ListShareMin || wide.MeasureTeaserShare() > ListShareMin))
-        {
-            return false;
-        }
-
         var claims = ManualUrl.IsMatch(tree.Url.Text) ? Claims.Manual : Claims.None;
         for (var i = 0; i < tree.Count; i++)
         {
             claims |= ClaimsOf(tree[i].Element);
+        }
+
+        // Many sites declare their lists articles too. But a story can have more links around it than text.
+        var isLinks = wide.LinkShare > ListShareMin && !claims.HasFlag(Claims.Story);
+        if (!isStrict && (isLinks || wide.MeasureTeaserShare() > ListShareMin))
+        {
+            return false;
         }
 
         isDeclared = (claims & (Claims.Story | Claims.Dated | Claims.Article)) != 0;

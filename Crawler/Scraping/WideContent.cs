@@ -70,7 +70,7 @@ internal sealed class WideContent
     /// <summary>The elements of the content.</summary>
     public IEnumerable<IElement> Elements => Shown(_root).Select(i => _tree[i].Element);
 
-    /// <summary>The part of the page's main element that is in lists of teasers, such as cards, results or posts.</summary>
+    /// <summary>The part of Readability's article that is in lists of teasers, such as cards, results or posts.</summary>
     public double MeasureTeaserShare()
     {
         var (teasers, characters, end) = (new HashSet<int>(), 0, 0);
@@ -78,7 +78,7 @@ internal sealed class WideContent
         {
             if (teasers.Contains(i))
             {
-                characters += _weights[i].Shown;
+                characters += _weights[i].Article;
                 end = _tree[i].End;
                 continue;
             }
@@ -93,7 +93,7 @@ internal sealed class WideContent
             );
         }
 
-        return characters / (_weights[_frame].Shown + 1.0);
+        return characters / (_weights[0].Article + 1.0);
     }
 
     /// <summary>Whether an element is a short text with a link, and with a heading, an image or a date.</summary>
