@@ -21,7 +21,7 @@ internal static partial class FileLock
         return file;
     }
 
-    /// <summary>Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks.</summary>
+    /// <summary>Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks; see <see cref="FindObstacle"/>.</summary>
     /// <exception cref="IOException">Another handle has a lock. The file is closed, and the code is that of .NET's own exception.</exception>
     public static SafeFileHandle Take(SafeFileHandle file, string path)
     {
@@ -36,6 +36,12 @@ internal static partial class FileLock
         new SafeFileHandle(descriptor, ownsHandle: true).Dispose();
         throw new IOException($"the file '{path}' is being used by another process", WouldBlock);
     }
+
+    /// <summary>Why a file that was passed to <see cref="Take(FileStream)"/> has no lock; null if it has one.</summary>
+    public static string? FindObstacle(SafeFileHandle file) =>
+        OperatingSystem.IsWindows() || Flock((int)file.DangerousGetHandle(), ExclusiveAtOnce) == 0
+            ? null
+            : Marshal.GetLastPInvokeErrorMessage();
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int Flock(int descriptor, int operation);

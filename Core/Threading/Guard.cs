@@ -18,11 +18,11 @@ internal sealed class Guard(Action<Exception> fail)
     /// <summary>Raised by <see cref="Report"/>.</summary>
     public static event Action<Exception>? Reported;
 
-    /// <summary>For code that serves one call, or many owners. It only reports the exception.</summary>
+    /// <summary>For code that belongs to no connection or node. It only reports the exception.</summary>
     public static Guard Unowned { get; } = new(Report);
 
     /// <summary>
-    /// Reports an exception that no caller can receive. While nothing listens, it goes to
+    /// Reports an exception that no caller can receive. While nothing listens, it goes to standard error and to
     /// <see cref="TaskScheduler.UnobservedTaskException"/>, which does not end the process.
     /// </summary>
     public static void Report(Exception failure)
@@ -34,6 +34,8 @@ internal sealed class Guard(Action<Exception> fail)
                 listeners(failure);
                 return;
             }
+
+            Console.Error.WriteLine($"Wetware: work without a caller has failed: {failure}");
         }
         catch (Exception another)
         {

@@ -24,10 +24,14 @@ internal sealed class NodeEnvironment : IAsyncDisposable
         Logger = logger;
         Network = new(options.Network);
         Jobs = new(logger, Time);
-        Heap = new(options.TrimHeap);
+        Heap = new(options.TrimHeap, Jobs.Guard);
         Stopping = _stop.Token;
         Server = ServerId.Create(Time.GetUtcNow(), NewSeed());
         Folder = Own(DataFolder.Open(options.DataFolder));
+        if (Folder.LockObstacle is { } obstacle)
+        {
+            Log.FolderUnlocked(logger, Folder.FullPath, obstacle);
+        }
     }
 
     public RuntimeOptions Options { get; }

@@ -5,7 +5,7 @@ namespace Wetware.Rpc;
 /// <summary>
 /// Exceptions that no caller can receive: from the disposal of a server, from callbacks of a cancellation, and from background work
 /// of the library that belongs to no connection or node. They end nothing.
-/// While nothing watches them, they go to <see cref="TaskScheduler.UnobservedTaskException"/>.
+/// While nothing watches them, they go to standard error and to <see cref="TaskScheduler.UnobservedTaskException"/>.
 /// </summary>
 public static class CleanupFailures
 {

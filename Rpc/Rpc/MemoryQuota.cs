@@ -38,14 +38,16 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     /// <summary>Puts a connection under the quota.</summary>
     /// <param name="end">Ends the connection. Must not be called under a lock.</param>
     /// <exception cref="InvalidOperationException">The quota belongs to another connection.</exception>
-    internal void Enter(Action<CloseReason> end)
+    /// <param name="guard">The guard of that connection.</param>
+    internal void Enter(Action<CloseReason> end, Guard guard)
     {
         if (Interlocked.CompareExchange(ref _end, end, null) is not null)
         {
             throw new InvalidOperationException("a memory quota belongs to one connection; several connections use a shared quota");
         }
 
-        _part = EndElsewhere;
+        // Another connection's thread must not run what ends with this one.
+        _part = reason => guard.Queue(End, reason);
         shared?.Add(_part, IsPreferred, Owner);
     }
 
@@ -74,10 +76,6 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
             shared?.Update(_part!, bytes);
         }
     }
-
-    // Another connection's thread must not run what ends with this one.
-    private void EndElsewhere(string reason) =>
-        Guard.Unowned.Queue(static state => state.Quota.End(state.Reason), (Quota: this, Reason: reason));
 
     private void End(string reason) => _end!(new CloseReason(CloseKind.MemoryFull, reason));
 }

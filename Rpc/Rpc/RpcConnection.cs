@@ -75,7 +75,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         // A connection outlives the request that opens it. Its handlers must not see the AsyncLocal values of that one.
         using var flow = ExecutionContext.SuppressFlow();
         var connection = new RpcConnection(transport, options ?? RpcOptions.Default);
-        connection._core.Quota.Enter(connection.EndWithAbort);
+        connection._core.Quota.Enter(connection.EndWithAbort, connection._core.Guard);
         transport.Start(new FrameSink(connection._core));
         connection.Silence?.Start();
         return connection;

@@ -27,7 +27,7 @@ internal static class FrontierBench
                 using var folder = new TemporaryFolder();
                 using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
                 var (watch, clock) = (
-                    new Heap(isTrimmed: true).WatchAsync(
+                    new Heap(isTrimmed: true, Core.Threading.Guard.Unowned).WatchAsync(
                         TimeProvider.System,
                         new(TimeProvider.System, Core.Threading.Guard.Unowned),
                         end.Token

@@ -43,6 +43,17 @@ public sealed class GuardTests
     }
 
     [Fact]
+    public void A_failure_without_an_owner_or_a_listener_is_written_to_standard_error()
+    {
+        var original = Console.Error;
+        using var written = new StringWriter();
+        Console.SetError(written);
+        Guard.Unowned.Run(Throw);
+        Console.SetError(original);
+        Assert.Contains(_bug.Message, written.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_owner_that_cannot_fail_and_a_listener_that_throws_end_nothing()
     {
         Exception? reported = null;

@@ -9,7 +9,8 @@ namespace Wetware.Host.Loops;
 /// only class that forces collections. Safe for concurrent use.
 /// </summary>
 /// <param name="isTrimmed">If false, no method has an effect.</param>
-internal sealed class Heap(bool isTrimmed)
+/// <param name="guard">Runs the compaction.</param>
+internal sealed class Heap(bool isTrimmed, Guard guard)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_pauseAtRest = TimeSpan.FromSeconds(1);
@@ -39,7 +40,7 @@ internal sealed class Heap(bool isTrimmed)
     {
         if (isTrimmed && Interlocked.Exchange(ref _isCompacting, 1) == 0)
         {
-            Guard.Unowned.Queue(
+            guard.Queue(
                 static heap =>
                 {
                     ByteArrays.Clear();

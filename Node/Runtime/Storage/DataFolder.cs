@@ -43,6 +43,9 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Absolute.</summary>
     public string FullPath { get; }
 
+    /// <summary>Why the file system has not locked the folder; null if it has.</summary>
+    public string? LockObstacle => FileLock.FindObstacle(_lock.SafeFileHandle);
+
     public string LogFolder => Path.Combine(FullPath, "log");
 
     public string BlobFolder => Path.Combine(FullPath, "blobs");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Capnp;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 using Wetware.Rpc.Tracing;
 
@@ -11,6 +12,9 @@ namespace Wetware.Rpc.Hooks;
 /// </summary>
 internal interface ILink
 {
+    /// <summary>Ends the connection after an exception.</summary>
+    Guard Guard { get; }
+
     /// <summary>The budget for results that the handlers of the peer's calls build.</summary>
     BuildBudget Building { get; }
 

@@ -26,8 +26,11 @@ internal sealed class LocalRun
     public LocalRun(CallContext call)
     {
         _call = call;
-        _onHandled = new(Guard.Unowned, Handled);
+        _onHandled = new(Guard.Unowned, () => Owner.Run(static run => run.Handled(), this));
     }
+
+    /// <summary>A caller on a connection would wait for ever for an answer that a fault has lost.</summary>
+    private Guard Owner => (_call as IncomingCall)?.Link?.Guard ?? Guard.Unowned;
 
     /// <summary>Starts the handler.</summary>
     public void Start(LocalHook target)

@@ -13,7 +13,9 @@ namespace Wetware.Rpc.Hooks;
 /// </summary>
 internal sealed class OutgoingCall : CallContext
 {
-    private static readonly GuardedCancellation<OutgoingCall> s_abort = new(Guard.Unowned, static call => call.AbortRegistered());
+    private static readonly GuardedCancellation<OutgoingCall> s_abort = new(Guard.Unowned, static call =>
+        call.ConnectionGuard.Run(static one => one.AbortRegistered(), call)
+    );
     private static readonly ObjectPool<OutgoingCall> s_pool = new(Limits.PooledObjectsMax);
 
     private ClientHook? _destination;
@@ -31,6 +33,8 @@ internal sealed class OutgoingCall : CallContext
     private bool _hasOutcome;
     private bool _settled;
     private bool _continuesElsewhere;
+
+    private Guard ConnectionGuard => _link?.Guard ?? Guard.Unowned;
 
     /// <summary>The id of the question. Meaningful only while the connection knows the question.</summary>
     public uint QuestionId { get; set; }
@@ -358,7 +362,7 @@ internal sealed class OutgoingCall : CallContext
 
     // Apart from the caller, which would otherwise allocate the closure for every call.
     private void PassOnElsewhere(CallContext outer, RpcMessage? response, RpcException? error, uint version) =>
-        Guard.Unowned.Queue(call => call.PassOn(outer, response, error, version), this);
+        ((outer as IncomingCall)?.Link?.Guard ?? ConnectionGuard).Queue(call => call.PassOn(outer, response, error, version), this);
 
     /// <summary>Ends this tail call, whose outcome is that of <paramref name="outer"/>.</summary>
     private void PassOn(CallContext outer, RpcMessage? response, RpcException? error, uint version)

@@ -28,6 +28,17 @@ public sealed class FileLockTests : IDisposable
         PrivateFile.Hold(LockFile).Dispose();
     }
 
+    [Fact]
+    public void A_file_that_cannot_be_locked_is_accepted_with_its_reason()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows always locks");
+        using var held = PrivateFile.Hold(LockFile);
+        using var unlockable = new Microsoft.Win32.SafeHandles.SafeFileHandle(int.MaxValue, ownsHandle: false);
+
+        Assert.Null(FileLock.FindObstacle(held.SafeFileHandle));
+        Assert.NotEmpty(FileLock.FindObstacle(FileLock.Take(unlockable, "elsewhere"))!);
+    }
+
     private FileStream Open(FileOptions options) =>
         new(LockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, 0, options);
 }

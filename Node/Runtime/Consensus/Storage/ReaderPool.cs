@@ -25,6 +25,9 @@ internal sealed class ReaderPool(Guard guard)
     private int _count;
     private int _idle;
 
+    /// <summary>Runs the threads that use the payloads of a node.</summary>
+    public Guard Guard => guard;
+
     /// <summary>Starts a read for which a machine blocks. Each machine has at most one.</summary>
     public void RunAtOnce(Action read) => Add(_awaited, read);
 

@@ -107,7 +107,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
             if (!_isRunning)
             {
                 _isRunning = true;
-                Guard.Unowned.CreateThread("wetware-payloads", Run).UnsafeStart();
+                readers.Guard.CreateThread("wetware-payloads", Run).UnsafeStart();
             }
         }
     }
