@@ -6,6 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Health;
 using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
 
 namespace Wetware.Host;
 
@@ -118,6 +119,43 @@ public class WetwareRuntime : IAsyncDisposable
 
             await Task.WhenAny(changed, Completion).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Reads this node's replica of a state machine, without serialization. The read is linearizable: it sees every command that was
+    /// acknowledged before it began.
+    /// </summary>
+    /// <param name="name">A machine that this node has registered.</param>
+    /// <param name="read">
+    /// Runs on the thread of the machine, between two commands. It must be quick and change nothing. It must return a copy or an immutable
+    /// value, because commands continue afterwards. Its exception fails only this call.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="WetwareException">The machine is not registered, has another class, or its replica cannot answer for a minute.</exception>
+    public Task<TResult> ReadMachineAsync<TMachine, TResult>(
+        string name,
+        Func<TMachine, TResult> read,
+        CancellationToken cancellationToken = default
+    )
+        where TMachine : IReplicatedMachine
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(read);
+        return LocalReads.ReadAsync(_supervisor, name, read, isStale: false, cancellationToken);
+    }
+
+    /// <summary>Like <see cref="ReadMachineAsync"/>, without a quorum. The replica may be behind.</summary>
+    /// <inheritdoc cref="ReadMachineAsync"/>
+    public Task<TResult> ReadMachineStaleAsync<TMachine, TResult>(
+        string name,
+        Func<TMachine, TResult> read,
+        CancellationToken cancellationToken = default
+    )
+        where TMachine : IReplicatedMachine
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(read);
+        return LocalReads.ReadAsync(_supervisor, name, read, isStale: true, cancellationToken);
     }
 
     /// <summary>

@@ -27,6 +27,9 @@ public sealed class MachineCore
     /// <summary>From cluster level 5 on, this byte and the offset of the date precede one of those.</summary>
     private const byte DatePrefix = 3;
 
+    /// <summary>From cluster level 8 on, this byte precedes all those. It stands for <see cref="_skipsRefused"/>.</summary>
+    private const byte SkipPrefix = 4;
+
     /// <summary>Bytes of results from which on a request applies no further command, so that a session can keep its reply.</summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
@@ -38,6 +41,10 @@ public sealed class MachineCore
     private readonly IdempotencyTable _keys = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private Divergence? _leaderMismatch;
+
+    // Whether a refused effect ends only its OnTimer or OnVersion. Any entry can fire a timer, so this is replicated state: it holds
+    // from the first entry that shows cluster level 8.
+    private bool _skipsRefused;
 
     /// <summary>Makes a replica with the initial state.</summary>
     /// <param name="registration">The machine, as this build has it.</param>
@@ -93,6 +100,9 @@ public sealed class MachineCore
     /// <inheritdoc cref="MachineEffects.Unreadable"/>
     internal UnreadableEntries? Unreadable => _effects.Unreadable;
 
+    /// <summary>The last OnTimer or OnVersion that a refused effect has ended; null if there is none. Not replicated.</summary>
+    internal (LogIndex Index, string Finding)? Refusal { get; private set; }
+
     /// <summary>Makes a replica from a snapshot.</summary>
     /// <exception cref="MachineStoppedException">This build cannot load it, or the loaded state has another digest than the saved one.</exception>
     public static MachineCore Load(MachineRegistration registration, Stream snapshot)
@@ -132,11 +142,12 @@ public sealed class MachineCore
 
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
+        _skipsRefused = _skipsRefused || ShowsEighthLevel(entry);
         try
         {
             for (var left = MachineLimits.TimersPerEntryMax; left > 0 && _effects.TakeDue() is { } timer; left--)
             {
-                _machine.OnTimer(_effects, timer);
+                Notify(nameof(_machine.OnTimer), static (machine, context, name) => machine.OnTimer(context, name), timer);
             }
 
             var reply = MachineRequest.IsIn(entry)
@@ -187,6 +198,11 @@ public sealed class MachineCore
         var digest = _machine.Digest();
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
+            if (_skipsRefused)
+            {
+                output.Write(SkipPrefix);
+            }
+
             if (_effects.Offset is { } offset)
             {
                 output.Write(DatePrefix);
@@ -225,14 +241,15 @@ public sealed class MachineCore
     /// <summary>Reads a snapshot into a new replica.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="digest">The digest of the saved state, for a format that does not have it.</param>
+    /// <param name="observed">Wraps the part of the snapshot that the machine reads.</param>
     /// <inheritdoc cref="Load" path="/exception"/>
-    internal void Restore(Stream snapshot, ulong? digest = null)
+    internal void Restore(Stream snapshot, ulong? digest = null, Func<Stream, Stream>? observed = null)
     {
         Invariant.Check(Applied == LogIndex.Zero);
         try
         {
             digest = RestoreOwn(snapshot) ?? digest;
-            _machine.Load(snapshot, Version);
+            _machine.Load(observed?.Invoke(snapshot) ?? snapshot, Version);
             if (digest is { } saved && _machine.Digest() is { } loaded && loaded != saved)
             {
                 throw CannotLoad(
@@ -248,14 +265,51 @@ public sealed class MachineCore
         }
     }
 
-    private static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
+    internal static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
         new($"machine '{registration.Name}' cannot load its snapshot: {why}", inner) { Kind = ConditionKind.MachineSnapshotInvalid };
+
+    private static bool ShowsEighthLevel(ReadOnlySpan<byte> entry)
+    {
+        if (!MachineRequest.IsIn(entry))
+        {
+            return false;
+        }
+
+        var request = MachineRequest.Read(entry);
+        var body = entry[MachineRequest.Bytes..];
+        return request.Kind switch
+        {
+            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Account >= ClusterLevel.Eighth,
+            MachineRequestKind.Admitted => CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects,
+            _ => false,
+        };
+    }
+
+    /// <summary>Calls a method of the machine that has no caller.</summary>
+    private void Notify<T>(string method, Action<IReplicatedMachine, MachineContext, T> call, T argument)
+    {
+        try
+        {
+            call(_machine, _effects, argument);
+        }
+        catch (Exception failure) when (_skipsRefused && _effects.RuleBehind(failure) is { } rule)
+        {
+            // Every replica has got equally far, so what the method has done until then stays.
+            Refusal = (Applied, $"{method} has ended early, because {rule}");
+        }
+    }
 
     /// <summary>Reads what precedes the application's state, and returns its digest if the snapshot has one.</summary>
     private ulong? RestoreOwn(Stream snapshot)
     {
         using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
         var format = input.ReadByte();
+        if (format == SkipPrefix)
+        {
+            _skipsRefused = true;
+            format = input.ReadByte();
+        }
+
         if (format == DatePrefix)
         {
             _effects.Offset = input.ReadUInt64();
@@ -318,7 +372,7 @@ public sealed class MachineCore
                 RequireVersion(request.Number);
                 var former = Version;
                 _effects.Switch((int)request.Number);
-                _machine.OnVersion(_effects, former);
+                Notify(nameof(_machine.OnVersion), static (machine, context, from) => machine.OnVersion(context, from), former);
                 break;
             case MachineRequestKind.Published:
                 _effects.Trim(request.Number);

@@ -33,6 +33,7 @@ internal sealed class MachineEffects : MachineContext
     private long _timerBytes;
     private int _commandVersion = 1;
     private bool _isValidated;
+    private bool _rejectsBadReplies;
     private (Exception Thrown, string Rule)? _refusal;
 
     public override LogIndex Index => _index;
@@ -82,6 +83,8 @@ internal sealed class MachineEffects : MachineContext
 
     internal override bool IsValidated => _isValidated;
 
+    internal override bool RejectsBadReplies => _rejectsBadReplies;
+
     /// <summary>The next timer, with its time on the clock.</summary>
     private (ulong Due, string? Name) First =>
         _calendar.Min is (var date, { } name)
@@ -100,6 +103,7 @@ internal sealed class MachineEffects : MachineContext
         Commands++;
         _commandVersion = tag.Version;
         _isValidated = tag.IsValidated;
+        _rejectsBadReplies = tag.RejectsBadEffects;
     }
 
     public void EndCommand(MachineStatus status, ReadOnlySpan<byte> reply)
@@ -155,7 +159,8 @@ internal sealed class MachineEffects : MachineContext
         Add(queue, payload.ToArray());
     }
 
-    public override void Reject(string reason) => Rejection = reason ?? throw new ArgumentNullException(nameof(reason));
+    public override void Reject(string reason) =>
+        Rejection = reason ?? throw Refuse(new ArgumentNullException(nameof(reason)), "a rejection has a reason");
 
     /// <summary>Forgets the messages before a number.</summary>
     public void Trim(ulong number)

@@ -67,7 +67,15 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
             return;
         }
 
-        contract.Replies.Serialize(result, reply);
+        try
+        {
+            contract.Replies.Serialize(result, reply);
+        }
+        catch (Exception failure) when (context.RejectsBadReplies && failure is not OutOfMemoryException)
+        {
+            // JSON has no NaN, for example. The text of the exception is left out, because it can differ between replicas.
+            context.RejectReply($"it took effect, but its reply cannot be serialized ({failure.GetType().Name})");
+        }
     }
 
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ namespace Wetware.Protocol.Machines;
 /// </summary>
 /// <remarks>
 /// The methods that take a <see cref="MachineContext"/> must be deterministic: their effects may depend only on the state, their arguments
-/// and the context. An exception in one of them stops the replica at that entry, until its node starts again.
+/// and the context. An exception of their own stops the replica at that entry, until its node starts again.
 /// </remarks>
 public interface IReplicatedMachine
 {

@@ -33,6 +33,9 @@ public abstract class MachineContext
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command, so that no build may skip it.</summary>
     internal virtual bool IsValidated => false;
 
+    /// <summary>Whether a reply that cannot be serialized fails the command instead of the machine, as from cluster level 8 on.</summary>
+    internal virtual bool RejectsBadReplies => false;
+
     /// <summary>Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.</summary>
     /// <exception cref="ArgumentException">The name is empty, not valid text, or over <see cref="MachineLimits.NameBytesMax"/>.</exception>
     public abstract void SetTimer(string name, DateTimeOffset time);

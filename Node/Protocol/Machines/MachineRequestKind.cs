@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Machines;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum MachineRequestKind
 {
-    /// <summary>Advances the clock, which fires timers.</summary>
+    /// <summary>Advances the clock, which fires timers. From cluster level 8 on, the account is the level.</summary>
     Tick = 0,
 
     /// <summary>Opens a command session. The number is a random one. The reply has the session in eight bytes, little-endian.</summary>
@@ -36,7 +36,7 @@ public enum MachineRequestKind
     /// <summary>Like <see cref="Execute"/>, with what a replica has decided about each command before it proposed them.</summary>
     Admitted = 9,
 
-    /// <summary>Makes each replica note its checksum and its digest. The number is that of the voters.</summary>
+    /// <summary>Makes each replica note its checksum and its digest. The number is that of the voters, and the account as in a tick.</summary>
     Checkpoint = 10,
 
     /// <summary>What a voter has noted at a checkpoint. The session is the index of that, and the number is the voter.</summary>

@@ -27,6 +27,12 @@ internal static partial class Log
     [LoggerMessage(3255, LogLevel.Warning, "machine '{Name}' cannot read a command in entry {Index}, and has rejected it")]
     public static partial void Unreadable(ILogger logger, string name, ulong index);
 
+    [LoggerMessage(3257, LogLevel.Warning, "machine '{Name}' continues after entry {Index}, where {Finding}")]
+    public static partial void Refused(ILogger logger, string name, ulong index, string finding);
+
+    [LoggerMessage(3259, LogLevel.Warning, "machine '{Name}' has loaded the snapshot of an earlier version, and {Finding}")]
+    public static partial void Lost(ILogger logger, string name, string finding);
+
     [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
     public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
 }

@@ -95,6 +95,9 @@ internal sealed class MachineRunner : IMachineState
     /// <summary>Whether nothing casts doubt on its state. Only then does the state replace the log, which a rollback would need.</summary>
     public bool IsTrusted => _isChecked && !_isOutvoted;
 
+    /// <summary>Whether a majority has recorded other results than it.</summary>
+    public bool IsOutvoted => _isOutvoted;
+
     public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
 
     /// <summary>The state of the machine after its last work.</summary>
@@ -212,7 +215,15 @@ internal sealed class MachineRunner : IMachineState
     private void Load(MachineCore core, StoredMachine? stored)
     {
         _sharing = new(Registration, core.Machine);
-        stored?.LoadInto(core);
+        _sharing.Probe();
+        using (var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null)
+        {
+            if (saved is not null && RoundTripCheck.Restore(Registration, core, saved, digest: null) is { } finding)
+            {
+                Log.Lost(_logger, Registration.Name, finding);
+            }
+        }
+
         _sharing.Observe();
         // The watchdog runs while work waits. The entries in a snapshot can hang like any others.
         _watched = core;
@@ -236,6 +247,12 @@ internal sealed class MachineRunner : IMachineState
             }
             else
             {
+                if (job is SaveJob)
+                {
+                    // The verification would load the snapshot over a state that is shared.
+                    _sharing!.Verify();
+                }
+
                 job.Run(core);
             }
         }
@@ -264,6 +281,11 @@ internal sealed class MachineRunner : IMachineState
         if (core.Version != version)
         {
             Log.Switched(_logger, Registration.Name, core.Version, index.Value);
+        }
+
+        if (core.Refusal is var (refusedAt, finding) && refusedAt == index)
+        {
+            Log.Refused(_logger, Registration.Name, index.Value, finding);
         }
 
         if (core.Unreadable?.Last == index)

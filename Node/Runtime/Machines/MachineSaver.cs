@@ -109,11 +109,19 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 
         try
         {
+            // A tick first, so that a refusal in a timer is not taken for one in the switch.
+            copy.Apply(copy.Applied.Next, copy.Clock, new MachineRequest(MachineRequestKind.Tick).Encode());
             copy.Apply(
                 copy.Applied.Next,
                 copy.Clock,
                 new MachineRequest(MachineRequestKind.Switch, Number: (ulong)registration.Version).Encode()
             );
+            if (copy.Refusal is var (index, finding) && index == copy.Applied)
+            {
+                // The real switch would continue with a state that is half migrated.
+                throw new InvalidOperationException(finding);
+            }
+
             new MachineSaver(registration, static () => { }, NullLogger.Instance, stop).Save(
                 copy.Machine,
                 copy.Capture(),

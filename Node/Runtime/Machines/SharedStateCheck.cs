@@ -1,24 +1,32 @@
+using System.Buffers;
+using Wetware.Core.Files;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// Finds out whether the instances of a machine share their state, at its first change. For example, a counter is 0 at the start and 1
-/// after a command. If a new instance has 1 too, the counter is outside the instances. Not safe for concurrent use.
+/// Finds out whether the instances of a machine share state. For example, a counter is 0 at the start, and one instance gets to 1. If
+/// another then has 1 too, the counter is outside the instances. Not safe for concurrent use.
 /// </summary>
+/// <remarks>Shared objects as such prove nothing: a logger or a price list is no state. So each finding rests on a change that spreads.</remarks>
 internal sealed class SharedStateCheck
 {
-    /// <summary>A machine whose state seems not to change is given up after so many entries.</summary>
+    /// <summary>A machine whose state seems not to change is no longer observed after so many entries.</summary>
     private const int EntriesMax = 10_000;
 
-    /// <summary>Without a digest, snapshots up to this size are compared.</summary>
+    /// <summary>Snapshots up to this size are compared.</summary>
     private const int SavedBytesMax = 16 << 10;
+
+    /// <summary>The changes that are tried at the start.</summary>
+    private const int VariantsMax = 256;
 
     private readonly MachineRegistration _registration;
     private readonly IReplicatedMachine _running;
-    private readonly State? _initial;
-    private int _entriesLeft;
+
+    // Null if nothing can be checked.
+    private State? _initial;
+    private int _entriesLeft = EntriesMax;
 
     /// <param name="registration">The machine.</param>
     /// <param name="running">Its new instance.</param>
@@ -28,57 +36,101 @@ internal sealed class SharedStateCheck
         _running = running;
 
         // Without the verification of snapshots, the application may rely on having one instance at a time.
-        _initial = registration.VerifiedSnapshotBytesMax > 0 ? TryRead(running) : null;
-        _entriesLeft = _initial is null ? 0 : EntriesMax;
+        _initial = registration.VerifiedSnapshotBytesMax > 0 && TryRead(running) is { IsLarge: false } state ? state : null;
     }
 
-    /// <summary>Called after each load and entry, before a caller learns of it.</summary>
-    /// <exception cref="MachineStoppedException">The instances share their state.</exception>
+    /// <summary>Called first. It finds state in the objects that all instances are given, before there is a command that changes it.</summary>
+    /// <exception cref="MachineStoppedException">The instances share state.</exception>
+    public void Probe() => Check(FindsInjectedState);
+
+    /// <summary>Called after each load and entry, before a caller learns of it. The first change finds state in static fields too.</summary>
+    /// <inheritdoc cref="Probe" path="/exception"/>
     public void Observe()
     {
-        if (_entriesLeft == 0)
+        if (_initial is null || _entriesLeft == 0)
         {
             return;
         }
 
-        var now = TryRead(_running);
-        if (_initial!.Matches(now))
+        _entriesLeft--;
+        if (!_initial.Matches(TryRead(_running)))
         {
-            _entriesLeft--;
-            return;
+            _entriesLeft = 0;
+            Verify();
         }
+    }
 
-        _entriesLeft = 0;
-        if (now is not null && IsShared(_initial))
+    /// <summary>Checks that a new instance still has the initial state. A part that is shared may not have changed until now.</summary>
+    /// <inheritdoc cref="Probe" path="/exception"/>
+    public void Verify() => Check(HasChanged);
+
+    private void Check(Func<IReplicatedMachine, bool> findsSharing)
+    {
+        if (_initial is not null && WithNew(findsSharing))
         {
             throw new MachineStoppedException(
                 $"machine '{_registration.Name}' has stopped: its instances share their state. Each instance must own all of its state, "
-                    + "because snapshots are loaded into new ones; keep none in a singleton service or a static field"
+                    + "because snapshots are loaded into new ones; keep none in a singleton service or a static field, and read it with ReadMachineAsync"
             );
         }
     }
 
-    private bool IsShared(State initial)
+    private bool FindsInjectedState(IReplicatedMachine second)
     {
-        IReplicatedMachine? second = null;
+        if (_initial!.Digest is not null && TryRead(second)?.Digest != _initial.Digest)
+        {
+            // Such a digest says nothing about sharing. The verification of snapshots reports it.
+            _initial = null;
+            return false;
+        }
+
+        foreach (var changed in InjectedVariants.Read(second, _running, TrySave).Take(VariantsMax))
+        {
+            // A timestamp in the snapshot cannot feign this: the one before the load is not older than the changed one.
+            if (
+                changed is { IsLarge: false }
+                && TrySave(_running) is { IsLarge: false } before
+                && !before.Matches(changed)
+                && WithNew(third => Load(third, changed) && changed.Matches(TrySave(_running)))
+            )
+            {
+                // The application may still read that object.
+                _ = WithNew(fourth => Load(fourth, before));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool HasChanged(IReplicatedMachine second)
+    {
+        if (TryRead(second) is not { } fresh || fresh.Matches(_initial))
+        {
+            return false;
+        }
+
+        if (_initial!.Digest is not null)
+        {
+            return fresh.Digest is not null;
+        }
+
+        // A timestamp changes a snapshot too. But it does not grow with the running state, and no load turns it back.
+        var hasGrown = fresh.IsLarge
+            ? _initial.Saved.Length <= SavedBytesMax / 2
+            : fresh.Saved.Length != _initial.Saved.Length && fresh.Matches(TryRead(_running));
+        return hasGrown || (Load(second, _initial) && WithNew(third => _initial.Matches(TryRead(third))));
+    }
+
+    /// <summary>Asks a question of a new instance. False if there is none, or the machine throws.</summary>
+    private bool WithNew(Func<IReplicatedMachine, bool> holds)
+    {
+        IReplicatedMachine? other = null;
         try
         {
             // The verification of snapshots makes the same exception for an application that hands out one instance.
-            second = _registration.Create() is var made && !ReferenceEquals(made, _running) ? made : null;
-            if (second is null || TryRead(second)?.Matches(TryRead(_running)) != true)
-            {
-                return false;
-            }
-
-            if (initial.Digest is not null)
-            {
-                return true;
-            }
-
-            // Snapshots can also be equal by chance, as with a timestamp in them. Only shared state follows a load back to the start.
-            using var input = new MemoryStream(initial.Saved, writable: false);
-            second.Load(input, _registration.Version);
-            return initial.Matches(TryRead(_running));
+            other = _registration.Create() is var made && !ReferenceEquals(made, _running) ? made : null;
+            return other is not null && holds(other);
         }
         catch (Exception)
         {
@@ -87,24 +139,23 @@ internal sealed class SharedStateCheck
         }
         finally
         {
-            _ = MachineInstance.Dispose(second);
+            _ = MachineInstance.Dispose(other);
         }
     }
 
-    /// <summary>Null if the state is too large, or the machine cannot describe it yet.</summary>
+    private bool Load(IReplicatedMachine machine, State state)
+    {
+        using var input = new MemoryStream(state.Saved, writable: false);
+        machine.Load(input, _registration.Version);
+        return true;
+    }
+
+    /// <summary>The digest, or else the snapshot. Null if the machine cannot describe its state yet.</summary>
     private State? TryRead(IReplicatedMachine machine)
     {
         try
         {
-            if (machine.Digest() is { } digest)
-            {
-                return new(digest, []);
-            }
-
-            using var output = new MemoryStream(new byte[SavedBytesMax]);
-            output.SetLength(0);
-            machine.Save(output, _registration.Version);
-            return new(Digest: null, output.ToArray());
+            return machine.Digest() is { } digest ? new(digest, []) : TrySave(machine);
         }
         catch (Exception)
         {
@@ -112,8 +163,44 @@ internal sealed class SharedStateCheck
         }
     }
 
-    private sealed record State(ulong? Digest, byte[] Saved)
+    private State? TrySave(IReplicatedMachine machine)
     {
-        public bool Matches(State? other) => other is not null && Digest == other.Digest && Saved.AsSpan().SequenceEqual(other.Saved);
+        using var output = new BoundedStream();
+        try
+        {
+            machine.Save(output, _registration.Version);
+            return new(Digest: null, output.Bytes.WrittenSpan.ToArray());
+        }
+        catch (Exception)
+        {
+            return output.HasOverflowed ? new(Digest: null, [], IsLarge: true) : null;
+        }
+    }
+
+    private sealed record State(ulong? Digest, byte[] Saved, bool IsLarge = false)
+    {
+        public bool Matches(State? other) =>
+            other is not null && Digest == other.Digest && IsLarge == other.IsLarge && Saved.AsSpan().SequenceEqual(other.Saved);
+    }
+
+    private sealed class BoundedStream() : SequentialStream(FileAccess.Write)
+    {
+        public ArrayBufferWriter<byte> Bytes { get; } = new();
+
+        public bool HasOverflowed { get; private set; }
+
+        public override long Length => Bytes.WrittenCount;
+
+        public override long Position
+        {
+            get => Length;
+            set => throw new NotSupportedException();
+        }
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            HasOverflowed |= Length + buffer.Length > SavedBytesMax;
+            Bytes.Write(HasOverflowed ? throw new IOException("the state is too large to be compared") : buffer);
+        }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class SnapshotVerifier : IDisposable
                 if (core is not null)
                 {
                     using var input = new Input(_chunks.Reader);
-                    core.Restore(input, digest);
+                    _ = RoundTripCheck.Restore(registration, core, input, digest);
                     loaded?.Invoke(core);
                 }
 

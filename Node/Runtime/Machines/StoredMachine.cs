@@ -119,6 +119,9 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         }
     }
 
+    /// <summary>Opens what the machine has saved.</summary>
+    public ChunkReader OpenSaved() => new(Bytes, SavedAt);
+
     /// <exception cref="IOException">They are truncated or damaged.</exception>
     public IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> ReadEntries()
     {
@@ -146,6 +149,4 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         at += 1 + name.Length;
         return Encoding.UTF8.GetString(name);
     }
-
-    private ChunkReader OpenSaved() => new(Bytes, SavedAt);
 }

@@ -23,6 +23,8 @@ internal sealed class ScriptedMachine : IReplicatedMachine
     /// <summary>Called while a copy is saved. Without it, the machine captures no copy.</summary>
     public Action? Saving { get; init; }
 
+    public long Sum => _sum;
+
     public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         switch (Encoding.UTF8.GetString(command).Split(' '))

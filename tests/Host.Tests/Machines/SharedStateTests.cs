@@ -1,7 +1,10 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Wetware.Core;
+using Wetware.Host.Machines;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
@@ -36,6 +39,109 @@ public sealed class SharedStateTests
         await stop.CancelAsync();
         Assert.True(await Record.ExceptionAsync(async () => await first) is WetwareException or OperationCanceledException);
         Assert.Equal("", await session.DoAsync("add", "own"));
+    }
+
+    [Fact]
+    public async Task A_machine_with_a_singleton_never_gets_ready()
+    {
+        var books = new Books();
+        await using var cluster = await TestCluster.StartAsync(
+            1,
+            (options, _) => options.Hosting(() => Counting(books)),
+            null,
+            TestContext.Current.CancellationToken
+        );
+
+        var machine = await cluster
+            .Nodes[0]
+            .Session.UntilAsync(static machine =>
+                machine.Replicas.Any(static one => one.Trouble.Contains("must own all of its state", StringComparison.Ordinal))
+            );
+
+        Assert.Equal(0UL, machine.Replicas[0].Commands);
+        Assert.False(cluster.Nodes[0].IsReady);
+        Assert.Equal(0, books.Count);
+    }
+
+    [Fact]
+    public void A_shared_collection_is_found_before_any_change()
+    {
+        var books = new Books();
+        var check = CheckOf(
+            () =>
+                new Stored(
+                    books,
+                    static one => one.Orders,
+                    static (one, json) =>
+                        json.Deserialize<Dictionary<string, int>>()!.ToList().ForEach(order => one.Orders.Add(order.Key, order.Value))
+                ),
+            out _
+        );
+
+        Assert.Throws<MachineStoppedException>(check.Probe);
+    }
+
+    [Fact]
+    public void A_shared_object_that_is_only_read_and_a_timestamp_are_no_state()
+    {
+        var (books, saves) = (new Books { Count = 5 }, 0);
+        var check = CheckOf(() => new Stored(books, one => new { one.Count, At = saves++ / 3 }, static (_, _) => { }), out _);
+
+        for (var i = 0; i < 5; i++)
+        {
+            check.Probe();
+            check.Observe();
+            check.Verify();
+        }
+
+        Assert.Equal(5, books.Count);
+    }
+
+    [Fact]
+    public void A_part_that_is_shared_is_found_before_a_snapshot_also_if_it_changes_late()
+    {
+        // A closure hides it from the probe, as a static field does.
+        var hidden = new Books();
+        var check = CheckOf(
+            () =>
+                new Stored(
+                    new(),
+                    own => new[] { own.Count, hidden.Count },
+                    (own, json) => (own.Count, hidden.Count) = (json[0].GetInt64(), json[1].GetInt64())
+                ),
+            out var running
+        );
+        check.Probe();
+        running.Books.Count++;
+        check.Observe();
+
+        hidden.Count++;
+
+        Assert.Throws<MachineStoppedException>(check.Verify);
+    }
+
+    private static Stored Counting(Books books) => new(books, static one => one.Count, static (one, json) => one.Count = json.GetInt64());
+
+    private static SharedStateCheck CheckOf(Func<Stored> create, out Stored running) => new(new("sum", create), running = create());
+
+    private sealed class Books
+    {
+        public long Count { get; set; }
+
+        public Dictionary<string, int> Orders { get; } = [];
+    }
+
+    private sealed class Stored(Books books, Func<Books, object> save, Action<Books, JsonElement> load) : IReplicatedMachine
+    {
+        public Books Books => books;
+
+        public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) { }
+
+        public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) { }
+
+        public void Save(Stream output, int version) => JsonSerializer.Serialize(output, save(books));
+
+        public void Load(Stream input, int version) => load(books, JsonSerializer.Deserialize<JsonElement>(input));
     }
 
     private sealed class Counter(StrongBox<byte> count, bool hasDigest) : IReplicatedMachine

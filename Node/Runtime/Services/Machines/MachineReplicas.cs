@@ -22,7 +22,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
     {
         var id = replica.Group.Id;
         var served = new Lazy<Served>(() => Serve(replica, slot));
-        var hosted = _groups[id] = new(slot, served, new MachineConditions(replica.Group, slot));
+        var hosted = _groups[id] = new(replica, slot, served, new MachineConditions(replica.Group, slot));
         replica.Loop.Jobs.Guard.Register(() => _groups.TryRemove(new(id, hosted)), replica.Ended);
         slot.Watch(new MachineHistory(replica.Loop, log, id, logger, replica.Ended), state => served.Value.Observe(state));
         return hosted;
@@ -33,6 +33,20 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
 
     /// <summary>Whether an entry or a snapshot has brought a machine to this node's replica of a group.</summary>
     public bool HasMachine(GroupId group) => _groups.GetValueOrDefault(group)?.Slot.State is not null;
+
+    /// <summary>The replica that runs a registration; null if there is none.</summary>
+    public (GroupReplica Replica, MachineRunner Runner)? Find(string name)
+    {
+        foreach (var (_, hosted) in _groups)
+        {
+            if (hosted.Slot.State is MachineRunner runner && runner.Registration.Name == name)
+            {
+                return (hosted.Replica, runner);
+            }
+        }
+
+        return null;
+    }
 
     /// <inheritdoc cref="MachineUpkeep.FireTimersAsync"/>
     public Task<bool> FireTimersAsync(GroupId group, ulong time, CancellationToken stop) =>
@@ -48,7 +62,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         return new(new(replica, slot, checks, others, first), upkeep, checks);
     }
 
-    private sealed record Hosted(MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupMachine
+    private sealed record Hosted(GroupReplica Replica, MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupMachine
     {
         public Served? Running => Slot.State is null ? null : Served.Value;
 

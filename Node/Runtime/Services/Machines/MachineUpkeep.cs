@@ -148,5 +148,11 @@ internal sealed class MachineUpkeep : IDisposable
     }
 
     private Task<Outcome> TickAsync(CancellationToken stop) =>
-        _replica.ProposeAsync(new MachineRequest(MachineRequestKind.Tick).Encode(), default, stop).AsTask();
+        _replica
+            .ProposeAsync(
+                new MachineRequest(MachineRequestKind.Tick, Account: MachineRequest.MarkOf(Group.Status.Level)).Encode(),
+                default,
+                stop
+            )
+            .AsTask();
 }
