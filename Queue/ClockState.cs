@@ -23,6 +23,9 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     public bool IsOverdue(ulong revision, ulong expires, ulong time) =>
         Gap > 0 && revision <= GapRevision && expires > 0 && expires <= time + Gap;
 
+    /// <summary>By how many seconds the gap has postponed the expiry of a key with a revision.</summary>
+    public uint PostponedSeconds(ulong revision) => revision <= GapRevision ? (uint)Math.Min((Gap + 999) / 1_000, uint.MaxValue) : 0;
+
     /// <summary>The offset after the members' clocks have shown a date at a time of the clock.</summary>
     public ulong OffsetFor(ulong time, ulong date)
     {

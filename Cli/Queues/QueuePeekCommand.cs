@@ -64,7 +64,7 @@ internal static class QueuePeekCommand
                 : null;
             var first = reader?.Position ?? await found.OffsetOfAsync(start, stop).ConfigureAwait(false);
             var messages = parsed.GetValue(follow)
-                ? found.FollowAsync(QueuePosition.At(first), stop)
+                ? found.FollowUntilOutageAsync(QueuePosition.At(first), stop)
                 : RequestTimeout.WithinAsync(timeout, limit => found.ScanAsync(first, deadOnly: false, limit), stop);
             await PrintAsync(messages, parsed.GetValue(count), text, reader).ConfigureAwait(false);
         });

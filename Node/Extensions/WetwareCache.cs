@@ -114,7 +114,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     /// <summary>Reads an entry, and starts its sliding expiration again.</summary>
     private async Task<KeyEntry?> TouchAsync(string key, CancellationToken token)
     {
-        var entry = await GetCurrentAsync(KeyOf(key), token).ConfigureAwait(false);
+        var entry = await keys.GetUnexpiredAsync(KeyOf(key), time, token).ConfigureAwait(false);
         if (entry is { Value.Length: < HeaderBytes })
         {
             throw new WetwareException(
@@ -123,8 +123,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
             );
         }
 
-        // After a long stop or a restore, the cluster keeps expired keys for a grace period. The caller cannot see a deadline.
-        if (entry is null or { IsOverdue: true } || (Absolute(entry.Value.Span) is > 0 and var end && end <= Now))
+        if (entry is null || (Absolute(entry.Value.Span) is > 0 and var end && end <= Now))
         {
             return null;
         }
@@ -143,29 +142,6 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         }
 
         return entry;
-    }
-
-    /// <summary>
-    /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
-    /// that a key has expired, a command without effect lets the cluster decide. A wrong clock here thus ends no sliding expiration.
-    /// </summary>
-    private async Task<KeyEntry?> GetCurrentAsync(string key, CancellationToken token)
-    {
-        var entry = await keys.GetAsync(key, token).ConfigureAwait(false);
-        if (entry is not { IsOverdue: false, Expires: { } expires } || expires > time.GetUtcNow())
-        {
-            return entry;
-        }
-
-        try
-        {
-            _ = await keys.DeleteAsync(key, expectedRevision: 0, token).ConfigureAwait(false);
-            return null;
-        }
-        catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
-        {
-            return await keys.GetAsync(key, token).ConfigureAwait(false);
-        }
     }
 
     /// <summary>A key that is too long is replaced by '#' and its hash. So is one that starts with '#', so that none collide.</summary>

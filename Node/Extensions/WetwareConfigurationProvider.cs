@@ -7,14 +7,25 @@ namespace Wetware.Extensions;
 
 /// <summary>
 /// Lists the keys again after each change, so that the keys of a transaction change together, and a burst of changes causes few reloads.
+/// A value leaves at its deadline by the clock of this host, because the cluster may not answer then, or keep it for a grace period.
 /// </summary>
 internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfigurationSource source) : ConfigurationProvider, IDisposable
 {
+    /// <summary>The longest time between two looks at the deadlines. The clock can be set meanwhile.</summary>
+    private static readonly TimeSpan s_lookInterval = TimeSpan.FromSeconds(1);
+
     private readonly AdapterTimeout _timeout = new(keys, source.Timeout, "WetwareConfigurationSource.Timeout");
     private readonly Lock _gate = new();
 
     /// <summary>Ends the current watch. A watch changes the values only under the lock, and only until this is cancelled.</summary>
     private CancellationTokenSource? _stop;
+
+    // The last listing, and the timer that runs while one of its values has a deadline. Both are used under the lock.
+    private Dictionary<string, Setting> _listed = [];
+    private ITimer? _expiry;
+    private DateTimeOffset? _nextDeadline;
+
+    private TimeProvider Time => keys.Owner?.Time ?? TimeProvider.System;
 
     /// <summary>Starts a new watch, and waits for its first values.</summary>
     public override void Load()
@@ -54,6 +65,12 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
             var former = _stop;
             _ = former?.CancelAsync();
             _stop = stop;
+            if (stop is null)
+            {
+                _expiry?.Dispose();
+                _expiry = null;
+            }
+
             return former is not null;
         }
     }
@@ -93,7 +110,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
 
     private async Task LoadUntilChangeAsync(TaskCompletionSource<bool> loaded, CancellationToken stop)
     {
-        var (values, isListed) = (new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase), false);
+        var (values, isListed) = (new Dictionary<string, Setting>(StringComparer.OrdinalIgnoreCase), false);
         await foreach (var change in keys.FailingInOutages.ListAndWatchAsync(source.Prefix, from: 0, stop).ConfigureAwait(false))
         {
             if (isListed)
@@ -117,24 +134,78 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
 
                     break;
                 case KeyChangeKind.Put when change.Key.Length > source.Prefix.Length && !change.IsOverdue:
-                    values[change.Key[source.Prefix.Length..].Replace('/', ':')] = Encoding.UTF8.GetString(change.Value.Span);
+                    values[change.Key[source.Prefix.Length..].Replace('/', ':')] = new(
+                        Encoding.UTF8.GetString(change.Value.Span),
+                        change.Deadline
+                    );
                     break;
             }
         }
     }
 
     /// <summary>Returns whether the values have changed.</summary>
-    private bool TryPublish(Dictionary<string, string?> values, CancellationToken stop)
+    private bool TryPublish(Dictionary<string, Setting> values, CancellationToken stop)
     {
         lock (_gate)
         {
-            if (stop.IsCancellationRequested || (values.Count == Data.Count && values.All(Data.Contains)))
+            if (stop.IsCancellationRequested)
             {
                 return false;
             }
 
-            Data = values;
-            return true;
+            _listed = values;
+            return PublishUnexpired();
         }
     }
+
+    private void Expire()
+    {
+        lock (_gate)
+        {
+            if (_stop is null || !(_nextDeadline <= Time.GetUtcNow()))
+            {
+                Schedule();
+                return;
+            }
+
+            if (!PublishUnexpired())
+            {
+                return;
+            }
+        }
+
+        OnReload();
+    }
+
+    /// <summary>Called under the lock. Returns whether the values have changed.</summary>
+    private bool PublishUnexpired()
+    {
+        var now = Time.GetUtcNow();
+        var valid = _listed.Where(one => !(one.Value.Deadline <= now)).ToList();
+        var values = valid.ToDictionary(static one => one.Key, static string? (one) => one.Value.Text, StringComparer.OrdinalIgnoreCase);
+        _nextDeadline = valid.Min(static one => one.Value.Deadline);
+        Schedule();
+        if (values.Count == Data.Count && values.All(Data.Contains))
+        {
+            return false;
+        }
+
+        Data = values;
+        return true;
+    }
+
+    /// <summary>Called under the lock.</summary>
+    private void Schedule()
+    {
+        if (_stop is not null && _nextDeadline - Time.GetUtcNow() is { } left)
+        {
+            _expiry ??= new Guard(source.OnError).CreateTimer(Time, Expire);
+            _expiry.Change(
+                TimeSpan.FromTicks(Math.Clamp(left.Ticks, TimeSpan.TicksPerMillisecond, s_lookInterval.Ticks)),
+                Timeout.InfiniteTimeSpan
+            );
+        }
+    }
+
+    private readonly record struct Setting(string Text, DateTimeOffset? Deadline);
 }

@@ -77,6 +77,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
             WarmUp.Begin();
             options.Validate();
             Session.Owner.Log = SessionLog.For(logger);
+            Session.Owner.Time = options.Clock ?? options.Time;
             Session.Owner.ExpectFounding(options.FoundAfter);
             Session.Detach("the node is still starting");
             await StartRunAsync(options, cancellationToken).ConfigureAwait(false);

@@ -183,6 +183,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         wire.SetValue(state.Keys.ValueOf(entry));
         wire.Revision = entry.Revision;
         wire.IsOverdue = state.Dates.IsOverdue(entry.Revision, entry.Record.Expires, state.Clock);
+        wire.PostponedSeconds = state.Dates.PostponedSeconds(entry.Revision);
 
         // The cluster compares the times of its own keys with the clock of the answer.
         wire.Expires = entry.Key.StartsWith(QueueLimits.ReservedNames) ? entry.Record.Expires : state.Dates.DateOf(entry.Record.Expires);

@@ -33,19 +33,42 @@ public sealed class LeaderElection
         await _locks.GetHoldersAsync(Name, cancellationToken).ConfigureAwait(false) is [var leader, ..] ? leader : null;
 
     /// <summary>
-    /// The current leader, and then each new one; null while there is none. An observer that falls far behind skips some.
+    /// The current leader, and then each new one; null while there is none. An observer that falls far behind skips some. It waits
+    /// through an outage of any length, and reports it to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">No quorum answered.</exception>
+    /// <exception cref="WetwareException">The account may not read the election.</exception>
     public async IAsyncEnumerable<LockLease?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        var outages = new OutageWait($"the observer of election '{Name}'", _store.Owner);
         var (isFirst, last) = (true, default(LockLease));
-        await foreach (var leader in LeadersAsync(cancellationToken).ConfigureAwait(false))
+        while (true)
         {
-            if (isFirst || leader?.FencingToken != last?.FencingToken)
+            var leaders = LeadersAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await using (leaders.ConfigureAwait(false))
             {
-                (isFirst, last) = (false, leader);
-                yield return leader;
+                while (await TryMoveAsync(leaders).ConfigureAwait(false))
+                {
+                    outages.End();
+                    if (isFirst || leaders.Current?.FencingToken != last?.FencingToken)
+                    {
+                        (isFirst, last) = (false, leaders.Current);
+                        yield return last;
+                    }
+                }
+            }
+        }
+
+        async ValueTask<bool> TryMoveAsync(IAsyncEnumerator<LockLease?> leaders)
+        {
+            try
+            {
+                return await leaders.MoveNextAsync().ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (outages.Covers(failure))
+            {
+                await outages.PauseAsync(failure, cancellationToken).ConfigureAwait(false);
+                return false;
             }
         }
     }

@@ -231,12 +231,11 @@ public sealed class MessageQueue : IMessageQueue
     /// <summary>
     /// Reads messages in the order of their offsets, and waits for new ones, until the token is cancelled. It leases and removes none, so
     /// any number of readers can read the same messages. Create the queue with a retention time or a limit, so that it does not only grow.
+    /// It waits through an outage of any length, and reports it to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="start">The first message.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">
-    /// The queue was deleted, the cluster was restored (a conflict), or no quorum answered for a minute.
-    /// </exception>
+    /// <exception cref="WetwareException">The queue was deleted, or the cluster was restored (a conflict).</exception>
     public IAsyncEnumerable<ScannedMessage> FollowAsync(QueuePosition start = default, CancellationToken cancellationToken = default) =>
         FollowInAsync(binding: null, start, onSkipped: null, cancellationToken);
 
@@ -252,35 +251,55 @@ public sealed class MessageQueue : IMessageQueue
     )
     {
         ArgumentNullException.ThrowIfNull(onSkipped);
-        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
-        var first = QueuePosition.At(await FirstOffsetAsync(binding, start, cancellationToken).ConfigureAwait(false));
-        await foreach (var message in FollowInAsync(binding, first, onSkipped, cancellationToken).ConfigureAwait(false))
+        var outages = NewOutageWait();
+        var binding = await OutageWait
+            .ReadAsync(outages, () => BindAsync(cancellationToken).AsTask(), cancellationToken)
+            .ConfigureAwait(false);
+        var first = await OutageWait
+            .ReadAsync(outages, () => FirstOffsetAsync(binding, start, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        await foreach (var message in FollowInAsync(binding, QueuePosition.At(first), onSkipped, cancellationToken).ConfigureAwait(false))
         {
             yield return message;
         }
     }
 
+    /// <summary>Follows the queue for a caller that handles outages itself: it fails when a read would.</summary>
+    internal IAsyncEnumerable<ScannedMessage> FollowUntilOutageAsync(QueuePosition start, CancellationToken cancellationToken) =>
+        FollowInAsync(binding: null, start, onSkipped: null, failsInOutages: true, cancellationToken);
+
     /// <summary>Follows the queue in one incarnation; without a binding, in the current one.</summary>
-    internal async IAsyncEnumerable<ScannedMessage> FollowInAsync(
+    internal IAsyncEnumerable<ScannedMessage> FollowInAsync(
         QueueBinding? binding,
         QueuePosition start,
         Action<SkippedMessages>? onSkipped,
+        CancellationToken cancellationToken
+    ) => FollowInAsync(binding, start, onSkipped, failsInOutages: false, cancellationToken);
+
+    internal OutageWait NewOutageWait() => new($"the reader of queue '{Name}'", Binding.Commands.Session.Owner);
+
+    private async IAsyncEnumerable<ScannedMessage> FollowInAsync(
+        QueueBinding? binding,
+        QueuePosition start,
+        Action<SkippedMessages>? onSkipped,
+        bool failsInOutages,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        binding ??= await BindAsync(cancellationToken).ConfigureAwait(false);
-        var from = await OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
+        var outages = failsInOutages ? null : NewOutageWait();
+        binding ??= await ReadAsync(() => BindAsync(cancellationToken).AsTask()).ConfigureAwait(false);
+        var from = await ReadAsync(() => OffsetInAsync(binding, start, cancellationToken)).ConfigureAwait(false);
         uint? recoveries = null;
         while (true)
         {
-            var answer = await ScanPageAsync(binding, from, deadOnly: false, cancellationToken).ConfigureAwait(false);
+            var answer = await ReadAsync(() => ScanPageAsync(binding, from, deadOnly: false, cancellationToken)).ConfigureAwait(false);
             var isAtEnd = answer.Next == from;
             if (
                 answer.Recovery.Count != (start.Recoveries ?? answer.Recovery.Count)
                 || (
                     recoveries is null
                     && isAtEnd
-                    && await IsLostAsync(binding, answer.Recovery, from, cancellationToken).ConfigureAwait(false)
+                    && await ReadAsync(() => IsLostAsync(binding, answer.Recovery, from, cancellationToken)).ConfigureAwait(false)
                 )
             )
             {
@@ -298,8 +317,16 @@ public sealed class MessageQueue : IMessageQueue
             SkipTo(answer.Next);
             if (isAtEnd)
             {
-                await AwaitOffsetAsync(binding, from, cancellationToken).ConfigureAwait(false);
+                _ = await ReadAsync(AwaitNextAsync).ConfigureAwait(false);
             }
+        }
+
+        Task<T> ReadAsync<T>(Func<Task<T>> read) => OutageWait.ReadAsync(outages, read, cancellationToken);
+
+        async Task<bool> AwaitNextAsync()
+        {
+            await AwaitOffsetAsync(binding, from, cancellationToken).ConfigureAwait(false);
+            return true;
         }
 
         void SkipTo(ulong offset)

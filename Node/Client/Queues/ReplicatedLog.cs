@@ -80,7 +80,7 @@ public sealed class ReplicatedLog
     public IAsyncEnumerable<ScannedMessage> ReadAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
         EntriesAsync(from, follows: false, cancellationToken);
 
-    /// <summary>Reads the entries, and waits for new ones, until the token is cancelled.</summary>
+    /// <summary>Reads the entries, and waits for new ones and through outages, until the token is cancelled.</summary>
     /// <inheritdoc cref="ReadAsync" path="/param|/exception"/>
     public IAsyncEnumerable<ScannedMessage> FollowAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
         EntriesAsync(from, follows: true, cancellationToken);
@@ -150,8 +150,10 @@ public sealed class ReplicatedLog
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var start = await GetStartAsync(cancellationToken).ConfigureAwait(false);
-        var (next, end) = (from ?? start, await GetEndAsync(cancellationToken).ConfigureAwait(false));
+        var outages = follows ? Queue.NewOutageWait() : null;
+        var start = await OutageWait.ReadAsync(outages, () => GetStartAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        var end = await OutageWait.ReadAsync(outages, () => GetEndAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        var next = from ?? start;
         RequireWithin(next, end);
         RequirePresent(next, start);
         var (entries, isFirst) = (

@@ -21,6 +21,9 @@ internal sealed class SessionOwner
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
     public Action<WetwareException>? Log { get; set; }
 
+    /// <summary>The clock of the node, or else that of the system.</summary>
+    public TimeProvider Time { get; set; } = TimeProvider.System;
+
     /// <summary>Whether queries of queues and keys wait for a quorum as long as commands do.</summary>
     public bool RetriesQueries { get; set; }
 

@@ -19,4 +19,11 @@ public readonly record struct KeyValue(
 {
     /// <summary>Whether it has expired during a long stop, and exists only for the grace period.</summary>
     internal bool IsOverdue { get; init; }
+
+    /// <summary>How much later than its deadline the grace period has made <see cref="Expires"/>.</summary>
+    internal uint PostponedSeconds { get; init; }
+
+    /// <summary>When it expires if no grace period applies; null for never.</summary>
+    internal DateTimeOffset? Deadline =>
+        Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)Expires - (1_000L * PostponedSeconds));
 }

@@ -484,6 +484,7 @@ public static class QueueCodec
             keys[i] = new KeyValue(wire.Key.ToArray(), wire.Value.ToArray(), wire.Revision, wire.Expires, wire.IsDeleted)
             {
                 IsOverdue = wire.IsOverdue,
+                PostponedSeconds = wire.PostponedSeconds,
             };
         }
 

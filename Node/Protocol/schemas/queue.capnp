@@ -608,6 +608,9 @@ struct KeyValue {
 
   isOverdue @5 :Bool;
   # It has expired during a long stop, and exists only for the grace period. Not in changes.
+
+  postponedSeconds @6 :UInt32;
+  # How much later than its deadline the grace period has made `expires`. Not in changes.
 }
 
 struct Answer {

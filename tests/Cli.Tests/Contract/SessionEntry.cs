@@ -15,7 +15,7 @@ internal sealed class SessionEntry(WetwareSession session) : ProgramEntry
 
     public override async IAsyncEnumerable<string> FollowAsync(string queue, ulong from)
     {
-        await foreach (var message in (await FindAsync(queue)).FollowAsync(QueuePosition.At(from)))
+        await foreach (var message in (await FindAsync(queue)).FollowUntilOutageAsync(QueuePosition.At(from), default))
         {
             yield return Text(message.Payload);
         }

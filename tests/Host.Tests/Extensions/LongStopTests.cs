@@ -56,6 +56,44 @@ public sealed class LongStopTests
                 .GetRequiredService<IDistributedCache>();
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8)]
+    public async Task A_setting_is_gone_before_the_first_command_after_a_stop_and_a_later_one_keeps_its_deadline(int hours)
+    {
+        var (clock, stop) = (new LateClock(), TimeSpan.FromHours(hours));
+        await using var cluster = await TestCluster.StartAsync(
+            1,
+            (options, _) => options with { Clock = clock, KeepsDates = true },
+            null,
+            Limit
+        );
+        var keys = cluster.Nodes[0].Session.Keys;
+        await keys.PutAsync("config/brief", "1"u8.ToArray(), new() { TimeToLive = TimeSpan.FromMinutes(30) }, Limit);
+        await keys.PutAsync("config/later", "1"u8.ToArray(), new() { TimeToLive = stop + TimeSpan.FromMinutes(10) }, Limit);
+        await cluster.KillAsync(cluster.Nodes[0]);
+        clock.Shift = stop;
+        await cluster.RestartAsync(cluster.Nodes[0], Limit);
+        keys = cluster.Nodes[0].Session.Keys;
+
+        Assert.Equal("later", Assert.Single(Load().GetChildren()).Key);
+        Assert.Null(await keys.Stale.GetUnexpiredAsync("config/brief", clock, Limit));
+        await keys.PutAsync("other", "1"u8.ToArray(), default, Limit);
+        var configuration = Load();
+        Assert.Equal("1", configuration["later"]);
+
+        // No node is left that could announce the expiry.
+        var reloaded = new TaskCompletionSource();
+        using var change = configuration.GetReloadToken().RegisterChangeCallback(_ => reloaded.TrySetResult(), null);
+        await cluster.KillAsync(cluster.Nodes[0]);
+        clock.Shift += TimeSpan.FromMinutes(11);
+        await reloaded.Task.WaitAsync(TimeSpan.FromMinutes(1), Limit);
+        Assert.Null(configuration["later"]);
+
+        IConfigurationRoot Load() =>
+            new ConfigurationBuilder().AddWetwareKeys(keys, static source => source.Timeout = TimeSpan.FromMinutes(2)).Build();
+    }
+
     private sealed class LateClock : TimeProvider
     {
         public TimeSpan Shift { get; set; }

@@ -121,7 +121,11 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
         }
 
         var key = wire.Keys.List[0];
-        return new KeyValue(default, key.Value.Memory, key.Revision, key.Expires, key.IsDeleted) { IsOverdue = key.IsOverdue };
+        return new KeyValue(default, key.Value.Memory, key.Revision, key.Expires, key.IsDeleted)
+        {
+            IsOverdue = key.IsOverdue,
+            PostponedSeconds = key.PostponedSeconds,
+        };
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]

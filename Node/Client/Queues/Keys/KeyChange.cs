@@ -12,4 +12,7 @@ public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<by
 {
     /// <inheritdoc cref="Protocol.Queues.KeyValue.IsOverdue"/>
     internal bool IsOverdue { get; init; }
+
+    /// <inheritdoc cref="Protocol.Queues.KeyValue.Deadline"/>
+    internal DateTimeOffset? Deadline { get; init; }
 }

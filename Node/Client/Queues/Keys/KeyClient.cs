@@ -126,7 +126,7 @@ public sealed class KeyClient : IKeyClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        await foreach (var page in PagesAsync(_commands.Current, prefix, isWatch: false, cancellationToken).ConfigureAwait(false))
+        await foreach (var page in PagesAsync(_commands.Current, prefix, outages: null, cancellationToken).ConfigureAwait(false))
         {
             foreach (var key in page.Keys)
             {
@@ -183,6 +183,35 @@ public sealed class KeyClient : IKeyClient
         }
     }
 
+    /// <summary>Returns a key for a caller who cannot see its deadline; null also if only a grace period keeps it.</summary>
+    /// <remarks>
+    /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
+    /// that a key has expired, a command without effect lets the cluster decide. Only for a caller that cannot write does the host decide.
+    /// </remarks>
+    internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var entry = await GetAsync(key, cancellationToken).ConfigureAwait(false);
+        if (entry is { IsOverdue: false } && entry.Deadline <= time.GetUtcNow())
+        {
+            entry = _isStale ? null : await GetAfterCommandAsync().ConfigureAwait(false);
+        }
+
+        return entry is { IsOverdue: false } ? entry : null;
+
+        async Task<KeyEntry?> GetAfterCommandAsync()
+        {
+            try
+            {
+                _ = await DeleteAsync(key, expectedRevision: 0, cancellationToken).ConfigureAwait(false);
+                return null;
+            }
+            catch (WetwareException failure) when (failure.Reason is FailureReason.Conflict or FailureReason.Denied)
+            {
+                return failure.Reason == FailureReason.Denied ? null : await GetAsync(key, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
     /// <summary>Watches until the incarnation ends.</summary>
     private async IAsyncEnumerable<KeyChange> WatchInAsync(
         PinnedCommands commands,
@@ -192,18 +221,20 @@ public sealed class KeyClient : IKeyClient
     )
     {
         var start = Encoding.UTF8.GetBytes(prefix);
+        var outages = FailsInOutages ? null : new OutageWait($"the watch of the keys '{prefix}'", Owner);
         while (true)
         {
             var answer =
                 from == 0
                     ? new QueueAnswer { Status = QueueStatus.Compacted }
-                    : await OutlastAsync(() => NextChangesAsync(commands, start, from, cancellationToken), prefix, cancellationToken)
+                    : await OutageWait
+                        .ReadAsync(outages, () => NextChangesAsync(commands, start, from, cancellationToken), cancellationToken)
                         .ConfigureAwait(false);
             if (answer.Status == QueueStatus.Compacted)
             {
                 from = 0;
                 yield return new KeyChange(KeyChangeKind.Reset, "", default, 0);
-                await foreach (var page in PagesAsync(commands, prefix, isWatch: true, cancellationToken).ConfigureAwait(false))
+                await foreach (var page in PagesAsync(commands, prefix, outages, cancellationToken).ConfigureAwait(false))
                 {
                     // Keys that change while they are listed are changes after the first page.
                     from = from == 0 ? page.Revision + 1 : from;
@@ -224,36 +255,6 @@ public sealed class KeyClient : IKeyClient
             }
 
             from = answer.Revision;
-        }
-    }
-
-    /// <summary>Repeats a read of a watch until the cluster answers, and reports each outage once.</summary>
-    private async Task<QueueAnswer> OutlastAsync(Func<Task<QueueAnswer>> read, string prefix, CancellationToken stop)
-    {
-        for (Retry? retry = null; ; )
-        {
-            try
-            {
-                return await read().ConfigureAwait(false);
-            }
-            catch (WetwareException failure)
-                when (!FailsInOutages
-                    && QueueProcessor.IsOutage(failure)
-                    && !IncarnationException.HasCaused(failure)
-                    && Owner?.EndReason is null
-                )
-            {
-                if (retry is null)
-                {
-                    var report = $"the watch of the keys '{prefix}' waits for the cluster: {failure.Message}";
-                    ConsumerErrors.Report(callback: null, Owner, new(failure.Reason, report, failure));
-                    retry = QueueProcessor.OutageRetry();
-                }
-            }
-
-            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop, Owner?.Ended ?? default);
-            await retry.DelayAsync(pause.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            stop.ThrowIfCancellationRequested();
         }
     }
 
@@ -289,14 +290,14 @@ public sealed class KeyClient : IKeyClient
     private async IAsyncEnumerable<QueueAnswer> PagesAsync(
         PinnedCommands commands,
         string prefix,
-        bool isWatch,
+        OutageWait? outages,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         var (start, after) = (Encoding.UTF8.GetBytes(prefix), ReadOnlyMemory<byte>.Empty);
         while (true)
         {
-            var page = await (isWatch ? OutlastAsync(ReadAsync, prefix, cancellationToken) : ReadAsync()).ConfigureAwait(false);
+            var page = await OutageWait.ReadAsync(outages, ReadAsync, cancellationToken).ConfigureAwait(false);
             yield return page;
             if (page.IsLast || page.Keys.Count == 0)
             {
@@ -320,11 +321,13 @@ public sealed class KeyClient : IKeyClient
         new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires))
         {
             IsOverdue = key.IsOverdue,
+            Deadline = key.Deadline,
         };
 
     private static KeyChange Change(in KeyValue key) =>
         new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision)
         {
             IsOverdue = key.IsOverdue,
+            Deadline = key.Deadline,
         };
 }

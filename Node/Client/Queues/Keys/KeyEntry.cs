@@ -9,4 +9,7 @@ public sealed record KeyEntry(string Key, ReadOnlyMemory<byte> Value, ulong Revi
 {
     /// <inheritdoc cref="Protocol.Queues.KeyValue.IsOverdue"/>
     internal bool IsOverdue { get; init; }
+
+    /// <inheritdoc cref="Protocol.Queues.KeyValue.Deadline"/>
+    internal DateTimeOffset? Deadline { get; init; }
 }

@@ -5262,6 +5262,9 @@ internal static class KeyValue
         /// <summary>It has expired during a long stop, and exists only for the grace period. Not in changes.</summary>
         public bool IsOverdue => _raw.GetBool(129);
 
+        /// <summary>How much later than its deadline the grace period has made `expires`. Not in changes.</summary>
+        public uint PostponedSeconds => _raw.GetUInt32(5);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -5340,6 +5343,13 @@ internal static class KeyValue
         {
             get => _raw.GetBool(129);
             set => _raw.SetBool(129, value);
+        }
+
+        /// <summary>How much later than its deadline the grace period has made `expires`. Not in changes.</summary>
+        public uint PostponedSeconds
+        {
+            get => _raw.GetUInt32(5);
+            set => _raw.SetUInt32(5, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -84,7 +84,11 @@ internal static class KeyApi
     private static async Task<Reply> GetAsync(ApiCall call)
     {
         var (key, keys, condition) = (Values.Key(call.Name("key")), call.Session.Keys.In(call.Group), new Precondition(call));
-        var entry = await (call.Get(s_stale) ? keys.Stale : keys).GetAsync(key, call.Stop);
+        var entry = await (call.Get(s_stale) ? keys.Stale : keys).GetUnexpiredAsync(
+            key,
+            keys.Owner?.Time ?? TimeProvider.System,
+            call.Stop
+        );
         return entry is null ? Missing(key)
             : !condition.Matches(entry.Revision) ? Changed(key)
             : (condition.Excludes(entry.Revision) ? new Reply(StatusCodes.Status304NotModified) : Reply.Raw(entry.Value)) with

@@ -114,7 +114,7 @@ internal static class ReadApi
 
         // Its id keeps a reader from the end from missing what arrives while it reconnects.
         yield return new("start", new { offset = next }, $"{source}{next}");
-        await foreach (var message in queue.FollowAsync(QueuePosition.At(next) with { Recoveries = recovery.Count }, stop))
+        await foreach (var message in queue.FollowUntilOutageAsync(QueuePosition.At(next) with { Recoveries = recovery.Count }, stop))
         {
             if (message.Offset > next)
             {

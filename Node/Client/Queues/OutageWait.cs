@@ -1,0 +1,55 @@
+using Wetware.Core;
+using Wetware.Core.Threading;
+
+namespace Wetware.Client;
+
+/// <summary>Lets a watch wait through outages of any length, and reports each of them once. Not safe for concurrent use.</summary>
+/// <param name="watch">What waits, for the report.</param>
+/// <param name="owner">The node or client, which logs the report. Its end ends the wait.</param>
+internal sealed class OutageWait(string watch, SessionOwner? owner)
+{
+    // Null while the cluster answers.
+    private Retry? _retry;
+
+    /// <summary>Makes one read, or with a wait, as many as it takes.</summary>
+    public static Task<T> ReadAsync<T>(OutageWait? wait, Func<Task<T>> read, CancellationToken stop) =>
+        wait is null ? read() : wait.RepeatAsync(read, stop);
+
+    /// <summary>Whether a later attempt can succeed.</summary>
+    public bool Covers(WetwareException failure) =>
+        QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure) && owner?.EndReason is null;
+
+    /// <summary>Waits until the next attempt is due.</summary>
+    public async Task PauseAsync(WetwareException failure, CancellationToken stop)
+    {
+        if (_retry is null)
+        {
+            ConsumerErrors.Report(callback: null, owner, new(failure.Reason, $"{watch} waits for the cluster: {failure.Message}", failure));
+            _retry = QueueProcessor.OutageRetry();
+        }
+
+        using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);
+        await _retry.DelayAsync(pause.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Learns that the cluster has answered.</summary>
+    public void End() => _retry = null;
+
+    private async Task<T> RepeatAsync<T>(Func<Task<T>> read, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                var result = await read().ConfigureAwait(false);
+                End();
+                return result;
+            }
+            catch (WetwareException failure) when (Covers(failure))
+            {
+                await PauseAsync(failure, stop).ConfigureAwait(false);
+            }
+        }
+    }
+}
