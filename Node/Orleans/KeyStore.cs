@@ -57,15 +57,18 @@ internal sealed class KeyStore
         RunAsync(key, token => Keys.PutAsync(key, value, new PutOptions { ExpectedRevision = expected }, token), stop);
 
     /// <summary>Commits changes if a key has a revision, and returns whether all conditions held.</summary>
-    public Task<bool> TryCommitAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
-        RunAsync(
+    public async Task<bool> TryCommitAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
+        await TryReviseAsync(key, expected, change, stop).ConfigureAwait(false) is not null;
+
+    /// <summary>The same, with the new revision, or null if a condition did not hold.</summary>
+    public Task<ulong?> TryReviseAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
+        RunAsync<ulong?>(
             key,
             async token =>
             {
                 var transaction = _session.Queues.Transaction(_group).Expect(key, expected);
                 change(transaction);
-                await transaction.CommitAsync(token).ConfigureAwait(false);
-                return true;
+                return (await transaction.CommitWithRevisionAsync(token).ConfigureAwait(false)).Revision;
             },
             stop
         );

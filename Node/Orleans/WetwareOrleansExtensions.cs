@@ -14,14 +14,34 @@ namespace Wetware.Orleans;
 public static class WetwareOrleansExtensions
 {
     /// <summary>Uses Wetware for clustering, the default grain storage and reminders.</summary>
-    public static ISiloBuilder UseWetware(this ISiloBuilder silo, Action<WetwareOrleansOptions>? configure = null)
+    public static ISiloBuilder UseWetware(this ISiloBuilder silo, Action<WetwareOrleansOptions>? configure = null) =>
+        silo.UseWetwareClustering(configure).UseWetwareReminderService().AddWetwareGrainStorageAsDefault();
+
+    /// <summary>Uses Wetware for clustering only. All providers of a silo share the same options.</summary>
+    public static ISiloBuilder UseWetwareClustering(this ISiloBuilder silo, Action<WetwareOrleansOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
         AddStore(silo.Services, configure);
         silo.Services.AddSingleton<IMembershipTable, MembershipTable>();
-        silo.Services.AddSingleton<IReminderTable, ReminderTable>();
         silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, ShutdownBarrier>());
-        return silo.AddReminders().AddWetwareGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
+        return silo;
+    }
+
+    /// <summary>Uses Wetware for reminders only. All providers of a silo share the same options.</summary>
+    public static ISiloBuilder UseWetwareReminderService(this ISiloBuilder silo, Action<WetwareOrleansOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(silo);
+        AddStore(silo.Services, configure);
+        silo.Services.AddSingleton<IReminderTable, ReminderTable>();
+        return silo.AddReminders();
+    }
+
+    /// <summary>Uses Wetware for the default grain storage only. All providers of a silo share the same options.</summary>
+    public static ISiloBuilder AddWetwareGrainStorageAsDefault(this ISiloBuilder silo, Action<WetwareOrleansOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(silo);
+        AddStore(silo.Services, configure);
+        return silo.AddWetwareGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
     }
 
     /// <summary>Adds the grain storage under a provider name, such as "PubSubStore". All names share the same keys and options.</summary>

@@ -31,11 +31,42 @@ public class ProviderTests
             await Assert.ThrowsAsync<InconsistentStateException>(() => silo.Storage.ClearStateAsync("items", Cart, stale, Stop));
         }
 
-        state.State = [new string('x', 300_000)];
+        state.State = [Noise(5 << 20)];
         var failure = await Assert.ThrowsAsync<OrleansException>(() => silo.Storage.WriteStateAsync("items", Cart, state, Stop));
-        Assert.Contains("at most 262144", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("4194304 after compression", failure.Message, StringComparison.Ordinal);
         await silo.Storage.ReadStateAsync("items", Cart, state, Stop);
         Assert.Equal(["tea"], state.State);
+        await silo.Storage.ClearStateAsync("items", Cart, state, Stop);
+        Assert.Empty(await cluster.Session.Keys.ListAsync("orleans/", Stop).ToListAsync(Stop));
+    }
+
+    [Fact]
+    public async Task A_large_state_grows_and_shrinks_and_leaves_no_part_behind()
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Stop);
+        using var silo = Providers.On(cluster.Session);
+        var state = new GrainState<List<string>>([]);
+        foreach (
+            var (text, keys) in new[]
+            {
+                (new string('x', 300_000), 1),
+                (Noise(900_000), 4),
+                (Noise(300_000), 2),
+                ("tea", 1),
+                (Noise(600_000), 3),
+            }
+        )
+        {
+            var stale = new GrainState<List<string>>([text]) { ETag = state.ETag };
+            state.State = [text];
+            await silo.Storage.WriteStateAsync("items", Cart, state, Stop);
+            await Assert.ThrowsAsync<InconsistentStateException>(() => silo.Storage.WriteStateAsync("items", Cart, stale, Stop));
+            await silo.Storage.ReadStateAsync("items", Cart, stale, Stop);
+
+            Assert.Equal((state.ETag, text), (stale.ETag, stale.State![0]));
+            Assert.Equal(keys, await cluster.Session.Keys.ListAsync("orleans/", Stop).CountAsync(Stop));
+        }
+
         await silo.Storage.ClearStateAsync("items", Cart, state, Stop);
         Assert.Empty(await cluster.Session.Keys.ListAsync("orleans/", Stop).ToListAsync(Stop));
     }
@@ -160,4 +191,12 @@ public class ProviderTests
                 );
             }
         );
+
+    /// <summary>Text that takes so many bytes after compression.</summary>
+    private static string Noise(int bytes)
+    {
+        var noise = new byte[bytes];
+        new Random(1).NextBytes(noise);
+        return Convert.ToBase64String(noise);
+    }
 }
