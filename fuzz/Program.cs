@@ -15,7 +15,10 @@ Area[] areas =
     new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),
     new(Wetware.Fuzz.GroupArea.Command(), "--seed 1 --runs 1") { IsSimulated = true },
     new(
-        Wetware.Fuzz.Processes.OperatorFuzz.Command(Wetware.Fuzz.Rollouts.DeployFuzz.Command()),
+        Wetware.Fuzz.Processes.OperatorFuzz.Command(
+            Wetware.Fuzz.Rollouts.DeployFuzz.Command(),
+            Wetware.Fuzz.Rollouts.RestartFuzz.Command()
+        ),
         "--seed 1 --minutes 0.2",
         "growth --members 3 --seed 1"
     )

@@ -11,7 +11,7 @@ namespace Wetware.Fuzz.Processes;
 /// </summary>
 internal static class OperatorFuzz
 {
-    public static Command Command(Command deploy)
+    public static Command Command(Command deploy, Command restarts)
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
         var groups = Groups();
@@ -23,6 +23,7 @@ internal static class OperatorFuzz
             groups,
             damage,
             deploy,
+            restarts,
             CrawlChaos.Command(ReportAsync),
             RollingUpgrade.Command(ReportAsync),
             RestoreStory.Command(ReportAsync),

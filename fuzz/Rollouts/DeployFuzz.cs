@@ -126,7 +126,7 @@ internal static class DeployFuzz
         Console.WriteLine($"{deployments} deployments, {traffic.Acknowledged} acknowledged requests: none lost or doubled");
     }
 
-    private static Task BurnAsync(CancellationToken stop) =>
+    public static Task BurnAsync(CancellationToken stop) =>
         Task.Factory.StartNew(
             () =>
             {

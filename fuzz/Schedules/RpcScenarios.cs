@@ -1,4 +1,5 @@
 using Wetware.Rpc;
+using Wetware.Rpc.Transport;
 
 namespace Wetware.Fuzz.Schedules;
 
@@ -16,6 +17,8 @@ internal static class RpcScenarios
         ["reused"] = ReusedAsync,
         ["ordered"] = OrderedAsync,
         ["closed"] = ClosedAsync,
+        ["started"] = StartedAsync,
+        ["drained"] = DrainedAsync,
         ["resolved"] = ResolvedAsync,
     };
 
@@ -101,6 +104,46 @@ internal static class RpcScenarios
                 await cutting;
             }
         );
+
+    /// <summary>Both ends start at once, and the checks for silence are due at any step. One end closes as soon as it has started.</summary>
+    private static async Task StartedAsync()
+    {
+        var (near, far) = Transports.InMemory();
+        var hasty = RpcOptions.Inline with { SilenceMax = TimeSpan.FromMilliseconds(4) };
+        using var served = Bench.Client.Serve(new Node(isSlow: false));
+        var answering = Task.Run(() =>
+        {
+            var started = RpcConnection.Start(far, hasty with { Bootstrap = served.Capability });
+            started.Dispose();
+            return started;
+        });
+        var calling = RpcConnection.Start(near, hasty);
+        using (var bench = calling.Bootstrap<Bench.Client>())
+        {
+            await EndsAsync(bench, 1, CancellationToken.None);
+        }
+
+        await Vats.EndAsync(calling, await answering);
+    }
+
+    /// <summary>One end drains a connection that has just started, and gives that up, while the other calls and closes.</summary>
+    private static async Task DrainedAsync()
+    {
+        var (near, far) = Transports.InMemory();
+        using var served = Bench.Client.Serve(new Node(isSlow: true));
+        using var impatience = new CancellationTokenSource();
+        var answering = RpcConnection.Start(far, RpcOptions.Inline with { Bootstrap = served.Capability });
+        var draining = Task.WhenAll(Task.Run(() => answering.DrainAsync(impatience.Token)), Task.Run(impatience.Cancel));
+        var calling = RpcConnection.Start(near, RpcOptions.Inline with { SilenceMax = TimeSpan.FromMilliseconds(4) });
+        using (var bench = calling.Bootstrap<Bench.Client>())
+        {
+            await EndsAsync(bench, 1, CancellationToken.None);
+        }
+
+        calling.Dispose();
+        await draining;
+        await Vats.EndAsync(calling, answering);
+    }
 
     /// <summary>A promise is resolved while calls to it arrive. They must keep their order.</summary>
     private static async Task ResolvedAsync()

@@ -50,6 +50,15 @@ internal static class ScheduleFuzz
                 "_link!.Return(this, results, error); SettleAll(waiting, results, kept);"
             )
         ),
+        (
+            "started",
+            new(
+                "watches-before-the-start",
+                "Rpc/Rpc/RpcConnection.cs",
+                "transport.Start(new FrameSink(connection._core)); connection.Silence?.Start();",
+                "connection.Silence?.Start(); transport.Start(new FrameSink(connection._core));"
+            )
+        ),
         ("pool", new("refills-without-lock", "Core/Threading/ObjectPool.cs", "lock (_gate) { while (_count > 0", "{ while (_count > 0")),
         (
             "batcher",
@@ -76,7 +85,10 @@ internal static class ScheduleFuzz
         var (seed, canary) = (new SeedOption(), new CanaryOption());
         var schedules = new CountOption("--schedules", SchedulesDefault, "The most schedules of each scenario.", min: 1);
         var scenario = new Option<string>("--scenario") { Description = "Only this one." }.AcceptOnlyFromAmong([.. s_scenarios.Keys]);
-        var command = new Command("schedules", "RPC calls, the pool, the batcher and the semaphore under controlled schedules.")
+        var command = new Command(
+            "schedules",
+            "RPC calls and connections, the pool, the batcher and the semaphore under controlled schedules."
+        )
         {
             seed,
             schedules,

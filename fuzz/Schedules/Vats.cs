@@ -32,9 +32,12 @@ internal sealed class Vats
 
     /// <summary>Closes all connections.</summary>
     /// <exception cref="InvalidOperationException">One of them had ended by a fault of its own.</exception>
-    public async Task EndAsync()
+    public Task EndAsync() => EndAsync([.. _connections]);
+
+    /// <inheritdoc cref="EndAsync()"/>
+    public static async Task EndAsync(params RpcConnection[] connections)
     {
-        foreach (var connection in _connections)
+        foreach (var connection in connections)
         {
             await connection.DisposeAsync();
             var reason = await connection.Closed;
