@@ -21,8 +21,12 @@ internal static partial class FileLock
         return file;
     }
 
-    /// <summary>Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks; see <see cref="FindObstacle"/>.</summary>
-    /// <exception cref="IOException">Another handle has a lock. The file is closed, and the code is that of .NET's own exception.</exception>
+    /// <summary>
+    /// Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks; see <see cref="FindObstacle"/>.
+    /// </summary>
+    /// <exception cref="IOException">
+    /// Another handle has a lock. The file is closed, and the code is that of .NET's own exception.
+    /// </exception>
     public static SafeFileHandle Take(SafeFileHandle file, string path)
     {
         var descriptor = file.DangerousGetHandle();

@@ -52,7 +52,8 @@ internal sealed class GrainStorage(KeyStore store, IGrainStorageSerializer seria
         var parts = LargeState.Split(value)
             ?? throw new OrleansException(
                 $"state '{stateName}' of grain {grainId} has {value.Length} bytes, and Wetware stores at most {LargeState.BytesMax}, "
-                    + $"or {LargeState.PartsMax * QueueLimits.ValueBytesMax} after compression. The stored state is unchanged. Split it among several states or grains"
+                    + $"or {LargeState.PartsMax * QueueLimits.ValueBytesMax} after compression. "
+                    + "The stored state is unchanged. Split it among several states or grains"
             );
         var key = KeyOf(stateName, grainId);
         var (expected, former) = ETag.Split(grainState.ETag);

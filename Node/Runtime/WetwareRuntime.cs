@@ -131,7 +131,9 @@ public class WetwareRuntime : IAsyncDisposable
     /// value, because commands continue afterwards. Its exception fails only this call.
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="WetwareException">The machine is not registered, has another class, or its replica cannot answer for a minute.</exception>
+    /// <exception cref="WetwareException">
+    /// The machine is not registered, has another class, or its replica cannot answer for a minute.
+    /// </exception>
     public Task<TResult> ReadMachineAsync<TMachine, TResult>(
         string name,
         Func<TMachine, TResult> read,

@@ -71,7 +71,9 @@ public sealed class MachineCore
     /// <summary>The number of commands that the machine has applied in its life.</summary>
     public ulong Commands => _effects.Commands;
 
-    /// <summary>The approximate memory of its timers, published messages and stored replies. The application's state is not included.</summary>
+    /// <summary>
+    /// The approximate memory of its timers, published messages and stored replies. The application's state is not included.
+    /// </summary>
     public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes;
 
     /// <summary>When the next timer is due, in Unix milliseconds; 0 if there is none. The first entry from then on fires it.</summary>
@@ -104,7 +106,9 @@ public sealed class MachineCore
     internal (LogIndex Index, string Finding)? Refusal { get; private set; }
 
     /// <summary>Makes a replica from a snapshot.</summary>
-    /// <exception cref="MachineStoppedException">This build cannot load it, or the loaded state has another digest than the saved one.</exception>
+    /// <exception cref="MachineStoppedException">
+    /// This build cannot load it, or the loaded state has another digest than the saved one.
+    /// </exception>
     public static MachineCore Load(MachineRegistration registration, Stream snapshot)
     {
         ArgumentNullException.ThrowIfNull(registration);

@@ -54,7 +54,9 @@ internal sealed class MachineEffects : MachineContext
 
     public override int CommandVersion => _commandVersion;
 
-    /// <summary>A hash of all results, timers and messages so far. It is a sum, so the order in which timers are set does not matter.</summary>
+    /// <summary>
+    /// A hash of all results, timers and messages so far. It is a sum, so the order in which timers are set does not matter.
+    /// </summary>
     public ulong Checksum { get; set; }
 
     /// <summary>Null if there are none. Not replicated.</summary>

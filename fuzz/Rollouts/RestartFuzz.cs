@@ -55,7 +55,8 @@ internal static class RestartFuzz
             }
 
             Console.WriteLine(
-                $"{restarts} parallel restarts of {Hosts} hosts; processors: {Environment.ProcessorCount}, busy threads: {busy}; no process has ended"
+                $"{restarts} parallel restarts of {Hosts} hosts; processors: {Environment.ProcessorCount}, busy threads: {busy}; "
+                    + "no process has ended"
             );
             return 0;
         }

@@ -12,7 +12,9 @@ using Wetware.Host.Hosting;
 
 namespace Wetware.Fuzz.Rollouts;
 
-/// <summary>A process that starts a .NET host with a node at one line of its input, and stops it at the next. It echoes each when done.</summary>
+/// <summary>
+/// A process that starts a .NET host with a node at one line of its input, and stops it at the next. It echoes each when done.
+/// </summary>
 internal sealed class RestartedHost : IDisposable
 {
     private const int LinesKept = 60;

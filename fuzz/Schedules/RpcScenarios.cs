@@ -105,7 +105,9 @@ internal static class RpcScenarios
             }
         );
 
-    /// <summary>Both ends start at once, and the checks for silence are due at any step. One end closes as soon as it has started.</summary>
+    /// <summary>
+    /// Both ends start at once, and the checks for silence are due at any step. One end closes as soon as it has started.
+    /// </summary>
     private static async Task StartedAsync()
     {
         var (near, far) = Transports.InMemory();

@@ -368,7 +368,9 @@ public sealed class MessageQueue : IMessageQueue
         return answer.Recovery;
     }
 
-    /// <summary>Fails if a reader has passed messages that a recovery has lost since its last page. Returns the count for its next one.</summary>
+    /// <summary>
+    /// Fails if a reader has passed messages that a recovery has lost since its last page. Returns the count for its next one.
+    /// </summary>
     internal uint RequireResumable(QueueRecovery recovery, ulong next, uint? count) =>
         recovery.CanResume(next, count ?? recovery.Count) ? recovery.Count : throw OffsetsReused(recovery);
 

@@ -5,7 +5,9 @@ namespace Wetware.Protocol.Machines;
 /// <summary>What a state machine can know and do while it applies an entry. It is the same on every replica.</summary>
 public abstract class MachineContext
 {
-    /// <summary>The index of the log entry. It is no id of a command, because those of one batch share it; see <see cref="CommandNumber"/>.</summary>
+    /// <summary>
+    /// The index of the log entry. It is no id of a command, because those of one batch share it; see <see cref="CommandNumber"/>.
+    /// </summary>
     public abstract LogIndex Index { get; }
 
     /// <summary>
@@ -36,11 +38,15 @@ public abstract class MachineContext
     /// <summary>Whether a reply that cannot be serialized fails the command instead of the machine, as from cluster level 8 on.</summary>
     internal virtual bool RejectsBadReplies => false;
 
-    /// <summary>Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.</summary>
+    /// <summary>
+    /// Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.
+    /// </summary>
     /// <exception cref="ArgumentException">The name is empty, not valid text, or over <see cref="MachineLimits.NameBytesMax"/>.</exception>
     public abstract void SetTimer(string name, DateTimeOffset time);
 
-    /// <summary>Like <see cref="SetTimer"/>, for a <see cref="Date"/>. The timer keeps its date when the system clocks are set back.</summary>
+    /// <summary>
+    /// Like <see cref="SetTimer"/>, for a <see cref="Date"/>. The timer keeps its date when the system clocks are set back.
+    /// </summary>
     /// <inheritdoc cref="SetTimer" path="/exception"/>
     public virtual void SetDateTimer(string name, DateTimeOffset date) => SetTimer(name, date);
 
@@ -48,7 +54,9 @@ public abstract class MachineContext
     public abstract bool CancelTimer(string name);
 
     /// <summary>Publishes a message exactly once, in order. A queue that does not exist is created with the default options.</summary>
-    /// <exception cref="ArgumentException">No queue can have the name, or the payload is over <see cref="MachineLimits.CommandBytesMax"/>.</exception>
+    /// <exception cref="ArgumentException">
+    /// No queue can have the name, or the payload is over <see cref="MachineLimits.CommandBytesMax"/>.
+    /// </exception>
     public abstract void Publish(string queue, ReadOnlySpan<byte> payload);
 
     /// <summary>Fails the call of the client instead of replying. It undoes nothing, so reject a command before it has an effect.</summary>

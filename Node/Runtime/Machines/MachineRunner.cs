@@ -85,7 +85,9 @@ internal sealed class MachineRunner : IMachineState
     /// <inheritdoc cref="MachineInstance.BuildOf"/>
     public ulong Build { get; private set; }
 
-    /// <summary>Whether the checks after its start have ended: it has caught up, was compared with its peers, and has tried a snapshot.</summary>
+    /// <summary>
+    /// Whether the checks after its start have ended: it has caught up, was compared with its peers, and has tried a snapshot.
+    /// </summary>
     public bool IsChecked
     {
         get => _isChecked;
@@ -117,7 +119,9 @@ internal sealed class MachineRunner : IMachineState
     /// <summary>The bytes of entries in its last snapshot.</summary>
     public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
 
-    /// <summary>Whether the cluster has reached level 4, and a start would still replay commands from before, which it could skip.</summary>
+    /// <summary>
+    /// Whether the cluster has reached level 4, and a start would still replay commands from before, which it could skip.
+    /// </summary>
     public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
 
     public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes : 0;
@@ -129,7 +133,9 @@ internal sealed class MachineRunner : IMachineState
 
     public IStateCapture Capture() => BeginSave();
 
-    /// <summary>Saves and loads the state without storing it. <see cref="Saver"/> has the result. Not while <see cref="CanCapture"/>.</summary>
+    /// <summary>
+    /// Saves and loads the state without storing it. <see cref="Saver"/> has the result. Not while <see cref="CanCapture"/>.
+    /// </summary>
     public async Task TrySnapshotAsync()
     {
         var job = BeginSave();
@@ -166,7 +172,9 @@ internal sealed class MachineRunner : IMachineState
         _mailbox.Dispose();
     }
 
-    /// <summary>After <see cref="Dispose"/>, waits a moment until the instance is disposed of, unless its code is known to be stuck.</summary>
+    /// <summary>
+    /// After <see cref="Dispose"/>, waits a moment until the instance is disposed of, unless its code is known to be stuck.
+    /// </summary>
     public void Join() => _thread.Join(Liveness >= MachineLiveness.Stalled ? TimeSpan.Zero : Limits.DisposalTimeout);
 
     private SaveJob BeginSave() => Post(_lastSave = new(Saver, CountSaved), bytes: 0);

@@ -3,7 +3,9 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Machines;
 
-/// <summary>Finds what a machine without a digest loses in a load: it saves the loaded state again, and compares the two snapshots.</summary>
+/// <summary>
+/// Finds what a machine without a digest loses in a load: it saves the loaded state again, and compares the two snapshots.
+/// </summary>
 internal static class RoundTripCheck
 {
     /// <summary>Reads a snapshot into a new replica.</summary>

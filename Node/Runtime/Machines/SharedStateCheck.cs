@@ -9,7 +9,9 @@ namespace Wetware.Host.Machines;
 /// Finds out whether the instances of a machine share state. For example, a counter is 0 at the start, and one instance gets to 1. If
 /// another then has 1 too, the counter is outside the instances. Not safe for concurrent use.
 /// </summary>
-/// <remarks>Shared objects as such prove nothing: a logger or a price list is no state. So each finding rests on a change that spreads.</remarks>
+/// <remarks>
+/// Shared objects as such prove nothing: a logger or a price list is no state. So each finding rests on a change that spreads.
+/// </remarks>
 internal sealed class SharedStateCheck
 {
     /// <summary>A machine whose state seems not to change is no longer observed after so many entries.</summary>
@@ -39,11 +41,15 @@ internal sealed class SharedStateCheck
         _initial = registration.VerifiedSnapshotBytesMax > 0 && TryRead(running) is { IsLarge: false } state ? state : null;
     }
 
-    /// <summary>Called first. It finds state in the objects that all instances are given, before there is a command that changes it.</summary>
+    /// <summary>
+    /// Called first. It finds state in the objects that all instances are given, before there is a command that changes it.
+    /// </summary>
     /// <exception cref="MachineStoppedException">The instances share state.</exception>
     public void Probe() => Check(FindsInjectedState);
 
-    /// <summary>Called after each load and entry, before a caller learns of it. The first change finds state in static fields too.</summary>
+    /// <summary>
+    /// Called after each load and entry, before a caller learns of it. The first change finds state in static fields too.
+    /// </summary>
     /// <inheritdoc cref="Probe" path="/exception"/>
     public void Observe()
     {
@@ -70,7 +76,8 @@ internal sealed class SharedStateCheck
         {
             throw new MachineStoppedException(
                 $"machine '{_registration.Name}' has stopped: its instances share their state. Each instance must own all of its state, "
-                    + "because snapshots are loaded into new ones; keep none in a singleton service or a static field, and read it with ReadMachineAsync"
+                    + "because snapshots are loaded into new ones; keep none in a singleton service or a static field, "
+                    + "and read it with ReadMachineAsync"
             );
         }
     }

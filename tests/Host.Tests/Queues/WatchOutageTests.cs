@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Wetware.Client;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
 

@@ -17,7 +17,9 @@ namespace Wetware.Host.Services.Machines;
 /// </summary>
 internal sealed class MachineChecks : IDisposable
 {
-    /// <summary>Milliseconds from a change to its checkpoint. Followers wait twice as long, in case the leader's machine has stopped.</summary>
+    /// <summary>
+    /// Milliseconds from a change to its checkpoint. Followers wait twice as long, in case the leader's machine has stopped.
+    /// </summary>
     private const long CheckpointMilliseconds = 2_000;
 
     /// <summary>Milliseconds between two trials of a machine that could not save its state.</summary>

@@ -12,7 +12,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.</summary>
+/// <summary>
+/// This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.
+/// </summary>
 internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publisher, MachinePeers peers, RaftGroup first, ILogger logger)
 {
     private readonly ConcurrentDictionary<GroupId, Hosted> _groups = new();

@@ -19,7 +19,9 @@ internal sealed class MachineUpkeep : IDisposable
     /// <summary>The longest wait while something is due, in milliseconds. The leader and the clock can change meanwhile.</summary>
     private const long WaitMillisecondsMax = 1_000;
 
-    /// <summary>Milliseconds between two attempts of a stopped replica to pass the leadership on. The others may have stopped too.</summary>
+    /// <summary>
+    /// Milliseconds between two attempts of a stopped replica to pass the leadership on. The others may have stopped too.
+    /// </summary>
     private const long TransferMilliseconds = 30_000;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
