@@ -3,7 +3,6 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core.Threading;
 using Wetware.Fuzz.Processes;
@@ -29,6 +28,7 @@ internal sealed class RestartedHost : IDisposable
             [typeof(RestartedHost).Assembly.Location, "operator", "restarts", "host", folder, address, .. join]
         )
         {
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

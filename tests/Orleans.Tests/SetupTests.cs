@@ -29,13 +29,12 @@ public sealed class SetupTests
             .Build();
         using var called = new Providers(silo =>
         {
-            Action<WetwareOrleansOptions> own = static options => options.Prefix = "own/";
             AddOthers(silo);
             _ = section switch
             {
-                "Clustering" => silo.UseWetwareClustering(own),
-                "Reminders" => silo.UseWetwareReminderService(own),
-                _ => silo.AddWetwareGrainStorageAsDefault(own),
+                "Clustering" => silo.UseWetwareClustering(Own),
+                "Reminders" => silo.UseWetwareReminderService(Own),
+                _ => silo.AddWetwareGrainStorageAsDefault(Own),
             };
         });
 
@@ -45,6 +44,8 @@ public sealed class SetupTests
             Assert.Equal([provided], kinds.Where(kind => services.GetService(kind)?.GetType().Namespace == "Wetware.Orleans"));
             Assert.Equal("own/", services.GetRequiredService<IOptions<WetwareOrleansOptions>>().Value.Prefix);
         }
+
+        static void Own(WetwareOrleansOptions options) => options.Prefix = "own/";
 
         void AddOthers(ISiloBuilder silo) =>
             (section == "Clustering" ? silo : silo.UseLocalhostClustering()).Services.AddSingleton(cluster.Session);
@@ -92,9 +93,7 @@ public sealed class SetupTests
         var (left, reached) = (Subscribers, new TaskCompletionSource());
         for (var i = 0; i < Subscribers; i++)
         {
-            await stream.SubscribeAsync(
-                (int _, StreamSequenceToken? _) => Task.FromResult(Interlocked.Decrement(ref left) == 0 && reached.TrySetResult())
-            );
+            await stream.SubscribeAsync((_, _) => Task.FromResult(Interlocked.Decrement(ref left) == 0 && reached.TrySetResult()));
         }
 
         await stream.OnNextAsync(1);
