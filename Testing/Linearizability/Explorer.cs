@@ -2,6 +2,7 @@ using FsCheck;
 using Wetware.Linearizability.Exploring;
 using Wetware.Linearizability.Fuzzing;
 using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability;
 
@@ -76,8 +77,15 @@ public static class Explorer
             static () => null,
             (_, _) =>
             {
-                TaskHooks.Ended(scenario()).GetAwaiter().GetResult();
-                return "ok";
+                try
+                {
+                    TaskHooks.Ended(scenario()).GetAwaiter().GetResult();
+                    return "ok";
+                }
+                catch (Exception thrown) when (FailedAssertions.IsPass(thrown))
+                {
+                    return "ok";
+                }
             }
         );
         using var exploration = new Exploration<int, string, string>(

@@ -18,6 +18,9 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.SingleThread => $"{Name} had no second thread",
             GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
             GapKinds.HostWithoutFault => $"no fault hit {Name}",
+            GapKinds.UnobservedWork => Name,
             _ => $"{Kind}: {Name}",
         };
+
+    internal static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";
 }

@@ -79,6 +79,29 @@ public sealed class DataRaceTests
         Passes(() => TearAsync(place, checksVersion: true));
     }
 
+    [Theory]
+    [InlineData("span")]
+    [InlineData("array")]
+    [InlineData("bytes")]
+    public void A_copy_tears_unless_the_reader_checks_a_version(string way)
+    {
+        Assert.StartsWith("the scenario threw TrueException", Fails(() => CopyAsync(way, checksVersion: false)), StringComparison.Ordinal);
+        Passes(() => CopyAsync(way, checksVersion: true));
+    }
+
+    [Fact]
+    public void Static_fields_that_cannot_be_restored_are_listed_or_fail()
+    {
+        var summary = Passes(static () => Task.Run(static () => Log.Stream.WriteByte(1)));
+        Assert.Contains(new Gap(GapKinds.StaticFields, "Log (with a MemoryStream)"), summary.Unchecked);
+        Passes(static () => Task.Run(static () => Assert.NotEmpty(Huge.Items)));
+        Assert.Contains(
+            "Accepts = GapKinds.StaticFields",
+            Fails(static () => Task.Run(static () => Huge.Cache ??= new())),
+            StringComparison.Ordinal
+        );
+    }
+
     [Fact]
     public void A_lazy_static_field_races_in_any_run() =>
         Assert.Contains(
@@ -172,6 +195,54 @@ public sealed class DataRaceTests
         }
 
         static void Assign<T>(ref T target, T value) => target = value;
+    }
+
+    private static Task CopyAsync(string way, bool checksVersion)
+    {
+        var (shared, version) = (new int[2], 0);
+        return InParallelAsync(Write, Read);
+
+        void Write()
+        {
+            Interlocked.Increment(ref version);
+            Copy([1, 1], shared);
+            Interlocked.Increment(ref version);
+        }
+
+        void Read()
+        {
+            var (before, seen) = (Volatile.Read(ref version), new int[2]);
+            Copy(shared, seen);
+            Assert.True((checksVersion && (before % 2 == 1 || Volatile.Read(ref version) != before)) || seen[0] == seen[1]);
+        }
+
+        void Copy(int[] from, int[] to)
+        {
+            switch (way)
+            {
+                case "span":
+                    from.AsSpan().CopyTo(to);
+                    break;
+                case "array":
+                    Array.Copy(from, to, 2);
+                    break;
+                default:
+                    Buffer.BlockCopy(from, 0, to, 0, 8);
+                    break;
+            }
+        }
+    }
+
+    private static class Log
+    {
+        public static readonly MemoryStream Stream = new();
+    }
+
+    private static class Huge
+    {
+        public static readonly object[] Items = [.. Enumerable.Range(0, 110_000).Select(static _ => new object())];
+
+        public static object? Cache { get; set; }
     }
 
     private static class Visits

@@ -1,4 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
+using System.Linq.Expressions;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Xunit.Sdk;
 using static Wetware.Linearizability.Tests.Scenarios;
@@ -16,18 +19,102 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void A_pass_counts_the_runs_in_which_threads_overlapped()
+    {
+        var (options, cancellationToken) = (Small, TestContext.Current.CancellationToken);
+        var summary = Explorer.ExploreScenario(CountAsync, options, cancellationToken);
+
+        static async Task CountAsync()
+        {
+            var count = 0;
+            await Task.WhenAll(Task.Run(() => Interlocked.Increment(ref count)), Task.Run(() => Interlocked.Increment(ref count)));
+            Assert.Equal(2, count);
+        }
+
+        Assert.InRange(summary.OverlappingRuns, 1, summary.Runs);
+    }
+
+    [Fact]
     public void A_pass_lists_what_ran_unwatched()
     {
-        var summary = Passes(static () =>
-            {
-                var bytes = new byte[4];
-                return InParallelAsync(() => Array.Reverse(bytes), () => Assert.False(File.Exists(Convert.ToHexString(bytes))));
-            })
-            .ToString();
+        var summary = Passes(ReverseAsync, Small with { Accepts = GapKinds.SharedObject }).ToString();
+        Assert.Contains("Accepts = GapKinds.SharedObject", Fails(ReverseAsync), StringComparison.Ordinal);
         Assert.Matches(@"unchecked: several threads passed one Byte\[\] \(GapTests\.cs:\d+\)", summary);
         Assert.Matches(@"unchecked: File\.Exists at GapTests\.cs:\d+ leaves the process", summary);
         Assert.Matches(@"unchecked: the assembly xunit\S* was not rewritten", summary);
+        Assert.Matches(@"unchecked: the assembly that is generated at GapTests\.cs:\d+", summary);
+
+        static Task ReverseAsync()
+        {
+            var bytes = new byte[4];
+            _ = Expression.Lambda<Action>(Expression.Empty()).Compile(preferInterpretation: true);
+            return InParallelAsync(() => Array.Reverse(bytes), () => Assert.False(File.Exists(Convert.ToHexString(bytes))));
+        }
     }
+
+    [Fact]
+    public void A_scenario_whose_threads_take_turns_is_listed()
+    {
+        var summary = Passes(static async () =>
+        {
+            var count = 0;
+            await Task.Run(() => count++);
+            await Task.Run(() => count++);
+        });
+        Assert.Contains(summary.Unchecked, gap => gap.Kind == GapKinds.SingleThread);
+    }
+
+    [Theory]
+    [InlineData("native")]
+    [InlineData("file")]
+    public void Two_threads_in_one_native_library_or_file_fail_unless_they_lock_or_that_is_accepted(string what)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it calls the C library");
+        var path = Path.GetTempFileName();
+        Assert.Contains("Accepts = GapKinds.ExternalCall", Fails(() => UseAsync(isLocked: false)), StringComparison.Ordinal);
+        Assert.Contains(Passes(() => UseAsync(isLocked: true)).Unchecked, gap => gap.Kind == GapKinds.ExternalCall);
+        Passes(() => UseAsync(isLocked: false), Small with { Accepts = GapKinds.ExternalCall });
+        File.Delete(path);
+
+        Task UseAsync(bool isLocked)
+        {
+            var gate = new object();
+            return InParallelAsync(Use, Use);
+
+            void Use()
+            {
+                lock (isLocked ? gate : new())
+                {
+                    (what == "file" ? () => File.WriteAllText(path, "a") : (Action)(() => _ = NextRandom()))();
+                }
+            }
+        }
+    }
+
+    [Fact]
+    public void A_task_that_nobody_awaits_is_listed_and_fails_with_the_exception_of_a_bug()
+    {
+        var summary = Passes(() => DropAsync(new IOException())).ToString();
+        Assert.Matches(@"the task that nobody awaits at GapTests\.cs:\d+ threw IOException", summary);
+        Assert.Matches(@"the task that nobody awaits at GapTests\.cs:\d+ had not ended", summary);
+        Assert.Contains("Accepts = GapKinds.UnobservedWork", Fails(() => DropAsync(new KeyNotFoundException())), StringComparison.Ordinal);
+        Passes(() => DropAsync(new KeyNotFoundException()), Small with { Accepts = GapKinds.UnobservedWork });
+
+        static async Task DropAsync(Exception failure)
+        {
+            _ = Task.Run(() => throw failure);
+            _ = Task.Delay(Timeout.Infinite);
+            await Task.Delay(1_000);
+        }
+    }
+
+    [Fact]
+    public void An_assertion_that_would_end_the_process_fails_the_run() =>
+        Assert.Contains(
+            "too early",
+            Fails(static () => Task.Run(static () => System.Diagnostics.Trace.Assert(false, "too early"))),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("caught")]
@@ -105,6 +192,10 @@ public sealed class GapTests
             StringComparison.Ordinal
         );
     }
+
+    [DllImport("libc", EntryPoint = "rand")]
+    [SuppressMessage("Interoperability", "SYSLIB1054", Justification = "It marshals nothing.")]
+    private static extern int NextRandom();
 
     private static async Task SwallowAsync(string way)
     {

@@ -1,31 +1,56 @@
+using System.Globalization;
+using Wetware.Core;
+using Wetware.Linearizability.Tests.Primitives;
+using Wetware.Testing;
+using Xunit.Sdk;
 using static Wetware.Linearizability.Tests.Scenarios;
 
 namespace Wetware.Linearizability.Tests;
 
-/// <summary>Runs the same program on real threads and under the scheduler. Each step waits for its effect, so it has one outcome.</summary>
+/// <summary>Compares the locks, waits, timers and queues of the scheduler with the real ones.</summary>
 public sealed class PrimitiveTests
 {
     private const string Modes = "ruw";
 
-    /// <summary>All ways in which three threads can ask for a reader-writer lock.</summary>
+    /// <summary>
+    /// Real threads must do what some schedule does. In reverse, schedules may differ only in which of several equal waiters passes.
+    /// <c>WW_CASES</c> gives one program of each primitive for each 200 cases.
+    /// </summary>
     [Fact]
-    [Long]
-    public void The_same_threads_pass_a_reader_writer_lock_while_others_wait()
+    public void Generated_programs_do_the_same_on_real_threads()
     {
-        string[] programs = [.. Modes.SelectMany(_ => Modes, (a, b) => $"{a}{b}").SelectMany(_ => Modes, (ab, c) => $"{ab}{c}")];
-        var real = Array.ConvertAll(programs, Ask);
-        Assert.Equal("in waits waits", real[Array.IndexOf(programs, "rwr")]);
-        Passes(
-            () =>
-            {
-                var chosen = Random.Shared.Next(programs.Length);
-                Assert.Equal(real[chosen], Ask(programs[chosen]));
-                return Task.CompletedTask;
-            },
-            Small with
-            {
-                Programs = 10,
-            }
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
+        var random = new Prng(Property.Seed());
+        var count = int.TryParse(Environment.GetEnvironmentVariable("WW_CASES"), CultureInfo.InvariantCulture, out var cases)
+            ? 1 + (cases / 200)
+            : 2;
+        var programs = Catalog
+            .All.Keys.SelectMany(name => Enumerable.Range(0, count).Select(_ => (name, Comparison.Draw(name, random.Next()))))
+            .ToArray();
+        foreach (var ((name, program), transcripts) in programs.Zip(Comparison.Explore(programs)))
+        {
+            Comparison.RequireOneChoice(name, program, transcripts);
+            Comparison.FollowOnRealThreads(name, program, transcripts, TimeSpan.FromSeconds(30));
+        }
+    }
+
+    [Fact]
+    public void The_comparison_notices_a_wrong_model()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
+        Step[] program = [new(0, "wait"), new(1, "wait"), new(2, "set")];
+        var transcripts = Comparison.Explore([("ManualResetEvent", program)])[0];
+        Assert.Equal(
+            [
+                ["-", "- -", "True True True"],
+            ],
+            transcripts
+        );
+        Assert.Throws<FailException>(() =>
+            Comparison.FollowOnRealThreads("AutoResetEvent", program, transcripts, TimeSpan.FromMilliseconds(200))
+        );
+        Assert.Throws<FailException>(() =>
+            Comparison.RequireOneChoice("ManualResetEvent", program, [.. transcripts, ["-", "- -", "True - True"]])
         );
     }
 
@@ -62,33 +87,6 @@ public sealed class PrimitiveTests
                 await next;
             }
         });
-
-    private static string Ask(string program)
-    {
-        using var gate = new ReaderWriterLockSlim();
-        using var end = new ManualResetEventSlim();
-        var (threads, outcomes, inside) = (new List<Thread>(), new List<string>(), 0);
-        foreach (var mode in program)
-        {
-            var before = Volatile.Read(ref inside);
-            threads.Add(new(() => Hold(gate, mode, Stay)));
-            threads[^1].Start();
-            SpinWait.SpinUntil(() =>
-                Volatile.Read(ref inside) + gate.WaitingReadCount + gate.WaitingUpgradeCount + gate.WaitingWriteCount == threads.Count
-            );
-            outcomes.Add(Volatile.Read(ref inside) > before ? "in" : "waits");
-        }
-
-        end.Set();
-        threads.ForEach(static thread => thread.Join());
-        return string.Join(' ', outcomes);
-
-        void Stay()
-        {
-            Interlocked.Increment(ref inside);
-            end.Wait();
-        }
-    }
 
     private static void Hold(ReaderWriterLockSlim gate, char mode, Action work)
     {

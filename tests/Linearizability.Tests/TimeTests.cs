@@ -28,13 +28,89 @@ public sealed class TimeTests
         Assert.Equal(summary, Passes(() => FlushAsync("timers", TimeSpan.FromSeconds(1), isLocked: false), options));
     }
 
+    [Fact]
+    [Long]
+    public void A_timer_behind_a_faster_one_fires_or_fails_the_test()
+    {
+        var options = Small with { Programs = 25 };
+        Assert.DoesNotContain(Passes(() => TickAsync(60), options).Unchecked, gap => gap.Kind == GapKinds.Timer);
+        Assert.Contains("Accepts = GapKinds.Timer", Fails(() => TickAsync(3_600), options), StringComparison.Ordinal);
+        Passes(() => TickAsync(3_600), options with { Accepts = GapKinds.Timer });
+
+        static async Task TickAsync(int seconds)
+        {
+            await using var fast = new Timer(static _ => { }, null, 1_000, 1_000);
+            await using var slow = new Timer(static _ => { }, null, seconds * 1_000, Timeout.Infinite);
+            await InParallelAsync(() => Volatile.Write(ref seconds, seconds), () => Volatile.Read(ref seconds));
+        }
+    }
+
+    [Fact]
+    public void A_timer_that_is_set_after_a_pause_races_too() =>
+        Fails(
+            static async () =>
+            {
+                await Task.Delay(1_000);
+                await FlushAsync("threading", TimeSpan.FromSeconds(30), isLocked: false);
+            },
+            Small with
+            {
+                Programs = 50,
+            }
+        );
+
+    [Fact]
+    public void A_wait_whose_result_is_asserted_does_not_end_early() =>
+        Passes(static async () =>
+        {
+            using var signal = new ManualResetEventSlim();
+            await EndsAsync(InParallelAsync(() => Assert.True(signal.Wait(5_000)), signal.Set));
+
+            static async Task EndsAsync(Task work) => Assert.Same(work, await Task.WhenAny(work, Task.Delay(5_000)));
+        });
+
+    [Theory]
+    [InlineData("async")]
+    [InlineData("interface")]
+    [InlineData("configured")]
+    [InlineData("handle")]
+    public void The_disposal_of_a_timer_can_wait_for_its_callbacks(string way)
+    {
+        Passes(() => StopAsync(way));
+        Fails(() => StopAsync("at once"));
+
+        static async Task StopAsync(string way)
+        {
+            using var done = new ManualResetEvent(false);
+            var isClosed = false;
+            var timer = new Timer(_ => Assert.False(isClosed), null, 1, Timeout.Infinite);
+            IAsyncDisposable[] disposables = [timer];
+            await Task.Delay(1);
+            await (
+                way == "async" ? timer.DisposeAsync()
+                : way == "interface" ? disposables[0].DisposeAsync()
+                : default
+            );
+            if (way == "configured")
+            {
+                await timer.ConfigureAwait(false).DisposeAsync();
+            }
+
+            Assert.True(way != "handle" || (timer.Dispose(done) && done.WaitOne()));
+            Close(timer);
+            isClosed = true;
+        }
+
+        static void Close(Timer timer) => timer.Dispose();
+    }
+
     [Theory]
     [InlineData("semaphore")]
     [InlineData("monitor")]
     [InlineData("token")]
     public void A_timeout_of_seconds_expires_while_the_holder_could_run(string kind)
     {
-        Fails(() => EnterAsync(kind, TimeSpan.FromSeconds(30)));
+        Fails(() => EnterAsync(kind, TimeSpan.FromSeconds(30)), Small with { Programs = 50 });
         Passes(() => EnterAsync(kind, TimeSpan.FromMinutes(1)));
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Shop;
+using Wetware.Client;
 using Wetware.Linearizability;
 using static Wetware.Testing.Tests.Simulated;
 
@@ -63,11 +64,14 @@ public class ApplicationTests
     }
 
     [Theory]
-    [InlineData("15")]
-    [InlineData("120")]
-    public async Task A_fault_outlasts_the_lock_so_that_a_write_needs_its_fencing_token(string seconds)
+    [InlineData("lock 15")]
+    [InlineData("lock 120")]
+    [InlineData("lease 120")]
+    [InlineData("key 120")]
+    [InlineData("transaction 120")]
+    public async Task A_fault_outlasts_the_lock_so_that_a_write_needs_its_fencing_token(string argument)
     {
-        var found = await FailsAsync(WriteUnderLockAsync, Once with { Runs = 20, Argument = seconds });
+        var found = await FailsAsync(WriteUnderLockAsync, Once with { Runs = 20, Argument = argument });
         var lines = found.Message.Split('\n');
         Assert.EndsWith("a stale holder has written", lines[0], StringComparison.Ordinal);
         var own = lines.Skip(2).TakeWhile(static line => line != "thrown:").ToList();
@@ -89,6 +93,47 @@ public class ApplicationTests
             await Task.Run(static () => Assert.Fail("lost")).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    [Fact]
+    public async Task A_dropped_task_and_a_failed_request_are_listed_and_a_bug_in_such_a_task_fails()
+    {
+        var runs = await RunAsync(static async cluster =>
+        {
+            await cluster.StartCopiesOfAsync<ShopController>(1);
+            _ = Task.Delay(Timeout.Infinite);
+            using var http = new HttpClient();
+            using var response = await http.GetAsync(new Uri("http://node1/broken"));
+        });
+        Assert.Matches(
+            @"^the task that nobody awaits at ApplicationTests\.cs:\d+ had not ended; a request to node1 threw NotSupportedException$",
+            string.Join("; ", runs[0].Unchecked)
+        );
+        Assert.Contains("Accepts = GapKinds.UnobservedWork", (await FailsAsync(DropAsync)).Message, StringComparison.Ordinal);
+        await RunAsync(DropAsync, Once with { Accepts = GapKinds.UnobservedWork });
+
+        static Task DropAsync(SimulatedCluster cluster)
+        {
+            _ = Task.Run(static () => throw new KeyNotFoundException());
+            return Task.Delay(1_000);
+        }
+    }
+
+    [Fact]
+    public async Task A_native_library_fails_the_run_unless_it_is_accepted()
+    {
+        Assert.Contains("Accepts = GapKinds.ExternalCall", (await FailsAsync(CallAsync)).Message, StringComparison.Ordinal);
+        var runs = await RunAsync(CallAsync, Once with { Accepts = GapKinds.ExternalCall });
+        Assert.Equal([new(GapKinds.ExternalCall, "the native library libc")], runs[0].Unchecked);
+
+        static Task CallAsync(SimulatedCluster _) => Task.FromResult(ShopController.ProcessId());
+    }
+
+    [Fact]
+    public async Task An_assertion_that_would_end_the_process_fails_the_run()
+    {
+        var assertion = await FailsAsync(static _ => Task.Run(static () => System.Diagnostics.Trace.Assert(false, "too early")));
+        Assert.Contains("Debug.Assert has failed: too early", assertion.Message, StringComparison.Ordinal);
+    }
+
     private static async Task WriteUnderLockAsync(SimulatedCluster cluster)
     {
         var latest = 0UL;
@@ -101,15 +146,63 @@ public class ApplicationTests
         async Task WorkAsync(SimulatedHost host, CancellationToken stop)
         {
             await using var client = await cluster.ConnectAsync();
-            var timeToLive = TimeSpan.FromSeconds(int.Parse(cluster.Argument, System.Globalization.CultureInfo.InvariantCulture));
+            var way = cluster.Argument.Split(' ');
+            var timeToLive = TimeSpan.FromSeconds(int.Parse(way[1], System.Globalization.CultureInfo.InvariantCulture));
             while (true)
             {
-                await using var held = await client.Session.Locks.AcquireAsync("ledger", new() { TimeToLive = timeToLive }, stop);
+                var (token, release) = await TakeAsync(client.Session, way[0], timeToLive, stop);
+
+                // A shorter lease must not hide the long one.
+                await client.Session.Keys.PutAsync(
+                    $"alive/{host.Name}",
+                    "1"u8.ToArray(),
+                    new() { TimeToLive = TimeSpan.FromSeconds(1) },
+                    stop
+                );
                 await Task.Delay(2_000, stop);
                 host.Logs.CreateLogger("Ledger")
-                    .Log(LogLevel.Information, default, held.FencingToken, null, static (token, _) => $"writes with token {token}");
-                latest = held.FencingToken > latest ? held.FencingToken : throw new InvalidOperationException("a stale holder has written");
+                    .Log(LogLevel.Information, default, token, null, static (token, _) => $"writes with token {token}");
+                latest = token > latest ? token : throw new InvalidOperationException("a stale holder has written");
+                await release();
             }
         }
+    }
+
+    private static async Task<(ulong Token, Func<Task> Release)> TakeAsync(
+        WetwareSession session,
+        string way,
+        TimeSpan timeToLive,
+        CancellationToken stop
+    )
+    {
+        if (way == "lock")
+        {
+            var held = await session.Locks.AcquireAsync("ledger", new() { TimeToLive = timeToLive }, stop);
+            return (held.FencingToken, () => held.DisposeAsync().AsTask());
+        }
+
+        if (way == "lease")
+        {
+            var lease = await session.Locks.TryLeaseAsync("ledger", Timeout.InfiniteTimeSpan, new() { TimeToLive = timeToLive }, stop);
+            return (lease!.FencingToken, () => session.Locks.ReleaseAsync("ledger", lease.Id, stop));
+        }
+
+        while (await session.Keys.GetAsync("ledger", stop) is not null)
+        {
+            await Task.Delay(500, stop);
+        }
+
+        // If another is faster, this throws and the program starts again.
+        if (way == "key")
+        {
+            await session.Keys.PutAsync("ledger", "1"u8.ToArray(), new() { ExpectedRevision = 0, TimeToLive = timeToLive }, stop);
+        }
+        else
+        {
+            await session.Queues.Transaction().Expect("ledger", 0).Put("ledger", "1"u8.ToArray(), timeToLive).CommitAsync(stop);
+        }
+
+        var revision = (await session.Keys.GetAsync("ledger", stop))?.Revision ?? throw new IOException("the key has expired");
+        return (revision, () => session.Keys.DeleteAsync("ledger", revision, stop));
     }
 }

@@ -44,7 +44,7 @@ public partial class ClusterSimulatorTests
             }
         );
         Assert.Equal(1, found.Calls);
-        Assert.Contains("\n  17\n", found.Message, StringComparison.Ordinal);
+        Assert.Contains("\n  generated: 17\n", found.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -29,6 +29,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
 
     public FailedAssertions Assertions { get; } = new();
 
+    /// <summary>See <see cref="DiscardedTasks.FirstBug"/>.</summary>
+    public Exception? Unawaited { get; set; }
+
     public bool IsCreated { get; private set; }
 
     /// <summary>The position of the call that has thrown the scheduler's failure.</summary>

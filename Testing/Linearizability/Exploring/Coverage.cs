@@ -11,33 +11,83 @@ namespace Wetware.Linearizability.Exploring;
 /// <param name="test">The function that the user has written.</param>
 internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo test) : IRunObserver
 {
+    /// <summary>The runs that must set a timer before it fails the test by never firing. In fewer, that may be chance.</summary>
+    private const int TimerRunsMin = 400;
+
     private readonly string _test = Site.FunctionName(test.DeclaringType?.FullName ?? "", test.Name);
     private readonly Dictionary<SiteId, bool> _isInTest = [];
     private readonly Dictionary<SiteId, bool> _hasFired = [];
+    private readonly Dictionary<SiteId, int> _timerRuns = [];
+    private readonly HashSet<SiteId> _timersOfRun = [];
     private readonly HashSet<SiteId> _externalCalls = [];
+    private readonly HashSet<SiteId> _generators = [];
+    private readonly Dictionary<SiteId, string?> _ownPlaces = [];
     private readonly HashSet<Gap> _others = [];
+    private DiscardedTasks? _discarded;
 
     public IReadOnlyList<Gap> Gaps =>
         new ValueList<Gap>(
             _others
                 .Concat(_hasFired.Where(static one => !one.Value).Select(one => new Gap(GapKinds.Timer, PlaceOf(one.Key))))
                 .Concat(_externalCalls.Select(site => new Gap(GapKinds.ExternalCall, $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}")))
-                .Concat(races.Unwatched.Select(one => new Gap(GapKinds.SharedObject, $"{Site.Plain(one.Type.Name)} ({PlaceOf(one.Site)})")))
+                .Concat(races.Unwatched.Select(one => new Gap(GapKinds.SharedObject, $"{one.Name} ({PlaceOf(one.Site)})")))
                 .Concat(sandbox.NotRewritten.Select(static one => new Gap(GapKinds.Assembly, one.GetName().Name!)))
+                .Concat(_generators.Select(site => new Gap(GapKinds.Assembly, $"that is generated at {PlaceOf(site)}")))
                 .Concat((sandbox.Statics?.Kept ?? ["all types"]).Select(static name => new Gap(GapKinds.StaticFields, name)))
                 .Distinct()
                 .OrderBy(static gap => gap.Kind)
                 .ThenBy(static gap => gap.Name, StringComparer.Ordinal)
         );
 
+    /// <summary>The place of a timer whose work no run has reached; null for none.</summary>
+    public string? StarvedTimer =>
+        _timerRuns.Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key]).Select(one => PlaceOf(one.Key)).FirstOrDefault();
+
+    /// <summary>Call it before the threads of the run are unwound. Returns the exception of a bug that nobody has awaited.</summary>
+    public Exception? EndRun()
+    {
+        var bug = _discarded?.FirstBug;
+        _others.UnionWith(_discarded?.Gaps ?? []);
+        _discarded = null;
+        _timersOfRun.Clear();
+        return bug;
+    }
+
     public void Add(GapKinds kind, string name) => _others.Add(new(kind, name));
 
     public bool IsInTest(SiteId site) =>
-        _isInTest.TryGetValue(site, out var known) ? known : _isInTest[site] = sandbox.Find(site)?.Function == _test;
+        _isInTest.TryGetValue(site, out var known)
+            ? known
+            : _isInTest[site] = sandbox.Find(site) is { } found && (found.Function == _test || found.IsAsserted);
 
     public void OnFirstUseOfThread() => sandbox.Statics?.RestoreThread();
 
-    public void OnTimer(SiteId site, bool hasFired) => _hasFired[site] = hasFired || _hasFired.GetValueOrDefault(site);
+    public void OnTimerSet(SiteId site, bool mustFire)
+    {
+        _hasFired.TryAdd(site, false);
+        if (mustFire && _timersOfRun.Add(site))
+        {
+            _timerRuns[site] = _timerRuns.GetValueOrDefault(site) + 1;
+        }
+    }
+
+    public void OnTimerFired(SiteId site) => _hasFired[site] = true;
+
+    /// <summary>What a package does in the background is its own business.</summary>
+    public void OnDiscarded(Task task, SiteId site)
+    {
+        if (!_ownPlaces.TryGetValue(site, out var place))
+        {
+            _ownPlaces[site] = place = sandbox.IsUsers(site) ? PlaceOf(site) : null;
+        }
+
+        if (place is not null && ControlledThread.Current is { Scheduler.IsAborting: false })
+        {
+            (_discarded ??= new()).Add(task, place);
+        }
+    }
+
+    public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 
     public void OnExternalCall(SiteId site) => _externalCalls.Add(site);
 

@@ -51,6 +51,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     private Prng _random;
     private FuzzSummary _summary;
     private FailedAssertions? _assertions;
+    private bool _isScenario;
     private bool _hasHung;
     private bool _wasConcurrent;
 
@@ -62,8 +63,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _random = new(_summary.Seed);
         _judge = new(model, options.Check, cancellationToken);
         _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
-        _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox.Contains);
-        _races = new(_sandbox.Contains);
+        _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox);
+        _races = new(_sandbox.Contains, options.Accepts);
         _coverage = new(_sandbox, _races, subject.Entry.Method);
         _scheduler = new(options.UncontrolledTimeout)
         {
@@ -83,11 +84,12 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     /// <param name="shrinker">Shrinks a call; null if the program is to stay.</param>
     public FuzzSummary Run(Func<Prng, int, ConcurrentProgram<TInput>> draw, Func<TInput, IEnumerable<TInput>>? shrinker)
     {
+        _isScenario = shrinker is null;
         for (var number = 0; number < _options.Programs; number++)
         {
             var id = 0;
             var program = draw(_random.Fork(), number).Select((call, client) => new PlannedCall<TInput>(call, id++, client));
-            if (Search(program, _options.Schedules, limitsSteps: shrinker is not null) is { } first)
+            if (Search(program, _options.Schedules, limitsSteps: !_isScenario) is { } first)
             {
                 var runs = _summary.Runs;
                 var least = new Shrinker<TState, TInput, TOutput>(
@@ -101,8 +103,9 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
                 // To show a stack may load assemblies, which the sandbox can do only now.
                 _ = finding.Exception?.ToString();
-                var text =
-                    $"schedule {runs}, shrunk from {program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
+                var text = _isScenario
+                    ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
+                    : $"schedule {runs}, shrunk from {program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
                 throw new LinearizabilityException(finding.Report(text, _summary.Seed, _options.ReportFolder), finding.Exception)
                 {
                     Result = finding.Result,
@@ -113,14 +116,28 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             }
         }
 
-        if (shrinker is null && !_wasConcurrent)
+        if (_isScenario && !_wasConcurrent)
         {
             Require(GapKinds.SingleThread, "the scenario", "so no race was checked");
+        }
+        else if (_isScenario && _summary.OverlappingRuns == 0)
+        {
+            _coverage.Add(GapKinds.SingleThread, "the scenario, at any one time,");
         }
 
         if (_sandbox.NotRewritten.FirstOrDefault(static one => one.Location.Length == 0) is { } inMemory)
         {
             Require(GapKinds.Assembly, inMemory.GetName().Name!, "because it has no file");
+        }
+
+        if (_coverage.StarvedTimer is { } timer)
+        {
+            Require(GapKinds.Timer, timer, "so its work was not checked (a shorter timer or wait may always come first)");
+        }
+
+        if (_sandbox.Statics?.FindUnrestored() is { } type)
+        {
+            Require(GapKinds.StaticFields, type, "because they reach too many objects, and a run has changed them");
         }
 
         return _summary with
@@ -170,7 +187,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         var hang = Drive(run);
         _wasConcurrent |= _scheduler.WasConcurrent;
         var history = run.History.ToArray();
-        _summary = _summary.Plus(CallCounts.Of(history));
+        var counts = CallCounts.Of(history);
+        _summary = _summary.Plus(_isScenario && _scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
         var jumped = _scheduler.Jumped;
         var caught = FindCaught(run);
         if (
@@ -184,28 +202,34 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             return null;
         }
 
-        var thrown = caught ?? _scheduler.Failure;
+        var lost = _options.Accepts.HasFlag(GapKinds.UnobservedWork) ? null : run.Unawaited;
+        var thrown = caught ?? _scheduler.Failure ?? lost;
         var wrong = thrown is null ? _judge.FindWrong(history) : null;
         if (thrown is null && wrong is null && hang is null)
         {
             return null;
         }
 
+        var thrower =
+            run.Thrower is not { } at ? $"code outside the calls, on {_scheduler.FailedThread},"
+            : _isScenario ? "the scenario"
+            : $"'{ValueText.Of(history[at].Input)}'";
         var trace = new TraceWriter<TInput, TOutput>(_sandbox, [.. _scheduler.Trace], history);
         return new(program, [.. _scheduler.Switches], seed, () => Describe().With(trace.Write()) with { Advice = AdviceOn(jumped) });
 
         Finding Describe() =>
             thrown switch
             {
-                DataRaceException race => new(trace.Describe(race)),
+                DataRaceException race => new($"{trace.Describe(race)}\nif you know that this is safe: {Gap.Remedy(race.Gap)}"),
                 not null when thrown == caught => new(
-                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {thrown.Message}\n{Remedy(GapKinds.CaughtAssertion)}",
+                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {thrown.Message}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
                     Exception: run.Outside(thrown)
                 ),
-                not null => new(
-                    $"{(run.Thrower is { } at ? $"'{ValueText.Of(history[at].Input)}'" : "code outside the calls")} threw {thrown.GetType().Name}: {thrown.Message}",
+                not null when thrown == lost => new(
+                    $"a task that nobody awaits threw {thrown.GetType().Name}: {thrown.Message}\n{Gap.Remedy(GapKinds.UnobservedWork)}",
                     Exception: run.Outside(thrown)
                 ),
+                not null => new($"{thrower} threw {thrown.GetType().Name}: {thrown.Message}", Exception: run.Outside(thrown)),
                 _ => wrong is null ? new(trace.Describe(hang!)) : new(null, wrong),
             };
     }
@@ -217,8 +241,6 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _sandbox.Dispose();
     }
 
-    private static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";
-
     private static string? AdviceOn(TimeSpan jumped) =>
         jumped > TimeSpan.Zero
             ? $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax"
@@ -229,7 +251,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _coverage.Add(kind, name);
         if (!_options.Accepts.HasFlag(kind))
         {
-            throw new LinearizabilityException($"{new Gap(kind, name)}, {reason}; {Remedy(kind)}") { Seed = _summary.Seed };
+            throw new LinearizabilityException($"{new Gap(kind, name)}, {reason}; {Gap.Remedy(kind)}") { Seed = _summary.Seed };
         }
     }
 
@@ -284,6 +306,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         }
         finally
         {
+            run.Unawaited = _coverage.EndRun();
             isControlled &= _scheduler.Abort(keepsStacks: hang is not null);
         }
 

@@ -14,7 +14,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
 
     public Interleaving? Interleaving { get; private init; }
 
-    /// <summary>Follows the interleaving in the report.</summary>
+    /// <summary>Precedes the interleaving in the report.</summary>
     public string? Advice { get; init; }
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
@@ -23,8 +23,8 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     public string Report(string program, ulong seed, string? folder)
     {
         var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');
-        report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
         report.Append(Advice is null ? "" : $"{Advice}\n");
+        report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
         if ((Result is not null || Interleaving is not null) && folder is not null)
         {
             try

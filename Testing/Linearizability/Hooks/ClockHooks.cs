@@ -126,7 +126,8 @@ internal static class ClockHooks
             }
 
             var work = ThreadHooks.InContext(() => callback(state));
-            var timer = new VirtualTimer(scheduler, () => scheduler.Queue(work), role);
+            VirtualTimer? timer = null;
+            timer = new(scheduler, () => timer!.Queue(work), role);
             timer.Change(dueTime, period);
             return timer;
         }

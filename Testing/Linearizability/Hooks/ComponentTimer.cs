@@ -66,8 +66,8 @@ internal class ComponentTimer : Component, ISupportInitialize
             }
             else if (value && !IsEnabled)
             {
-                ObjectDisposedException.ThrowIf(_isDisposed, this);
                 IsEnabled = true;
+                ObjectDisposedException.ThrowIf(_isDisposed, this);
                 _timer ??= ClockHooks.Callbacks.CreateTimer(Tick, _start = new(), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                 Arm();
             }

@@ -59,13 +59,22 @@ internal static class MonitorHooks
             Exit(gate);
         }
 
-        thread.Scheduler.Block(thread, pulse, () => pulse.IsPulsed, limit.Time == TimeSpan.Zero ? TimeSpan.FromTicks(1) : limit.Time);
+        ThreadInterruptedException? interruption = null;
+        try
+        {
+            thread.Scheduler.Block(thread, pulse, () => pulse.IsPulsed, limit.Time == TimeSpan.Zero ? TimeSpan.FromTicks(1) : limit.Time);
+        }
+        catch (ThreadInterruptedException failure)
+        {
+            interruption = failure;
+        }
+
         for (; depth > 0; depth--)
         {
             Enter(gate);
         }
 
-        return pulse.IsPulsed;
+        return interruption is null ? pulse.IsPulsed : throw interruption;
     }
 
     [Replaces(typeof(Monitor))]

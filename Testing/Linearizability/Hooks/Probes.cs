@@ -73,6 +73,34 @@ internal static class Probes
 
     public static void External(int site) => ControlledThread.Current?.Scheduler.Observer?.OnExternalCall(new(site));
 
+    public static void Assert(bool holds, string? message)
+    {
+        if (!holds && ControlledThread.Current is not null)
+        {
+            throw new DebugAssertException(message);
+        }
+    }
+
+    public static void Generated(int site) => ControlledThread.Current?.Scheduler.Observer?.OnGeneratedCode(new(site));
+
+    /// <summary>Notes the file of the next call.</summary>
+    public static void File(string? path, Use use)
+    {
+        if (!string.IsNullOrEmpty(path) && !path.Contains('\0', StringComparison.Ordinal) && ControlledThread.Current is { } thread)
+        {
+            RaceDetector.Of(thread)?.PrepareOutside(thread, $"the file {Path.GetFullPath(path)}", use);
+        }
+    }
+
+    /// <summary>Notes the native code of the next call, which may change any of its state.</summary>
+    public static void Native(string name)
+    {
+        if (ControlledThread.Current is { } thread)
+        {
+            RaceDetector.Of(thread)?.PrepareOutside(thread, name, Use.Write);
+        }
+    }
+
     /// <summary>An exception in a bare continuation would end the process.</summary>
     public static Action Guard(Action continuation) =>
         () =>
@@ -95,6 +123,29 @@ internal static class Probes
 
     public static Func<T1, T2, TResult>? Factory<T1, T2, TResult>(Func<T1, T2, TResult>? create, int site) =>
         create is null ? null : (key, argument) => Publish(create(key, argument), site);
+
+    /// <summary>Shows the race detector each collection that a query gets from a function, and is about to enumerate.</summary>
+    public static Func<T, TResult>? Selector<T, TResult>(Func<T, TResult>? select, int site) =>
+        select is null ? null : item => Enumerate(select(item), site);
+
+    public static Func<T1, T2, TResult>? Selector<T1, T2, TResult>(Func<T1, T2, TResult>? select, int site) =>
+        select is null ? null : (item, index) => Enumerate(select(item, index), site);
+
+    /// <summary>Takes the place of the instruction that drops a task.</summary>
+    public static void Discard(object? dropped, int site)
+    {
+        if (dropped is Task { IsCompletedSuccessfully: false } task)
+        {
+            ControlledThread.Current?.Scheduler.Observer?.OnDiscarded(task, new(site));
+        }
+    }
+
+    private static T Enumerate<T>(T items, int site)
+    {
+        Operand(items, MemberNames.Enumerated);
+        Call(site, isPoint: false);
+        return items;
+    }
 
     private static T Publish<T>(T result, int site)
     {

@@ -75,8 +75,52 @@ internal static class SignalHooks
     public static bool Set(EventWaitHandle signal)
     {
         var isSet = signal.Set();
-        ControlledThread.Current?.Scheduler.Threads.ForEach(static thread => thread.Until?.Invoke());
+        ServeWaiters();
         return isSet;
+    }
+
+    [Replaces(typeof(WaitHandle))]
+    public static bool SignalAndWait(WaitHandle signal, WaitHandle handle) => SignalAndWait(signal, handle, Timeout.Infinite, false);
+
+    [Replaces(typeof(WaitHandle))]
+    public static bool SignalAndWait(WaitHandle signal, WaitHandle handle, int timeout, bool _) =>
+        SignalAndWait(signal, handle, TimeSpan.FromMilliseconds(timeout), false);
+
+    [Replaces(typeof(WaitHandle))]
+    public static bool SignalAndWait(WaitHandle signal, WaitHandle handle, TimeSpan timeout, bool _)
+    {
+        if (ControlledThread.Current is null)
+        {
+            return WaitHandle.SignalAndWait(signal, handle, timeout, false);
+        }
+
+        ArgumentNullException.ThrowIfNull(signal);
+        switch (signal)
+        {
+            case Mutex gate:
+                ReleaseMutex(gate);
+                break;
+            case Semaphore semaphore:
+                Release(semaphore);
+                break;
+            default:
+                Set((EventWaitHandle)signal);
+                break;
+        }
+
+        return WaitOne(handle, WaitLimit.Of(timeout));
+    }
+
+    [Replaces]
+    public static int Release(Semaphore semaphore) => Release(semaphore, 1);
+
+    /// <summary>The waiters get the permits at once, so the next release finds room for its own.</summary>
+    [Replaces]
+    public static int Release(Semaphore semaphore, int count)
+    {
+        var before = semaphore.Release(count);
+        ServeWaiters();
+        return before;
     }
 
     [Replaces]
@@ -104,6 +148,8 @@ internal static class SignalHooks
             gate.TryEnter(ref isTaken);
         } while (!isTaken && ThreadHooks.SpinWithin(started, timeout));
     }
+
+    private static void ServeWaiters() => ControlledThread.Current?.Scheduler.Threads.ForEach(static thread => thread.Until?.Invoke());
 
     private static async Task<bool> WaitTimedAsync(SemaphoreSlim semaphore, WaitLimit limit)
     {

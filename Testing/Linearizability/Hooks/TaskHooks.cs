@@ -44,7 +44,16 @@ internal static class TaskHooks
     public static void Wait(Task task) => Wait(task, WaitLimit.Of());
 
     [Replaces]
-    public static bool Wait(Task task, WaitLimit limit) => Ends(task, limit, () => task.IsCompleted) && task.Wait(limit.Time, limit.Token);
+    public static bool Wait(Task task, WaitLimit limit) =>
+        Ends(task, limit, () => task.IsCompleted) && task.Wait((int)limit.Time.TotalMilliseconds, limit.Token);
+
+    /// <summary>Only this overload looks at the token before it looks at the task.</summary>
+    [Replaces]
+    public static bool Wait(Task task, TimeSpan timeout, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        return Wait(task, WaitLimit.Of(timeout, token));
+    }
 
     [Replaces(typeof(Task))]
     public static bool WaitAll(Task[] tasks, WaitLimit limit) =>

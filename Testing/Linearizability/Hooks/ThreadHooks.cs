@@ -78,6 +78,29 @@ internal static class ThreadHooks
     public static bool IsAlive(Thread thread) => !Started(thread)?.HasEnded ?? thread.IsAlive;
 
     [Replaces]
+    public static ThreadState ThreadState(Thread thread) =>
+        Started(thread) switch
+        {
+            null => thread.ThreadState,
+            { HasEnded: true } => System.Threading.ThreadState.Stopped,
+            var started => (thread.ThreadState & System.Threading.ThreadState.Background)
+                | (started.Until is null ? System.Threading.ThreadState.Running : System.Threading.ThreadState.WaitSleepJoin),
+        };
+
+    [Replaces]
+    public static void Interrupt(Thread thread)
+    {
+        if (Started(thread) is { } started)
+        {
+            started.Interrupt();
+        }
+        else
+        {
+            thread.Interrupt();
+        }
+    }
+
+    [Replaces]
     public static void Join(Thread thread) => Join(thread, WaitLimit.Of());
 
     [Replaces]

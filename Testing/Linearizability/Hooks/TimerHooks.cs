@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
@@ -38,13 +39,14 @@ internal static class TimerHooks
                 scheduler,
                 () =>
                 {
+                    var own = (VirtualTimer)scheduler.Attached[timer];
                     if (IsAlive(timer))
                     {
-                        scheduler.Queue(work);
+                        own.Queue(work);
                     }
                     else
                     {
-                        scheduler.Timers.Remove((VirtualTimer)scheduler.Attached[timer]);
+                        scheduler.Timers.Remove(own);
                     }
                 },
                 TimerRole.Callback
@@ -67,7 +69,59 @@ internal static class TimerHooks
 
     [Replaces]
     public static bool Change(Timer timer, TimeSpan due, TimeSpan period) =>
-        ThreadHooks.Attached(timer) is VirtualTimer own ? IsAlive(timer) && own.Change(due, period) : timer.Change(due, period);
+        ThreadHooks.Attached(timer) is VirtualTimer own && IsValid(due) && IsValid(period)
+            ? IsAlive(timer) && own.Change(Whole(due), Whole(period))
+            : timer.Change(due, period);
+
+    [Replaces]
+    public static void Dispose(Timer timer)
+    {
+        (ThreadHooks.Attached(timer) as VirtualTimer)?.Dispose();
+        timer.Dispose();
+    }
+
+    /// <summary>The real timer sets the handle, once the callbacks that are under way have returned.</summary>
+    [Replaces]
+    public static bool Dispose(Timer timer, WaitHandle done)
+    {
+        if (done is not EventWaitHandle signal || ThreadHooks.Attached(timer) is not VirtualTimer || !IsAlive(timer))
+        {
+            return timer.Dispose(done);
+        }
+
+        DisposeAsync(timer).AsTask().ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Probes.Guard(() => SignalHooks.Set(signal)));
+        return true;
+    }
+
+    [Replaces]
+    public static ValueTask DisposeAsync(Timer timer)
+    {
+        if (ThreadHooks.Attached(timer) is not VirtualTimer own)
+        {
+            return timer.DisposeAsync();
+        }
+
+        timer.Dispose();
+        return own.DisposeAsync();
+    }
+
+    [Replaces]
+    public static ValueTask DisposeAsync(IAsyncDisposable disposable) =>
+        disposable is Timer timer ? DisposeAsync(timer) : disposable.DisposeAsync();
+
+    [Replaces(typeof(TaskAsyncEnumerableExtensions))]
+    public static ConfiguredAsyncDisposable ConfigureAwait(IAsyncDisposable disposable, bool continuesOnContext) =>
+        (disposable is Timer timer ? new Disposal(timer) : disposable).ConfigureAwait(continuesOnContext);
+
+    /// <summary>The real timer throws for any other time.</summary>
+    private static bool IsValid(TimeSpan time) => (long)time.TotalMilliseconds is >= Timeout.Infinite and < uint.MaxValue;
+
+    private static TimeSpan Whole(TimeSpan time) => TimeSpan.FromMilliseconds((long)time.TotalMilliseconds);
 
     private static bool IsAlive(Timer timer) => timer.Change(Timeout.Infinite, Timeout.Infinite);
+
+    private sealed class Disposal(Timer timer) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => TimerHooks.DisposeAsync(timer);
+    }
 }

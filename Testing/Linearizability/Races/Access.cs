@@ -15,6 +15,17 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     /// <summary>Its number among the accesses of the run.</summary>
     public int Time { get; init; }
 
+    /// <summary>The elements that it uses, if the target is an array or a span.</summary>
+    public Extent? Extent { get; init; }
+
+    /// <summary>Why a conflict may be harmless; none for an object of the base library, which is known to break.</summary>
+    public GapKinds Gap { get; init; }
+
+    public string TargetName => Target is Extent ? "span" : Target.GetType().Name.Split('`')[0];
+
     public bool ConflictsWith(Access other) =>
-        Thread != other.Thread && Target == other.Target && (Use, other.Use) is (Use.Write, Use.Write or Use.Read) or (Use.Read, Use.Write);
+        Thread != other.Thread && (Use, other.Use) is (Use.Write, Use.Write or Use.Read) or (Use.Read, Use.Write) && Overlaps(other);
+
+    public bool Overlaps(Access other) =>
+        Extent is not null && other.Extent is not null ? Extent.Overlaps(other.Extent) : Target == other.Target;
 }

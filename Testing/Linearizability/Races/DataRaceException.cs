@@ -1,10 +1,19 @@
 namespace Wetware.Linearizability.Races;
 
-/// <summary>Two threads are about to use an object that is not thread-safe, and one of them changes it.</summary>
-internal sealed class DataRaceException(params Access[] accesses)
-    : Exception(
-        $"data race: two threads use one {accesses[0].Target.GetType().Name.Split('`')[0]} at the same time, and it is not thread-safe"
-    )
+/// <summary>Two threads are about to use something that is not known to be thread-safe, and one of them changes it.</summary>
+internal sealed class DataRaceException(params Access[] accesses) : Exception(Describe(accesses))
 {
     public Access[] Accesses => accesses;
+
+    /// <summary>What a test accepts if it knows that the race is harmless.</summary>
+    public GapKinds Gap => accesses[0].Gap == GapKinds.None ? GapKinds.SharedObject : accesses[0].Gap;
+
+    private static string Describe(Access[] accesses) =>
+        accesses[0] switch
+        {
+            { Target: string outside } => $"two threads use {outside} at the same time, and no schedule can switch inside their calls",
+            { Extent: not null } => "data race: two threads use the same elements of an array or a span at the same time",
+            { Gap: GapKinds.None } one => $"data race: two threads use one {one.TargetName} at the same time, and it is not thread-safe",
+            var one => $"two threads use one {one.TargetName} at the same time, and its code is not rewritten",
+        };
 }

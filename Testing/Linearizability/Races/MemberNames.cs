@@ -38,7 +38,8 @@ internal static class MemberNames
         "get_ Get TryGet Contains Is Has Find IndexOf LastIndexOf BinarySearch Exists TrueForAll ForEach ConvertAll To Peek TryPeek "
             + "Compare Clone DeepClone DeepEquals CopyTo TryCopyTo As Slice Overlaps SetEquals Create Element Elements Attribute Attributes "
             + "Descendant Descendants Ancestors Annotation Annotations Nodes Select WriteTo WriteContentTo Save Match Matches Format "
-            + "TryFormat Can Evaluate Validate Verify Lookup Deconstruct EnsureSuccessStatusCode Encrypt Decrypt TryEncrypt TryDecrypt"
+            + "TryFormat Can Evaluate Validate Verify Lookup Deconstruct EnsureSuccessStatusCode Encrypt Decrypt TryEncrypt TryDecrypt "
+            + "WriteXml Export TryExport Check Count Enumerate"
     );
 
     public static Use UseOf(string member) =>
@@ -46,10 +47,10 @@ internal static class MemberNames
         : Has(s_reads, member) && !Has(s_writes, member) ? Use.Read
         : Use.Write;
 
-    private static string[] Words(string text) => text.Split(' ');
+    public static string[] Words(string text) => text.Split(' ');
 
     /// <summary>Whether the member starts with one of these words: <c>To</c> fits <c>ToList</c>, but not <c>Touch</c>.</summary>
-    private static bool Has(string[] starts, string member) =>
+    public static bool Has(string[] starts, string member) =>
         Array.Exists(starts, start =>
             member.StartsWith(start, StringComparison.Ordinal)
             && (member.Length == start.Length || start[^1] == '_' || !char.IsLower(member[start.Length]))

@@ -12,7 +12,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>The objects that are visited for one operand. Further ones are not watched.</summary>
-    private const int VisitsMax = 64;
+    private const int VisitsMax = 256;
 
     private readonly Dictionary<Type, Dictionary<string, Effect>> _effects = [];
     private int _visits;
@@ -78,14 +78,47 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         }
 
         var effect = EffectOf(operand.GetType(), member);
-        if (effect.Use != Use.None)
+        if (operand is Array array)
         {
-            accesses.Add(new(thread, operand, effect.Use));
+            if (effect.Use == Use.Read && Extent.Of(array, 0, array.LongLength) is { } all)
+            {
+                accesses.Add(new(thread, array, Use.Read) { Extent = all, Gap = GapKinds.SharedObject });
+            }
+        }
+        else if (effect.IsLazy && Parts.IsFilledByReads(operand))
+        {
+            accesses.Add(new(thread, operand, Use.Write));
+        }
+        else if (effect.Use != Use.None)
+        {
+            accesses.Add(new(thread, operand, effect.Use) { Gap = effect.Gap });
         }
 
         foreach (var source in effect.Sources)
         {
             Visit(thread, source.GetValue(operand), effect.OnSources, accesses);
+        }
+
+        if (effect.FindParts is not null)
+        {
+            VisitParts(thread, effect.FindParts, operand, effect.OnParts, accesses);
+        }
+    }
+
+    /// <summary>The collection may be rewritten, and no thread may switch in here.</summary>
+    private void VisitParts(ControlledThread thread, Func<object, IEnumerable> find, object whole, string member, List<Access> accesses)
+    {
+        thread.AtomicDepth++;
+        try
+        {
+            foreach (var part in find(whole).Cast<object?>().TakeWhile(_ => _visits < VisitsMax))
+            {
+                Visit(thread, part, member, accesses);
+            }
+        }
+        finally
+        {
+            thread.AtomicDepth--;
         }
     }
 
@@ -102,14 +135,27 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     {
         var isOfBase = member.StartsWith(MemberNames.OfBase, StringComparison.Ordinal);
         var name = isOfBase ? member[MemberNames.OfBase.Length..] : member;
+        var effect = Describe(type, name, isOfBase);
+        return name == MemberNames.Serialized && !IsView(type) && Parts.ItemFinderOf(type) is { } items
+            ? effect with
+            {
+                FindParts = items,
+                OnParts = MemberNames.Serialized,
+            }
+            : effect;
+    }
+
+    private Effect Describe(Type type, string name, bool isOfBase)
+    {
+        if (type.IsArray)
+        {
+            // Other uses come with their ranges. See MemoryOperands.
+            return name is MemberNames.Enumerated or MemberNames.Serialized ? new(Use.Read, [], "") : Effect.Nothing;
+        }
+
         if (ThreadSafety.Synchronizes(type))
         {
             return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
-        }
-
-        if (type.IsArray)
-        {
-            return new(MemberNames.UseOf(name) == Use.Write ? Use.Unwatched : Use.None, [], "");
         }
 
         // An object of the user has state that no probe sees only if it derives from a concrete class, such as a dictionary.
@@ -132,11 +178,25 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return name == MemberNames.Serialized ? new(Use.None, PropertiesOf(type), MemberNames.Serialized) : Effect.Nothing;
         }
 
-        return !ThreadSafety.IsBaseLibrary(library.Assembly) ? new(Use.Unwatched, [], "")
+        return !ThreadSafety.IsBaseLibrary(library.Assembly) ? DescribeForeign(library, name)
             : ThreadSafety.Synchronizes(library) ? new(Use.Synchronize, [], "")
-            : ThreadSafety.IsSafe(library) ? Effect.Nothing
+            : library.Name == "MatchCollection" ? Effect.Nothing with { IsLazy = true }
+            : ThreadSafety.IsSafe(library) && library.DeclaringType?.Name != "MatchCollection" ? Effect.Nothing
             : IsView(library) ? DescribeView(library, name, isCopy: isOfBase && library.IsValueType)
-            : new(library.IsValueType ? Use.None : ThreadSafety.UseOf(library, name), [], "");
+            : library.IsValueType ? Effect.Nothing
+            : DescribeUnsafe(library, name);
+    }
+
+    private static Effect DescribeUnsafe(Type type, string member)
+    {
+        // A wrapper that is told to leave its stream open is disposed after the lock around its use.
+        var use = ThreadSafety.UseOf(type, member);
+        var inner = use == Use.None || member is "Dispose" or "DisposeAsync" or "Close" ? [] : Parts.InnerOf(type);
+        return new(use, inner, use == Use.Write ? MemberNames.Written : MemberNames.Enumerated)
+        {
+            FindParts = Parts.FinderOf(type, member),
+            OnParts = use == Use.Write ? MemberNames.Written : MemberNames.Serialized,
+        };
     }
 
     /// <summary>A collection whose hooks take a lock, such as <c>InsertItem</c>, is judged by their calls of the base class.</summary>
@@ -149,20 +209,31 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             )
         );
 
+    /// <summary>A generated proxy, such as a mock, passes its calls on to rewritten code. Of other types, nothing is known.</summary>
+    private static Effect DescribeForeign(Type type, string member) =>
+        type.Assembly.IsDynamic ? new(Use.Unwatched, [], "")
+        : type.IsValueType || ThreadSafety.IsSafe(type) ? Effect.Nothing
+        : new(ThreadSafety.UseOf(type, member), [], "") { Gap = GapKinds.SharedObject };
+
     private static Effect DescribeView(Type view, string member, bool isCopy)
     {
+        var read =
+            member == MemberNames.Serialized || view.Name.Contains("Descendant", StringComparison.Ordinal)
+                ? MemberNames.Serialized
+                : MemberNames.Enumerated;
+
         // Threads may share a query, because each gets an enumerator of its own. They may not share that enumerator.
         if (member is "MoveNext" or "Reset")
         {
-            return new(isCopy ? Use.None : Use.Write, SourcesOf(view), MemberNames.Enumerated);
+            return new(isCopy ? Use.None : Use.Write, SourcesOf(view), read);
         }
 
-        var runsQuery = member == MemberNames.Counted && Shape.IsIn(view, "System.Linq");
+        var runsQuery = member == MemberNames.Counted && (Shape.IsIn(view, "System.Linq") || view.Name.StartsWith('<'));
         return (runsQuery ? Use.Read : ThreadSafety.UseOf(view, member)) switch
         {
             Use.None => Effect.Nothing,
             Use.Write => new(Use.None, SourcesOf(view), "Add"),
-            _ => new(Use.None, SourcesOf(view), MemberNames.Enumerated),
+            _ => new(Use.None, SourcesOf(view), Shape.IsIn(view, "System.Linq") ? MemberNames.Enumerated : read),
         };
     }
 
@@ -172,5 +243,17 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     private sealed record Effect(Use Use, FieldInfo[] Sources, string OnSources)
     {
         public static Effect Nothing { get; } = new(Use.None, [], "");
+
+        /// <inheritdoc cref="Access.Gap"/>
+        public GapKinds Gap { get; init; }
+
+        /// <summary>See <see cref="Parts.IsFilledByReads"/>.</summary>
+        public bool IsLazy { get; init; }
+
+        /// <summary>Finds further objects, such as its items or its children.</summary>
+        public Func<object, IEnumerable>? FindParts { get; init; }
+
+        /// <summary>The member that stands for what happens to those.</summary>
+        public string OnParts { get; init; } = "";
     }
 }

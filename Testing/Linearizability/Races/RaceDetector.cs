@@ -11,7 +11,8 @@ namespace Wetware.Linearizability.Races;
 /// race is reported when two threads stand before conflicting accesses at once, which correct code never does.
 /// </summary>
 /// <param name="isRewritten">Whether an assembly has probes of its own.</param>
-internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
+/// <param name="accepted">The conflicts that are only listed.</param>
+internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted)
 {
     /// <summary>The entries of a vector clock. Further threads share them, which only hides suspects.</summary>
     private const int Slots = 64;
@@ -25,6 +26,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
     private readonly Dictionary<object, History> _histories = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<object, VectorClock> _released = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>The names of the files and native libraries of this run, which stand for them as targets.</summary>
+    private readonly HashSet<string> _outside = [];
+
     /// <summary>The accesses before which threads are stopped, and those that the running one is collecting.</summary>
     private readonly List<Access> _pending = [];
     private int _run;
@@ -35,7 +39,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
     public Access? Suspect { get; private set; }
 
     /// <summary>The objects that several threads have used unwatched in any run, each with a place of that.</summary>
-    public HashSet<(Type Type, SiteId Site)> Unwatched { get; } = [];
+    public HashSet<(string Name, SiteId Site)> Unwatched { get; } = [];
 
     /// <summary>The detector of the thread's test; null while its steps do not count.</summary>
     public static RaceDetector? Of(ControlledThread? thread) =>
@@ -50,6 +54,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
         _histories.Clear();
         _released.Clear();
         _pending.Clear();
+        _outside.Clear();
     }
 
     public void Acquire(ControlledThread thread, object gate) => thread.Clock = thread.Clock.Join(_released.GetValueOrDefault(gate));
@@ -66,6 +71,18 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
     /// <param name="member">What is done with it. See <see cref="MemberNames"/>.</param>
     public void Prepare(ControlledThread thread, object operand, string member) => _operands.Collect(thread, operand, member, _pending);
 
+    /// <summary>Notes elements that the thread's next call uses.</summary>
+    public void Prepare(ControlledThread thread, Extent extent, Use use) =>
+        _pending.Add(new(thread, (object?)extent.Array ?? extent, use) { Extent = extent, Gap = GapKinds.SharedObject });
+
+    /// <summary>Notes a file or a native library that the thread's next call uses.</summary>
+    public void PrepareOutside(ControlledThread thread, string name, Use use)
+    {
+        _outside.Add(name);
+        _outside.TryGetValue(name, out var target);
+        _pending.Add(new(thread, target!, use) { Gap = GapKinds.ExternalCall });
+    }
+
     /// <summary>The thread is about to make that call.</summary>
     /// <param name="thread">The running thread.</param>
     /// <param name="site">The call.</param>
@@ -79,9 +96,18 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
             isPoint |= access.Use is Use.Read or Use.Write;
             foreach (var other in _pending)
             {
-                if (other.ConflictsWith(access))
+                if (!other.ConflictsWith(access))
+                {
+                    continue;
+                }
+
+                if (!accepted.HasFlag(access.Gap == GapKinds.None ? GapKinds.SharedObject : access.Gap))
                 {
                     thread.Scheduler.Fail(new DataRaceException(other, access));
+                }
+                else if (access.Gap != GapKinds.ExternalCall)
+                {
+                    Unwatched.Add((access.TargetName, site));
                 }
             }
         }
@@ -119,13 +145,19 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
             return;
         }
 
+        // The address of a span says nothing after its call.
+        if (access.Target is Extent)
+        {
+            return;
+        }
+
         ref var history = ref CollectionsMarshal.GetValueRefOrAddDefault(_histories, access.Target, out _);
         thread.Slot = thread.Slot < 0 ? _threads++ % Slots : thread.Slot;
         if (access.Use == Use.Unwatched)
         {
             if (IsUnordered(history.Read, access))
             {
-                Unwatched.Add((access.Target.GetType(), access.Site));
+                Unwatched.Add((access.TargetName, access.Site));
             }
 
             history.Read = access;
@@ -149,7 +181,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten)
 
     private void Compare(Access earlier, Access later)
     {
-        if (Suspect is not null || !IsUnordered(earlier, later))
+        if (Suspect is not null || !IsUnordered(earlier, later) || !earlier.Overlaps(later))
         {
             return;
         }

@@ -110,6 +110,7 @@ internal static class ThreadSafety
         {
             // Threads may set different items of a list.
             "set_Item" when typeof(IList).IsAssignableFrom(type) => Use.Read,
+            "Copy" or "Compute" => Use.Read,
             "Reverse" when type.GetInterface("ISet`1") is not null => Use.Read,
             "CopyTo" or "CopyToAsync" when typeof(Stream).IsAssignableFrom(type) => Use.Write,
             "Encrypt" or "Decrypt" when type.Name is "AesGcm" or "AesCcm" or "ChaCha20Poly1305" => Use.Write,

@@ -5,6 +5,8 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>A thread or a work item of one run. It runs only when its <see cref="Scheduling.Scheduler"/> says so.</summary>
 internal sealed class ControlledThread(Scheduler scheduler, int id, string name, Action body)
 {
+    private bool _isInterrupted;
+
     /// <summary>Null on all other threads, where rewritten code does what it did before.</summary>
     [field: ThreadStatic]
     public static ControlledThread? Current { get; set; }
@@ -71,4 +73,20 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     /// <summary>Where it was when its run was aborted.</summary>
     public StackTrace? Stack { get; set; }
+
+    /// <summary>Ends its wait, or else its next one, with an exception.</summary>
+    public void Interrupt()
+    {
+        _isInterrupted = true;
+        Until = null;
+    }
+
+    public void ThrowIfInterrupted()
+    {
+        if (_isInterrupted)
+        {
+            _isInterrupted = false;
+            throw new ThreadInterruptedException();
+        }
+    }
 }

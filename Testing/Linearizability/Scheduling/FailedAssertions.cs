@@ -55,11 +55,17 @@ internal sealed class FailedAssertions
         && !name.Contains("Skip", StringComparison.Ordinal)
         && !name.Contains("Inconclusive", StringComparison.Ordinal);
 
+    /// <summary>Whether it is how NUnit's <c>Assert.Pass</c> ends a test.</summary>
+    public static bool IsPass(Exception thrown) => thrown.GetType().FullName == "NUnit.Framework.SuccessException";
+
+    /// <summary>Whether a namespace is that of a library of assertions.</summary>
+    public static bool IsFramework(string? space) =>
+        space?.Split('.')[0] is "Xunit" or "NUnit" or "Shouldly" or "FluentAssertions" or "AwesomeAssertions" or "TUnit"
+        || space == "Microsoft.VisualStudio.TestTools.UnitTesting";
+
     private static string? SpaceOf(MethodBase method) => method.DeclaringType!.Namespace?.Split('.')[0];
 
-    private static bool IsOfFramework(MethodBase method) =>
-        SpaceOf(method) is "Xunit" or "NUnit" or "Shouldly" or "FluentAssertions" or "AwesomeAssertions" or "TUnit"
-        || method.DeclaringType!.Namespace == "Microsoft.VisualStudio.TestTools.UnitTesting";
+    private static bool IsOfFramework(MethodBase method) => IsFramework(method.DeclaringType!.Namespace);
 
     /// <summary>Whether a method of a framework is one that expects an exception. The name of an async one is in that of its type.</summary>
     private static bool CatchesAll(MethodBase method) =>

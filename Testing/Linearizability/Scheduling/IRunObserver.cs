@@ -3,14 +3,25 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>What a <see cref="Scheduler"/> asks and tells the test that it runs.</summary>
 internal interface IRunObserver
 {
-    /// <summary>Whether the site is in the test's own function, and not in the code under test.</summary>
+    /// <summary>Whether the site is in the test's own function or in an assertion, and not in the code under test.</summary>
     bool IsInTest(SiteId site);
 
     /// <summary>The calling real thread takes part in this run for the first time.</summary>
     void OnFirstUseOfThread();
 
-    /// <summary>A timer was set at the site, or the one from there has fired.</summary>
-    void OnTimer(SiteId site, bool hasFired);
+    /// <summary>A timer was set at the site.</summary>
+    /// <param name="site">The call that has set it.</param>
+    /// <param name="mustFire">Whether it starts work, and the options let time jump to it.</param>
+    void OnTimerSet(SiteId site, bool mustFire);
+
+    /// <summary>The timer from the site has fired.</summary>
+    void OnTimerFired(SiteId site);
+
+    /// <summary>The site has dropped a task.</summary>
+    void OnDiscarded(Task task, SiteId site);
+
+    /// <summary>The site generates code, which has no probes.</summary>
+    void OnGeneratedCode(SiteId site);
 
     /// <summary>The site calls the file system or native code.</summary>
     void OnExternalCall(SiteId site);

@@ -16,6 +16,9 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private const int LongRunSteps = 2_000;
     private const int FreshVisitsMax = 2;
 
+    /// <summary>The jumps of a long stall. They reach a timer of a minute behind one that ticks each second.</summary>
+    private const int StallJumps = 128;
+
     private readonly Dictionary<long, int> _visits = [];
     private readonly List<ControlledThread> _held = [];
     private readonly List<int> _stops = [];
@@ -103,13 +106,18 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
 
     public bool Jumps(ControlledThread previous, List<ControlledThread> candidates)
     {
-        _jumps ??= _random.Chance(0.5) ? _random.Between(1, 3) : 0;
+        _jumps ??=
+            _random.Chance(0.5) ? 0
+            : _random.Chance(1.0 / 32) ? StallJumps
+            : _random.Between(1, 3);
+        var isStalled = _jumps is > 3 and < StallJumps;
 
         // A timer does most harm while a thread is stopped in the middle of a call.
         var jumps =
             _jumps > 0
             && _random.Chance(
-                candidates.TrueForAll(_held.Contains) ? 0.75
+                isStalled ? 1
+                : candidates.TrueForAll(_held.Contains) ? 0.75
                 : _held.Count > 0 ? 0.4
                 : 0.15
             );

@@ -46,6 +46,7 @@ internal sealed class Scheduler : IDisposable
     private long _patience;
     private int _idleRounds;
     private int _ownThreads;
+    private int _stoppedAtWork;
     private int _aborts;
     private bool _keepsStacks;
     private bool _couldJump;
@@ -99,6 +100,9 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The first exception that no thread of the run has handled.</summary>
     public Exception? Failure { get; private set; }
 
+    /// <summary>The name of the thread that has thrown it.</summary>
+    public string? FailedThread { get; private set; }
+
     /// <summary>Whether work of a controlled thread has continued on another, as after real I/O.</summary>
     public bool HasEscape => _hasEscape;
 
@@ -107,6 +111,9 @@ internal sealed class Scheduler : IDisposable
 
     /// <summary>Whether the run had several threads. Otherwise, it has only one schedule.</summary>
     public bool WasConcurrent => _ownThreads > 0 || _couldJump || _carriers is [_, { Assigned: not null }, ..];
+
+    /// <summary>Whether a thread has run while another was stopped in the middle of its work, and not merely of an await.</summary>
+    public bool HasOverlap { get; private set; }
 
     public bool IsAborting { get; private set; }
 
@@ -120,6 +127,8 @@ internal sealed class Scheduler : IDisposable
         _slack = s_slackMax;
         _activityBegan = Steps;
         _ownThreads = 0;
+        _stoppedAtWork = 0;
+        HasOverlap = false;
         _couldJump = false;
         Jumped = TimeSpan.Zero;
         _clock.Steps = 0;
@@ -198,9 +207,10 @@ internal sealed class Scheduler : IDisposable
 
     public void Fail(Exception failure)
     {
-        if (!IsAborting)
+        if (!IsAborting && Failure is null)
         {
-            Failure ??= failure;
+            Failure = failure;
+            FailedThread = ControlledThread.Current?.Name;
         }
     }
 
@@ -227,9 +237,13 @@ internal sealed class Scheduler : IDisposable
         thread.Site = site;
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
         Collect(thread);
+        var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
+        HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
         if (Threads.Count + Timers.Count > 1 && _strategy.Preempts(thread))
         {
+            _stoppedAtWork += atWork;
             HandOver(thread, Reason.Preempted);
+            _stoppedAtWork -= atWork;
         }
 
         Note(thread, StepKind.Access);
@@ -267,6 +281,7 @@ internal sealed class Scheduler : IDisposable
         }
 
         ThrowIfAborting(thread);
+        thread.ThrowIfInterrupted();
         using var timer = new VirtualTimer(this, () => Expire(thread), resource is null ? TimerRole.Delay : TimerRole.Timeout);
         thread.Cause = null;
         timer.Change(timeout ?? Timeout.InfiniteTimeSpan, TimeSpan.Zero);
@@ -281,7 +296,13 @@ internal sealed class Scheduler : IDisposable
         ThrowIfAborting(thread);
         thread.Until = null;
         thread.Resource = null;
-        return until();
+        if (until())
+        {
+            return true;
+        }
+
+        thread.ThrowIfInterrupted();
+        return false;
     }
 
     public void Note(ControlledThread thread, StepKind kind, long? number = null)
@@ -475,7 +496,7 @@ internal sealed class Scheduler : IDisposable
 
     /// <summary>
     /// Whether time may jump to the next timer. Not while the work of another distant timer is under way: a reply after one second must
-    /// beat a timeout of five. The ticks of one timer may overlap.
+    /// beat a timeout of five that was set before it. The ticks of one timer may overlap.
     /// </summary>
     private bool MayJump(ControlledThread previous, Reason reason)
     {
@@ -497,7 +518,13 @@ internal sealed class Scheduler : IDisposable
         return true;
 
         bool Holds(ControlledThread thread) =>
-            thread.IsDue || (thread.Cause is { } cause && cause != Timers[0] && cause.Length > s_slackMax);
+            thread.IsDue
+            || (
+                thread.Cause is { } cause
+                && cause != Timers[0]
+                && cause.Length > s_slackMax
+                && Timers[0].Due - Timers[0].Length < cause.FiredAt
+            );
     }
 
     private ControlledThread Jump(ControlledThread previous, Reason reason)

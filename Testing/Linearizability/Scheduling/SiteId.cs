@@ -4,11 +4,11 @@ namespace Wetware.Linearizability.Scheduling;
 internal readonly record struct SiteId(int Value)
 {
     public SiteId(int number, SiteTraits traits)
-        : this((number << 3) | (int)traits) { }
+        : this((number << 4) | (int)traits) { }
 
-    public int Number => Value >> 3;
+    public int Number => Value >> 4;
 
-    public SiteTraits Traits => (SiteTraits)(Value & 7);
+    public SiteTraits Traits => (SiteTraits)(Value & 15);
 
     public bool IsWrite => (Traits & SiteTraits.Writes) != 0;
 
@@ -28,4 +28,7 @@ internal enum SiteTraits
 
     /// <summary>It is no step of synchronization, such as taking a lock or an atomic operation.</summary>
     Plain = 4,
+
+    /// <summary>It only starts or awaits a task.</summary>
+    Awaits = 8,
 }

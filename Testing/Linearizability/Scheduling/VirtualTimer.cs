@@ -14,11 +14,16 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     private SiteId _site;
     private TimeSpan _period;
     private bool _isDisposed;
+    private int _callbacks;
+    private TaskCompletionSource? _drained;
 
     public TimeSpan Due { get; private set; }
 
     /// <summary>The time from its setting to <see cref="Due"/>.</summary>
     public TimeSpan Length { get; private set; }
+
+    /// <summary>When it has fired last.</summary>
+    public TimeSpan FiredAt { get; private set; }
 
     /// <summary>Whether it fires only when no thread can run, or it is near.</summary>
     public bool IsGuard { get; private set; }
@@ -38,13 +43,14 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         Arm(dueTime);
         if (dueTime >= TimeSpan.Zero && scheduler.Observer is { } observer)
         {
-            _site = ControlledThread.Current.Site;
+            // A callback is the same work wherever its timer is set again.
+            _site = role == TimerRole.Callback && _site != default ? _site : ControlledThread.Current.Site;
             Clock = ControlledThread.Current.Clock;
             IsGuard =
                 role == TimerRole.Guard
                 || (role == TimerRole.Timeout && dueTime >= s_guardMin)
                 || (role != TimerRole.Callback && period <= TimeSpan.Zero && observer.IsInTest(_site));
-            observer.OnTimer(_site, hasFired: false);
+            observer.OnTimerSet(_site, mustFire: role == TimerRole.Callback && dueTime <= scheduler.JumpMax);
         }
 
         return true;
@@ -52,8 +58,9 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
 
     public void Fire()
     {
+        FiredAt = scheduler.Host.Elapsed;
         Arm(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
-        scheduler.Observer?.OnTimer(_site, hasFired: true);
+        scheduler.Observer?.OnTimerFired(_site);
         fire();
     }
 
@@ -63,10 +70,25 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         _isDisposed = true;
     }
 
+    /// <summary>Ends when the callbacks that are under way have returned.</summary>
     public ValueTask DisposeAsync()
     {
         Dispose();
-        return default;
+        return _callbacks == 0 ? default : new((_drained ??= new()).Task);
+    }
+
+    /// <summary>Gives a callback to the thread pool.</summary>
+    public void Queue(Action callback)
+    {
+        _callbacks++;
+        scheduler.Queue(() =>
+        {
+            callback();
+            if (--_callbacks == 0)
+            {
+                _drained?.TrySetResult();
+            }
+        });
     }
 
     private void Arm(TimeSpan delay)

@@ -118,6 +118,9 @@ internal static class Accesses
             type.Name is "Interlocked" or "Volatile" ? KindOf(Resolve(callee.ReturnType, type, callee)) : MetadataType.Void
         )
         {
+            Awaits =
+                (space, type.Name) is ("System.Threading.Tasks", "Task" or "Task`1" or "ValueTask" or "ValueTask`1")
+                || (space == "System.Runtime.CompilerServices" && callee.Name is "get_IsCompleted" or "SetResult" or "SetException"),
             Synchronizes =
                 space is "System.Threading" or "System.Threading.Channels" or "System.Collections.Concurrent"
                 && type.Name != "Scope"
@@ -221,6 +224,9 @@ internal static class Accesses
     {
         public bool Synchronizes { get; init; }
 
-        public SiteTraits Traits => (IsWrite ? SiteTraits.Writes : default) | (Synchronizes ? default : SiteTraits.Plain);
+        public bool Awaits { get; init; }
+
+        public SiteTraits Traits =>
+            (IsWrite ? SiteTraits.Writes : default) | (Awaits ? SiteTraits.Awaits : default) | (Synchronizes ? default : SiteTraits.Plain);
     }
 }

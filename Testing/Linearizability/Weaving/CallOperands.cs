@@ -19,7 +19,7 @@ internal static class CallOperands
             yield break;
         }
 
-        if (callee is { HasThis: true, Name: not ".ctor" } && !IsNeverWatched(type))
+        if (callee is { HasThis: true, Name: not ".ctor" } && !IsNeverWatched(type) && !MemoryOperands.IsArray(type))
         {
             yield return (Receiver, isVirtual ? callee.Name : MemberNames.OfBase + callee.Name);
         }
@@ -33,17 +33,6 @@ internal static class CallOperands
         }
     }
 
-    /// <summary>Whether the call reaches the file system, another process or native code.</summary>
-    public static bool IsExternal(MethodReference callee) =>
-        callee is MethodDefinition { IsPInvokeImpl: true }
-        || (callee.DeclaringType.Namespace, callee.DeclaringType.Name, callee.Name)
-            is
-                ("System.IO", "File" or "Directory" or "RandomAccess", _)
-                or
-                ("System.IO", "FileStream", ".ctor")
-                or
-                ("System.Diagnostics", "Process", "Start");
-
     private static string? MemberFor(MethodReference callee, ParameterDefinition parameter)
     {
         var (type, owner) = (parameter.ParameterType, callee.DeclaringType.Name);
@@ -52,8 +41,14 @@ internal static class CallOperands
             return MemberNames.Serialized;
         }
 
-        var isClass = type.MetadataType is MetadataType.Class or MetadataType.Array or MetadataType.GenericInstance && !type.IsValueType;
-        if (!isClass || IsNeverWatched(type) || KeepsArguments(callee))
+        // They read a whole tree.
+        if (type.Name is "XNode" or "XElement" or "XDocument" or "JsonNode" && callee.Name is "DeepEquals" or "Deserialize" or ".ctor")
+        {
+            return MemberNames.Serialized;
+        }
+
+        var isClass = type.MetadataType is MetadataType.Class or MetadataType.GenericInstance && !type.IsValueType;
+        if (!isClass || MemoryOperands.IsArray(type) || IsNeverWatched(type) || KeepsArguments(callee))
         {
             return null;
         }
@@ -72,7 +67,6 @@ internal static class CallOperands
         {
             "Stream" or "TextWriter" or "TextReader" or "Utf8JsonWriter" or "XmlWriter" or "XmlReader" or "IBufferWriter`1" =>
                 MemberNames.Written,
-            _ when type.IsArray => MemberNames.Written,
             _ when owner == "Enumerable"
                     && callee.Name is "Count" or "LongCount" or "Any" or "TryGetNonEnumeratedCount"
                     && !callee.Parameters[^1].ParameterType.Name.StartsWith("Func", StringComparison.Ordinal) => MemberNames.Counted,
@@ -94,16 +88,7 @@ internal static class CallOperands
 
     /// <summary>The frequent types that are safe. This only saves time: all others are judged when they are used.</summary>
     private static bool IsNeverWatched(TypeReference type) =>
-        type.Name
-            is "String"
-                or "Type"
-                or "Exception"
-                or "Action"
-                or "IFormatProvider"
-                or "Encoding"
-                or "Object[]"
-                or "String[]"
-                or "Type[]"
+        type.Name is "String" or "Type" or "Exception" or "Action" or "IFormatProvider" or "Encoding"
         || type.Name.Split('`')[0] is "Func" or "Action" or "Predicate"
         || type.Name.Contains("Compar", StringComparison.Ordinal)
         || HookTable.NamespaceOf(type) is "System.Reflection" or "System.Globalization" or "System.Runtime.CompilerServices";

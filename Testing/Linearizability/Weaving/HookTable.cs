@@ -34,6 +34,8 @@ internal sealed class HookTable
             typeof(TimerHooks),
             typeof(ContextHooks),
             typeof(HttpHooks),
+            typeof(TornCopies),
+            typeof(RegisteredWaitHooks),
             typeof(ClockHooks),
             typeof(ClockHooks.Offsets),
             typeof(EntropyHooks),

@@ -2,6 +2,7 @@ using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Mono.Cecil.Rocks;
 using Wetware.Linearizability.Hooks;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 using static Mono.Cecil.Cil.Instruction;
 
@@ -15,10 +16,13 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
     private readonly List<Instruction> _code = [];
     private SequencePoint? _line;
+    private bool _isAsserted;
 
     private string Name => field ??= Site.MethodName(method.DeclaringType.FullName, method.Name);
 
     private string Function => field ??= Site.FunctionName(method.DeclaringType.FullName, method.Name);
+
+    private bool IsInLibrary => hooks.IsBaseLibrary(method.Module.Assembly.Name);
 
     /// <param name="tracksStatics">Whether a static constructor tells the <see cref="Sandbox"/> of its start and its end.</param>
     public void Weave(bool tracksStatics)
@@ -72,6 +76,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
                 _code.Add(hooks.Call(Probes.EndAtomic));
             }
 
+            _isAsserted = copies[last].Operand is MethodReference && CallResults.IsAsserted(copies.AsSpan(last + 1));
             Emit(copies[first..(last + 1)], first > 0 ? copies[first - 1] : null);
 
             // Branches, handlers and lines refer to the original, so it becomes the first of the new instructions.
@@ -159,6 +164,16 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         {
             _code.Add(Create(OpCodes.Ldftn, hook));
         }
+        else if (CallResults.IsDiscardedTask(previous, instruction) && !IsInLibrary)
+        {
+            Probe(Probes.Discard, new("discard a task", false, MetadataType.Void));
+        }
+        else if (instruction.Operand is CallSite { CallingConvention: not MethodCallingConvention.Default } && !IsInLibrary)
+        {
+            var native = new Accesses.Access("a native function pointer", false, MetadataType.Void);
+            EmitNative("native function pointers", native);
+            _code.AddRange([LoadSite(native, isAwait: false), Create(OpCodes.Ldc_I4_1), hooks.Call(Probes.Call), .. group]);
+        }
         else if (!IsOwnStruct(instruction) && Accesses.OfMemory(instruction, previous) is { } access)
         {
             Probe(Probes.Point, access);
@@ -223,16 +238,35 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
         foreach (var factory in Accesses.FactoriesOf(callee))
         {
-            WrapFactory(callee, factory);
+            Wrap(
+                callee,
+                factory,
+                nameof(Probes.Factory),
+                new("publish the factory's result", false, MetadataType.Void) { Synchronizes = true }
+            );
+        }
+
+        if (callee is { Name: nameof(Enumerable.SelectMany), DeclaringType.Name: nameof(Enumerable) })
+        {
+            Wrap(callee, callee.Parameters[1], nameof(Probes.Selector), new("Enumerable.SelectMany", false, MetadataType.Void));
+        }
+
+        if (callee.DeclaringType.FullName is "System.Diagnostics.Debug" or "System.Diagnostics.Trace" or "System.Environment")
+        {
+            EmitAssertion(callee);
         }
 
         var named = access ?? new(Accesses.ActionOf(callee), false, MetadataType.Void);
-        if (CallOperands.IsExternal(callee))
+        var isWatched = EmitOperands(group[^1].OpCode.Code, callee, constraint);
+        MemoryOperands? memory = null;
+        if (!IsInLibrary)
         {
-            Probe(Probes.External, named);
+            isWatched |= EmitExternal(callee, named);
+            memory = constraint is null ? EmitMemory(callee) : null;
+            isWatched |= memory is not null;
         }
 
-        if (EmitOperands(group[^1].OpCode.Code, callee, constraint))
+        if (isWatched)
         {
             _code.AddRange([LoadSite(named, isAwait: false), Create(OpCodes.Ldc_I4, access is null ? 0 : 1), hooks.Call(Probes.Call)]);
         }
@@ -242,7 +276,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (callee.Name is "AwaitUnsafeOnCompleted" or "AwaitOnCompleted")
         {
-            Probe(Probes.Point, new("await", false, MetadataType.Void) { Synchronizes = true }, isAwait: true);
+            Probe(Probes.Point, new("await", false, MetadataType.Void) { Synchronizes = true, Awaits = true }, isAwait: true);
         }
         else if (
             space == "System.Runtime.CompilerServices"
@@ -257,6 +291,80 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.EndCapture)] : []);
         _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
+        if (memory is { IsWriting: true } && group[0].OpCode != OpCodes.Tail)
+        {
+            // What reads the buffer next may be no point, such as the formatting of a string.
+            Probe(Probes.Point, named with { Action = $"continue after {named.Action}" });
+        }
+    }
+
+    /// <summary>Checks the condition of a call that would end the process, before that call does.</summary>
+    private void EmitAssertion(MethodReference callee)
+    {
+        if (callee.Name is not ("Assert" or "Fail" or "FailFast"))
+        {
+            return;
+        }
+
+        var locals = method.Body.Variables.Count;
+        var message = callee.Parameters.FirstOrDefault(static one => one.ParameterType.MetadataType == MetadataType.String);
+        Beneath(callee, 0, () =>
+            _code.AddRange([
+                callee.Name == "Assert" ? Create(OpCodes.Ldloc, method.Body.Variables[locals]) : Create(OpCodes.Ldc_I4_0),
+                message is null ? Create(OpCodes.Ldnull) : Create(OpCodes.Ldloc, method.Body.Variables[locals + message.Index]),
+                hooks.Call(Probes.Assert),
+            ])
+        );
+    }
+
+    /// <summary>Lists a call of code that cannot be rewritten. Returns whether the race detector watches what it uses.</summary>
+    private bool EmitExternal(MethodReference callee, Accesses.Access access)
+    {
+        if (ExternalCalls.LibraryOf(callee, hooks) is { } library)
+        {
+            EmitNative($"the native library {library}", access);
+            return true;
+        }
+
+        if (ExternalCalls.LeavesProcess(callee))
+        {
+            Probe(Probes.External, access);
+        }
+        else if (ExternalCalls.GeneratesCode(callee))
+        {
+            Probe(Probes.Generated, access);
+        }
+
+        if (ExternalCalls.UseOfFile(callee) is not Use.None and var use)
+        {
+            Beneath(callee, 1, () => _code.AddRange([Create(OpCodes.Dup), Create(OpCodes.Ldc_I4, (int)use), hooks.Call(Probes.File)]));
+            return true;
+        }
+
+        return false;
+    }
+
+    private void EmitNative(string name, Accesses.Access access)
+    {
+        Probe(Probes.External, access);
+        _code.AddRange([Create(OpCodes.Ldstr, name), hooks.Call(Probes.Native)]);
+    }
+
+    /// <summary>Shows the race detector the arrays and spans that a call of the base library uses. Returns null for none.</summary>
+    private MemoryOperands? EmitMemory(MethodReference callee)
+    {
+        if (
+            callee.DeclaringType is not { IsArray: false, Scope: AssemblyNameReference scope }
+            || !hooks.IsBaseLibrary(scope)
+            || new MemoryOperands(callee, hooks) is not { Positions.Length: > 0 } operands
+        )
+        {
+            return null;
+        }
+
+        var locals = method.Body.Variables.Count;
+        Beneath(callee, 0, () => _code.AddRange(operands.Emit([.. method.Body.Variables.Skip(locals)], Local)));
+        return operands;
     }
 
     /// <summary>Shows the race detector what a call of the base library uses. Returns false if that is nothing.</summary>
@@ -340,13 +448,12 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return [Create(OpCodes.Call, instance)];
     }
 
-    private void WrapFactory(MethodReference callee, ParameterDefinition factory)
+    /// <summary>Passes a function through a probe that returns another.</summary>
+    private void Wrap(MethodReference callee, ParameterDefinition factory, string probe, Accesses.Access access)
     {
         var types = ((GenericInstanceType)Accesses.Resolve(factory.ParameterType, callee.DeclaringType, callee)).GenericArguments;
-        var wrapper = typeof(Probes)
-            .GetMethods()
-            .Single(one => one.Name == nameof(Probes.Factory) && one.GetGenericArguments().Length == types.Count);
-        var site = LoadSite(new("publish the factory's result", false, MetadataType.Void) { Synchronizes = true }, isAwait: false);
+        var wrapper = typeof(Probes).GetMethods().Single(one => one.Name == probe && one.GetGenericArguments().Length == types.Count);
+        var site = LoadSite(access, isAwait: false);
         Beneath(callee, factory.Index + 1, () => _code.AddRange([site, hooks.Call(wrapper, [.. types])]));
     }
 
@@ -411,6 +518,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         {
             Function = Function,
             IsAwait = isAwait,
+            IsAsserted = _isAsserted,
             IsFlag = access.Value == MetadataType.Boolean,
         };
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);

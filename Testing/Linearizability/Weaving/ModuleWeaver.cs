@@ -20,7 +20,7 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         var access = new CustomAttribute(module.ImportReference(typeof(IgnoresAccessChecksToAttribute).GetConstructors()[0]));
         access.ConstructorArguments.Add(new(module.TypeSystem.String, typeof(Probes).Assembly.GetName().Name));
         module.Assembly.CustomAttributes.Add(access);
-        foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type)))
+        foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type) && type.Name != "<PrivateImplementationDetails>"))
         {
             var tracks =
                 inheritsStatics

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
@@ -35,6 +36,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     private readonly ConcurrentDictionary<Assembly, (Assembly Original, WovenImage Image)> _woven = [];
     private readonly Dictionary<string, Assembly> _loaded = [];
     private readonly ConcurrentDictionary<Assembly, bool> _notRewritten = [];
+    private readonly ConcurrentDictionary<string, bool> _generatorsAndTheirParts = [];
     private readonly Assembly _entry;
     private readonly string[] _libraries;
     private readonly Assembly[] _shared;
@@ -65,30 +67,22 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     /// <summary>The shared assemblies that rewritten code has asked for, apart from the base library and this one.</summary>
     public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
 
+    /// <summary>Whether an assembly belongs to a test framework or a coverage collector, or is used by this one.</summary>
+    public static bool IsTestTool(string name) =>
+        Array.Exists(s_shared, start => $"{name}.".StartsWith(start + ".", StringComparison.OrdinalIgnoreCase));
+
     public static void BeginStaticConstructor(RuntimeTypeHandle handle)
     {
         var type = Type.GetTypeFromHandle(handle)!;
-        var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
-        if (sandbox.IsUsers(type.Assembly))
-        {
-            sandbox.Statics?.BeginConstructor(type);
-        }
+        ((Sandbox)GetLoadContext(type.Assembly)!).Statics?.BeginConstructor(type);
     }
 
-    /// <summary>The static fields of a package stay: they are mostly caches, such as of generated code, that each run would fill again.</summary>
     public static void EndStaticConstructor(RuntimeTypeHandle handle)
     {
         var type = Type.GetTypeFromHandle(handle)!;
         var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
         InheritStatics(sandbox, type);
-        if (sandbox.IsUsers(type.Assembly))
-        {
-            sandbox.Statics?.EndConstructor(type);
-        }
-        else
-        {
-            sandbox.Statics?.Keep(type.Assembly.GetName().Name!);
-        }
+        sandbox.Statics?.EndConstructor(type);
     }
 
     /// <summary>
@@ -120,6 +114,20 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public bool Contains(Assembly assembly) => _woven.ContainsKey(assembly);
 
+    public bool IsUsers(SiteId site) => _woven.Any(one => one.Value.Image.Find(site) is not null && IsUsers(one.Key));
+
+    public bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
+
+    /// <summary>
+    /// Whether it is a package that generates code, or that such a package uses. Its static fields are caches of what the runtime cannot
+    /// forget: with an empty cache, a library of proxies would define the same type again, and throw.
+    /// </summary>
+    public bool KeepsStatics(Assembly copy) =>
+        _woven.TryGetValue(copy, out var woven)
+        && !IsUsers(copy)
+        && _generatorsAndTheirParts.ContainsKey(woven.Image.Name)
+        && !_libraries.Contains(woven.Image.Name);
+
     public void Dispose()
     {
         // The runtime holds an unloading context until nothing refers to its types, and that includes these tables.
@@ -138,7 +146,9 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     protected override Assembly? Load(AssemblyName assemblyName) =>
         string.IsNullOrEmpty(assemblyName.CultureName) ? Copy(GetLoadContext(_entry)!.LoadFromAssemblyName(assemblyName)) : null;
 
-    private bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
+    /// <summary>A copy has no folder in which the runtime could look.</summary>
+    protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
+        NativeLibrary.TryLoad(unmanagedDllName, _entry, null, out var library) ? library : 0;
 
     private Assembly Copy(Assembly original)
     {
@@ -148,10 +158,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
             original.Location.Length == 0
             || _shared.Contains(original)
             || (isLibrary && !_libraries.Contains(name))
-            || (
-                original != _entry
-                && Array.Exists(s_shared, start => $"{name}.".StartsWith(start + ".", StringComparison.OrdinalIgnoreCase))
-            );
+            || (original != _entry && IsTestTool(name));
         if (s_facades.Contains(name))
         {
             return LoadFromAssemblyPath(original.Location);
@@ -174,6 +181,13 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 var image = WovenImage.Of(original, isLibrary);
                 _loaded[name] = copy = image.LoadInto(this);
                 _woven[copy] = (original, image);
+                if (image.GeneratesCode && !isLibrary && !IsUsers(copy))
+                {
+                    foreach (var part in original.GetReferencedAssemblies().Append(original.GetName()))
+                    {
+                        _generatorsAndTheirParts[part.Name!] = true;
+                    }
+                }
             }
 
             return copy;

@@ -13,6 +13,9 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>Whether an asynchronous method is suspended here.</summary>
     public bool IsAwait { get; init; }
 
+    /// <summary>See <see cref="CallResults.IsAsserted"/>.</summary>
+    public bool IsAsserted { get; init; }
+
     /// <summary>Whether its value is true or false.</summary>
     public bool IsFlag { get; init; }
 

@@ -11,14 +11,15 @@ namespace Wetware.Linearizability.Weaving;
 /// <c>Last</c> were restored, the next such type would get the same id. So that change becomes part of the initial state. If the
 /// run has changed <c>Registry</c> too, the two cannot be told apart, and its state at the end of the run is kept.
 /// </remarks>
-/// <param name="isRewritten">Whether an assembly belongs to the sandbox.</param>
-internal sealed class StaticFields(Predicate<Assembly> isRewritten)
+internal sealed class StaticFields(Sandbox sandbox)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Type, StaticSnapshot> _initial = [];
     private readonly Dictionary<Type, List<(StaticSnapshot State, bool IsInitial)>> _beforeConstructor = [];
     private readonly HashSet<Type> _changedByConstructor = [];
     private readonly List<FieldInfo> _ofThreads = [];
+    private readonly List<StaticSnapshot> _incomplete = [];
+    private int _runs;
 
     /// <summary>The types and assemblies whose fields have not always been restored.</summary>
     public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
@@ -54,6 +55,9 @@ internal sealed class StaticFields(Predicate<Assembly> isRewritten)
             );
             Save(type);
 
+            // A package that has just been loaded may use one whose fields were saved before.
+            _initial.Keys.Where(one => sandbox.KeepsStatics(one.Assembly)).ToList().ForEach(Save);
+
             // The constructors that have caused this one may go on to change its fields.
             foreach (var outer in _beforeConstructor.Values.Where(_ => _initial.ContainsKey(type)))
             {
@@ -62,12 +66,12 @@ internal sealed class StaticFields(Predicate<Assembly> isRewritten)
         }
     }
 
-    /// <summary>Notes an assembly whose fields are left alone.</summary>
-    public void Keep(string name)
+    /// <summary>A type of the user whose state is too large to be restored, and has changed; null for none.</summary>
+    public string? FindUnrestored()
     {
         lock (_gate)
         {
-            Kept.Add(name);
+            return _incomplete.Find(static one => one.HasChanged) is { } changed ? Site.Plain(changed.Type.Name) : null;
         }
     }
 
@@ -84,9 +88,21 @@ internal sealed class StaticFields(Predicate<Assembly> isRewritten)
 
             _changedByConstructor.Clear();
 
+            _runs++;
+
             // Of two types that share an object, the earlier has seen it before any run.
             foreach (var snapshot in _initial.Values.OrderByDescending(static one => one.Age))
             {
+                if (_runs % snapshot.Period != 0)
+                {
+                    continue;
+                }
+
+                if (snapshot.Period > 1 && snapshot.HasChanged)
+                {
+                    Kept.Add(Site.Plain(snapshot.Type.Name));
+                }
+
                 snapshot.Restore();
             }
         }
@@ -101,15 +117,37 @@ internal sealed class StaticFields(Predicate<Assembly> isRewritten)
         }
     }
 
-    private StaticSnapshot Take(Type type) => new(type, isRewritten);
+    private StaticSnapshot Take(Type type) =>
+        sandbox.IsUsers(type.Assembly)
+            ? new(type, sandbox.Contains)
+            : new(type, one => sandbox.Contains(one) && !sandbox.KeepsStatics(one));
 
     private void Save(Type type)
     {
+        if (sandbox.KeepsStatics(type.Assembly))
+        {
+            Kept.Add(type.Assembly.GetName().Name!);
+            _initial.Remove(type);
+            return;
+        }
+
         var snapshot = Take(type);
+        var isUsers = sandbox.IsUsers(type.Assembly);
         snapshot.Age = _initial.GetValueOrDefault(type)?.Age ?? _initial.Count;
+        if (snapshot.Unrestorable is { } part)
+        {
+            Kept.Add($"{Site.Plain(type.Name)} (with a {Site.Plain(part.Name)})");
+        }
+
         if (!snapshot.IsComplete)
         {
             Kept.Add(Site.Plain(type.Name));
+            _initial.Remove(type);
+            _incomplete.AddRange(isUsers ? [snapshot] : []);
+        }
+        else if (snapshot.Unrestorable is not null && !isUsers)
+        {
+            // The author of a test cannot help it if a package's fields disagree with that part.
             _initial.Remove(type);
         }
         else if (!snapshot.IsEmpty)

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
@@ -10,8 +11,11 @@ internal sealed class StaticSnapshot
 {
     public const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>The objects of one snapshot. To restore more would take longer than a run, so such a type keeps its state.</summary>
-    private const int ObjectsMax = 5_000;
+    /// <summary>The objects that a type may restore for each run. More take longer than the run, so they are restored less often.</summary>
+    private const int ObjectsPerRun = 5_000;
+
+    /// <summary>The objects of one snapshot. A type with more keeps its state.</summary>
+    private const int ObjectsMax = 100_000;
 
     private readonly List<(object? Owner, FieldInfo Field, object? Value)> _fields = [];
     private readonly List<(Array Array, Array Items)> _arrays = [];
@@ -34,6 +38,7 @@ internal sealed class StaticSnapshot
             }
             else
             {
+                Unrestorable ??= HasHiddenState(next) ? next.GetType() : null;
                 Save(
                     next,
                     Shape.FieldsOf(next.GetType()).Where(field => isRewritten(field.Module.Assembly) || IsPlain(field.DeclaringType!))
@@ -48,6 +53,12 @@ internal sealed class StaticSnapshot
     public int Age { get; set; }
 
     public bool IsComplete => _seen.Count <= ObjectsMax;
+
+    /// <summary>It is restored once in this many runs.</summary>
+    public int Period => 1 + (_seen.Count / ObjectsPerRun);
+
+    /// <summary>The type of an object whose state is left alone, such as a stream; null for none.</summary>
+    public Type? Unrestorable { get; }
 
     public bool IsEmpty => _fields.Count + _arrays.Count == 0;
 
@@ -74,6 +85,16 @@ internal sealed class StaticSnapshot
         || Shape.IsIn(type, "System.Collections")
         || (type.DeclaringType ?? type).Name is "Lazy`1" or "LazyHelper" or "StrongBox`1" or "StringBuilder" or "Random" or "SemaphoreSlim"
         || typeof(ITuple).IsAssignableFrom(type);
+
+    private static bool HasHiddenState(object one) =>
+        one is not (Lock or ReaderWriterLockSlim or Task { IsCompleted: true })
+        && one.GetType() is var type
+        && type != typeof(object)
+        && ThreadSafety.IsBaseLibrary(type.Assembly)
+        && !IsPlain(type)
+        && type.Name != "AsyncLocal`1"
+        && !type.Name.StartsWith('<')
+        && (type.Name == "ConditionalWeakTable`2" || !ThreadSafety.IsSafe(type));
 
     private static bool AreSame(Array one, Array other) =>
         one.GetType().GetElementType()!.IsPrimitive

@@ -44,6 +44,9 @@ internal sealed class WovenImage
                     ?.Document.Url
             );
 
+        Name = module.Assembly.Name.Name;
+        GeneratesCode = module.GetMemberReferences().Any(static one => ExternalCalls.GeneratesCode(one) || MayCompileRegex(one));
+
         // This drops code that was compiled ahead of time.
         module.Attributes = ModuleAttributes.ILOnly;
         module.Architecture = TargetArchitecture.I386;
@@ -67,6 +70,10 @@ internal sealed class WovenImage
     /// <summary>Whether it was built here, and is no package: its symbols or its sources are files.</summary>
     public bool IsUsers { get; }
 
+    public string Name { get; }
+
+    public bool GeneratesCode { get; }
+
     public static WovenImage Of(Assembly original, bool isLibrary)
     {
         lock (s_gate)
@@ -83,6 +90,10 @@ internal sealed class WovenImage
             symbols = new(_symbols);
         return context.LoadFromStream(code, _symbols.Length > 0 ? symbols : null);
     }
+
+    /// <summary>To compile its expressions again would cost each run milliseconds.</summary>
+    private static bool MayCompileRegex(MemberReference member) =>
+        member is MethodReference { Name: ".ctor", DeclaringType.Name: "Regex", Parameters.Count: > 1 };
 
     /// <summary>Finds references where the runtime finds them.</summary>
     private sealed class Resolver(AssemblyLoadContext context) : IAssemblyResolver

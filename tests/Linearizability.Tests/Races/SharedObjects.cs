@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
@@ -52,6 +53,51 @@ internal static class SharedObjects
             ["text"] = () => On(new StringBuilder(), text => text.Append('a'), text => _ = text.ToString()),
             ["random"] = () => Twice(new Random(1), random => random.Next()),
             ["headers"] = () => Twice(new HttpClient(), client => client.DefaultRequestHeaders.Add("a", "b")),
+            ["sort"] = () => Twice(new int[3], items => Array.Sort(items)),
+            ["scratch span"] = () => Twice(new byte[8], bytes => BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(4), 1)),
+            ["span and array"] = () => On(new byte[8], bytes => bytes.AsSpan(4).Fill(1), bytes => Convert.ToHexString(bytes)),
+            ["copy target"] = () => On(new int[4], items => Array.Copy(new int[2], 0, items, 2, 2), items => _ = items.Sum()),
+            ["memory"] = () => Twice(new byte[2], bytes => new byte[2]
+                        .AsMemory()
+                        .CopyTo(bytes)),
+            ["read buffer"] = () => Twice(new byte[2], bytes => new MemoryStream([1, 2]).ReadExactly(bytes, 0, 2)),
+            ["serialized item"] = () =>
+                Through(
+                    List(),
+                    list => new { Pages = new List<Page> { new(list) } },
+                    list => list.Add(1),
+                    book => JsonSerializer.Serialize(book)
+                ),
+            ["serialized value"] = () =>
+                Through(
+                    List(),
+                    list => new Dictionary<int, object[]> { [1] = [list] },
+                    list => list.Add(1),
+                    map => JsonSerializer.Serialize(map)
+                ),
+            ["select many"] = () =>
+                Through(List(), list => new[] { list }, list => list.Add(1), lists => _ = lists.SelectMany(one => one).Sum()),
+            ["xml child"] = () =>
+                Through(
+                    new XElement("c"),
+                    child => new XElement("a", new XElement("b", child)),
+                    child => child.Add("d"),
+                    root => _ = root.ToString()
+                ),
+            ["xml descendants"] = () =>
+                Through(
+                    new XElement("c"),
+                    child => new XElement("a", child),
+                    child => child.Add("d"),
+                    root => _ = root.Descendants().Count()
+                ),
+            ["json child"] = () =>
+                Through(new JsonArray(), child => new JsonObject { ["a"] = child }, child => child.Clear(), root => root.ToJsonString()),
+            ["wrapped stream"] = () => Twice(new MemoryStream(), stream => new BinaryWriter(stream).Write(1)),
+            ["wrapped builder"] = () => Twice(new StringBuilder(), text => new StringWriter(text, null).Write('a')),
+            ["wrapped transform"] = () =>
+                Twice(Aes.Create().CreateEncryptor(), one => new CryptoStream(Stream.Null, one, CryptoStreamMode.Write).WriteByte(1)),
+            ["matches"] = () => Twice(new Regex("a", RegexOptions.None, TimeSpan.FromHours(1)).Matches("aa"), matches => _ = matches[1]),
         };
 
     /// <summary>No pair needs one.</summary>
@@ -88,11 +134,35 @@ internal static class SharedObjects
                     queue => queue.Enqueue([1, 2]),
                     queue => (queue.TryDequeue(out var list) ? list : []).Add(3)
                 ),
+            ["halves"] = () => On(new byte[8], bytes => BinaryPrimitives.WriteInt32BigEndian(bytes, 1), bytes => bytes.AsSpan(4).Fill(1)),
+            ["copied halves"] = () =>
+                On(
+                    new int[4],
+                    items =>
+                        new int[2]
+                            .AsSpan()
+                            .CopyTo(items),
+                    items => Array.Copy(new int[2], 0, items, 2, 2)
+                ),
+            ["sorted halves"] = () => On(new int[4], items => Array.Sort(items, 0, 2), items => Array.Clear(items, 2, 2)),
+            ["key"] = () => Twice(new byte[16], key => _ = (HMACSHA256.HashData(key, key), key.AsSpan().IndexOf((byte)1), key.Clone())),
+            ["own stacks"] = () => Twice(0, _ => Random.Shared.NextBytes(stackalloc byte[4])),
+            ["xml siblings"] = () =>
+                On(XElement.Parse("<a><b/><c/></a>"), root => root.Element("b")!.Add("d"), root => _ = root.Element("c")!.ToString()),
+            ["found matches"] = () =>
+                Twice(Filled(new Regex("a", RegexOptions.None, TimeSpan.FromHours(1)).Matches("aa")), matches => _ = matches[1]),
+            ["table copy"] = () => Twice(new System.Data.DataTable(), table => _ = (table.Rows.Count, table.Copy())),
             ["flag"] = () =>
                 Through(List(), list => (List: list, Done: new bool[1]), _ => { }, Publish, both => (both.Done[0] ? both.List : []).Add(1)),
         };
 
     private static Dictionary<int, int> Map() => new() { [1] = 1 };
+
+    private static MatchCollection Filled(MatchCollection matches)
+    {
+        Assert.Equal(2, matches.Count);
+        return matches;
+    }
 
     private static List<int> List() => [1, 2];
 

@@ -74,6 +74,14 @@ public static class Uses
 
     public static Task Humanizer() => AgreeAsync(() => "OpenOrder".Humanize() + 12.ToWords(CultureInfo.InvariantCulture));
 
+    /// <summary>The package keeps its logger in a static field, which each run must find as new.</summary>
+    public static Task StaticFields()
+    {
+        Check(global::Serilog.Log.Logger is not global::Serilog.Core.Logger);
+        global::Serilog.Log.Logger = new global::Serilog.LoggerConfiguration().CreateLogger();
+        return AgreeAsync(() => global::Serilog.Log.Logger);
+    }
+
     public static Task LazyCache()
     {
         var cache = new CachingService(new LazyCache.Providers.MemoryCacheProvider(new MemoryCache(new MemoryCacheOptions())));

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Shop;
@@ -10,4 +11,14 @@ public sealed class ShopController(IConfiguration settings, IHostEnvironment env
     [HttpGet("/about")]
     public string About() =>
         $"{environment.ApplicationName} {settings["Shop:Name"]} {AppContext.GetData("Shop.IsOpen")} {System.IO.File.ReadAllText("price.txt")}";
+
+    /// <summary>Always fails.</summary>
+    [HttpGet("/broken")]
+    public string Broken() => throw new NotSupportedException(environment.ApplicationName);
+
+    /// <summary>A call of a native library, as a package would make it.</summary>
+    public static int ProcessId() => GetProcessId();
+
+    [DllImport("libc", EntryPoint = "getpid")]
+    private static extern int GetProcessId();
 }

@@ -13,24 +13,45 @@ internal static class ApplicationHooks
     public static void ShowEntryAssembly() => Assembly.SetEntryAssembly(OsProcess.Current.EntryAssembly ?? Kernel.Current.Scenario);
 
     [Hook($"{nameof(LockHandle)}::.ctor(*)")]
-    public static void NoteLock(object handle) => Note(() => ((LockHandle)handle).Lease.TimeToLive);
+    public static void NoteLock(object _, object __, object keeper) => Note(LeaseKind.Lock, ((TicketKeeper)keeper).Ticket.Lease.TimeToLive);
+
+    /// <summary>Any process may renew a lease. Its length is one that the run has seen.</summary>
+    [Hook($"{nameof(LockClient)}::{nameof(LockClient.RenewAsync)}(*)")]
+    public static void NoteRenewal()
+    {
+        if (Kernel.Current.Runtime.Leases.Latest.LastOrDefault(static one => one.Kind == LeaseKind.Lock) is { } longest)
+        {
+            Note(LeaseKind.Lock, longest.Length);
+        }
+    }
+
+    [Hook($"{nameof(KeyClient)}::{nameof(KeyClient.PutAsync)}(*)")]
+    public static void NoteKey(object _, object __, object? ___, object options) => Note(LeaseKind.Key, ((PutOptions)options).TimeToLive);
+
+    [Hook($"{nameof(QueueTransaction)}::{nameof(QueueTransaction.Put)}(*)")]
+    public static void NoteKeyOfTransaction(object _, object __, object? ___, object timeToLive) =>
+        Note(LeaseKind.Key, (TimeSpan)timeToLive);
 
     [Hook($"{nameof(ConsumeOptions)}::get_{nameof(ConsumeOptions.Visibility)}()")]
     public static void NoteVisibility(object options) => OsProcess.Current.Visibility = ((ConsumeOptions)options).Visibility;
 
     [Hook($"{nameof(Lease)}::get_{nameof(Lease.Payload)}()")]
-    public static void NoteMessage()
+    public static void NoteMessage() => Note(LeaseKind.Message, OsProcess.Current.Visibility ?? TimeSpan.Zero);
+
+    [Hook(Hook.DiscardedTask)]
+    public static void NoteDiscarded(object? task, object place)
     {
-        if (OsProcess.Current.Visibility is { } visibility)
+        if (task is Task { IsCompletedSuccessfully: false } open)
         {
-            Note(() => visibility);
+            Kernel.Current.Runtime.Discarded.Add(open, (string)place);
         }
     }
 
-    private static void Note(Func<TimeSpan> length)
+    private static void Note(LeaseKind kind, TimeSpan length)
     {
-        var kernel = Kernel.Current;
-        OsProcess.Current.Lease = new(kernel.Now, length);
-        kernel.Runtime.OnLease?.Invoke(OsProcess.Current);
+        if (length > TimeSpan.Zero)
+        {
+            Kernel.Current.Runtime.Leases.Note(new(kind, length, OsProcess.Current));
+        }
     }
 }

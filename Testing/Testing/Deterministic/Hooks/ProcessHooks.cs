@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Scheduling;
 using Wetware.Testing.Deterministic.Os;
 using Wetware.Testing.Deterministic.Patching;
 using static Wetware.Testing.Deterministic.Hooks.SystemCall;
@@ -58,8 +59,20 @@ internal static unsafe class ProcessHooks
         }
     }
 
+    /// <summary>A failed <c>Debug.Assert</c> would end the worker.</summary>
+    [Hook("DebugProvider::FailCore(*)")]
+    public static long FailAssertion(string stack, string? message)
+    {
+        Kernel.Current.Scheduler.Fail(new DebugAssertException($"Debug.Assert has failed: {message}\n{stack}"));
+        return 0;
+    }
+
     [Hook(Hook.AnyImport, TakesName = true)]
-    public static void NoteNativeCall(string name) => Kernel.Current.NativeCall = name;
+    public static void NoteNativeCall(string name)
+    {
+        Kernel.Current.NativeCall = name;
+        Kernel.Current.Runtime.NativeLibraries.Add(name[..Math.Max(0, name.LastIndexOf('.'))]);
+    }
 
     [Hook(
         "ForkAndExecProcess",

@@ -41,9 +41,6 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
     /// <summary>The visibility timeout of its latest consumer.</summary>
     public TimeSpan? Visibility { get; set; }
 
-    /// <summary>The lock or message that it has taken last.</summary>
-    public TakenLease? Lease { get; set; }
-
     public static string Describe(ControlledThread thread) => $"'{thread.Name}' of {(thread.Owner as OsProcess)?.Computer.Name}";
 
     /// <summary>Adds an item to its thread pool.</summary>

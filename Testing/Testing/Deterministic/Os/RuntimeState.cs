@@ -24,6 +24,12 @@ internal sealed class RuntimeState
 
     public FailedAssertions Assertions { get; } = new();
 
-    /// <summary>Runs inside a hook when a process takes a lock or a message, so it may only queue work.</summary>
-    public Action<OsProcess>? OnLease { get; set; }
+    public Leases Leases { get; } = new();
+
+    public DiscardedTasks Discarded { get; } = new();
+
+    public SortedSet<string> FailedRequests { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The native libraries that the run has called, which see the real computer.</summary>
+    public SortedSet<string> NativeLibraries { get; } = new(StringComparer.Ordinal);
 }

@@ -1,6 +1,19 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>A lock or the lease of a message.</summary>
-/// <param name="At">When a process took it.</param>
-/// <param name="Length">The silence after which it expires. It is known only after the step in which it was taken.</param>
-internal sealed record TakenLease(TimeSpan At, Func<TimeSpan> Length);
+/// <summary>Something that a process holds until it has been silent for a time.</summary>
+/// <param name="Kind">What it is.</param>
+/// <param name="Length">The silence after which it expires.</param>
+/// <param name="Holder">The process that has taken it.</param>
+internal sealed record TakenLease(LeaseKind Kind, TimeSpan Length, OsProcess Holder)
+{
+    public (LeaseKind Kind, int Magnitude) Sort => (Kind, (int)long.Log2(Length.Ticks));
+}
+
+internal enum LeaseKind
+{
+    Lock,
+    Message,
+
+    /// <summary>A key with a time to live.</summary>
+    Key,
+}

@@ -1,6 +1,10 @@
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Wetware.Core;
+using ModuleDefinition = Mono.Cecil.ModuleDefinition;
 
 namespace Wetware.Testing.Deterministic.Patching;
 
@@ -15,14 +19,15 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
     /// <summary>The targets in all copies so far.</summary>
     public HashSet<string> Found { get; } = [];
 
+    /// <summary>Whether it is managed code that calls a native library.</summary>
     public static bool HasImports(string path)
     {
-        using var module = ModuleDefinition.ReadModule(path);
-        return module.HasModuleReferences;
+        using var file = new PEReader(File.OpenRead(path));
+        return file.HasMetadata && file.GetMetadataReader().GetTableRowCount(TableIndex.ImplMap) > 0;
     }
 
     /// <summary>Returns the path of the copy.</summary>
-    public string Patch(string path, bool isScenario)
+    public string Patch(string path, ModuleRole role)
     {
         using var resolver = new DefaultAssemblyResolver();
         foreach (var searched in paths.Values.Select(Path.GetDirectoryName).Distinct())
@@ -43,21 +48,27 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
         // A coverage collector changes the file, and keeps its id.
         var folder = cache.GetOrBuild(
             [
-                $"{path} {module.Mvid} {new FileInfo(path).Length} {WetwareTelemetry.Version}",
+                $"{path} {module.Mvid} {new FileInfo(path).Length} {WetwareTelemetry.Version} {role}",
                 .. hooks.Select(static hook => $"{hook.Target} {hook.Handler}"),
             ],
-            draft => Write(module, draft, isScenario)
+            draft => Write(module, draft, role)
         );
         Found.UnionWith(File.ReadLines(Path.Combine(folder, TargetsFile)));
         return Path.Combine(folder, Path.GetFileName(path));
     }
 
-    private void Write(ModuleDefinition module, string folder, bool isScenario)
+    private void Write(ModuleDefinition module, string folder, ModuleRole role)
     {
         // This drops code that was compiled ahead of time, which would not call the hooks.
         module.Attributes = ModuleAttributes.ILOnly;
         module.Architecture = TargetArchitecture.I386;
-        File.WriteAllLines(Path.Combine(folder, TargetsFile), new ModulePatcher(module, hooks).Patch(isScenario));
+        var patcher = new ModulePatcher(module, hooks);
+        File.WriteAllLines(Path.Combine(folder, TargetsFile), patcher.Patch(isForeign: role != ModuleRole.Hooked));
+        if (role == ModuleRole.Scenario)
+        {
+            patcher.WatchDiscardedTasks();
+        }
+
         module.Write(
             Path.Combine(folder, Path.GetFileName(module.FileName)),
             module.HasSymbols ? new() { SymbolWriterProvider = new PortablePdbWriterProvider() } : new()

@@ -11,8 +11,11 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName)
     /// <summary>The result of a handler that lets the target run.</summary>
     public const long Real = long.MinValue;
 
-    /// <summary>The target that stands for each native function which the assembly of a scenario imports.</summary>
+    /// <summary>The target that stands for each native function which the application or a package imports.</summary>
     public const string AnyImport = "*";
+
+    /// <summary>The target that stands for each place at which the assembly of a scenario drops a task. It gets the task and the place.</summary>
+    public const string DiscardedTask = "discarded task";
 
     /// <summary>The class that is added to the core library. It has a field with the function pointer for each target.</summary>
     public const string Holder = "SimulationHooks";

@@ -1,7 +1,7 @@
 namespace Wetware.Testing.Deterministic.Patching;
 
 /// <summary>
-/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first.
+/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first; a struct is boxed, and a span is null.
 /// Its result replaces the target's, unless that is <see cref="Hook.Real"/> or it has none. It must not throw.
 /// </summary>
 /// <param name="targets">

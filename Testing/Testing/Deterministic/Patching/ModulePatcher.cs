@@ -1,6 +1,8 @@
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
 using static Mono.Cecil.Cil.Instruction;
 
 namespace Wetware.Testing.Deterministic.Patching;
@@ -54,18 +56,18 @@ internal sealed class ModulePatcher
         new($"the cluster simulator does not know .NET {Environment.Version}: {target} is missing or has changed; update Wetware.Testing");
 
     /// <summary>Patches the module, and returns the targets that it has.</summary>
-    /// <param name="isScenario">Whether it is the user's module, whose imports are only observed.</param>
-    public List<string> Patch(bool isScenario)
+    /// <param name="isForeign">Whether it is a module of the user or of a package, whose imports are only observed.</param>
+    public List<string> Patch(bool isForeign)
     {
         var found = new List<string>();
         var owners = _hooks.Keys.Select(static target => target.Split("::")[0]).ToHashSet();
         foreach (var type in _module.GetTypes())
         {
-            var isOwner = !isScenario && owners.Contains(type.Name);
+            var isOwner = !isForeign && owners.Contains(type.Name);
             foreach (var method in type.Methods.Where(method => method.IsPInvokeImpl || (isOwner && method.HasBody)).ToArray())
             {
                 var target = NameOf(method);
-                var hook = _hooks.GetValueOrDefault(isScenario ? Hook.AnyImport : target)
+                var hook = _hooks.GetValueOrDefault(isForeign ? Hook.AnyImport : target)
                     ?? _hooks.GetValueOrDefault($"{type.Name}::{method.Name}(*)");
                 if (hook is not null)
                 {
@@ -76,6 +78,43 @@ internal sealed class ModulePatcher
         }
 
         return found;
+    }
+
+    /// <summary>Shows the simulator each task that the module drops.</summary>
+    public void WatchDiscardedTasks()
+    {
+        var note = new MethodDefinition("<NoteDiscarded>", MethodAttributes.Assembly | MethodAttributes.Static, Types.Void)
+        {
+            Parameters = { new(Types.Object), new(Types.Object) },
+        };
+        note.Body.GetILProcessor().Emit(OpCodes.Ret);
+        Intercept(note, _hooks[Hook.DiscardedTask], Hook.DiscardedTask);
+        foreach (var method in _module.GetTypes().SelectMany(static type => type.Methods).Where(static method => method.HasBody))
+        {
+            var drops = method.Body.Instructions.Where(static one => CallResults.IsDiscardedTask(one.Previous, one)).ToList();
+            if (drops.Count == 0)
+            {
+                continue;
+            }
+
+            method.Body.SimplifyMacros();
+            foreach (var drop in drops)
+            {
+                var line = method.DebugInformation.SequencePoints.LastOrDefault(point => !point.IsHidden && point.Offset <= drop.Offset);
+                var site = new Site(
+                    "",
+                    Site.MethodName(method.DeclaringType.FullName, method.Name),
+                    line?.Document.Url,
+                    line?.StartLine ?? 0
+                );
+                drop.OpCode = OpCodes.Ldstr;
+                drop.Operand = site.Place;
+            }
+
+            drops.ForEach(drop => method.Body.GetILProcessor().InsertAfter(drop, Create(OpCodes.Call, note)));
+        }
+
+        _module.Types.Add(new("", "<Simulation>", TypeAttributes.Abstract | TypeAttributes.Sealed, Types.Object) { Methods = { note } });
     }
 
     private static string NameOf(MethodDefinition method)
@@ -228,8 +267,15 @@ internal sealed class ModulePatcher
             }
 
             call.Parameters.Add(new(type));
+            var actual = argument.ParameterType;
+            if (actual.Name is "Span`1" or "ReadOnlySpan`1")
+            {
+                yield return Create(OpCodes.Ldnull);
+                continue;
+            }
+
             yield return Create(OpCodes.Ldarg, argument);
-            yield return Create(ConversionTo(type));
+            yield return actual.IsValueType && !type.IsPrimitive ? Create(OpCodes.Box, actual) : Create(ConversionTo(type));
         }
     }
 

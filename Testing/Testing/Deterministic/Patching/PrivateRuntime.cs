@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Testing.Deterministic.Patching;
 
@@ -67,19 +68,23 @@ internal sealed record PrivateRuntime(string Host, string Program)
         var patched = new Dictionary<string, string>(paths);
         foreach (var name in s_frameworkModules.Concat(s_ownModules))
         {
-            patched[name] = patcher.Patch(paths[name], isScenario: false);
+            patched[name] = patcher.Patch(paths[name], ModuleRole.Hooked);
         }
 
-        if (Array.Find(hooks, hook => hook.Target != Hook.AnyImport && !patcher.Found.Contains(hook.Target)) is { } missing)
+        if (
+            Array.Find(hooks, hook => hook.Target is not (Hook.AnyImport or Hook.DiscardedTask) && !patcher.Found.Contains(hook.Target)) is
+            { } missing
+        )
         {
             throw ModulePatcher.Unknown(missing.Target);
         }
 
-        if (AssemblyPatcher.HasImports(scenario.Location))
+        foreach (var (name, path) in paths.Where(static one => IsForeign(one.Key, one.Value) && AssemblyPatcher.HasImports(one.Value)))
         {
-            patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, isScenario: true);
+            patched[name] = path == scenario.Location ? path : patcher.Patch(path, ModuleRole.Native);
         }
 
+        patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, ModuleRole.Scenario);
         var runtime = cache.GetOrBuild(s_frameworkModules.Select(name => patched[name]), folder => CopyRuntime(folder, patched));
         var own = paths
             .Where(static one => Path.GetDirectoryName(one.Value) != FrameworkFolder)
@@ -90,6 +95,12 @@ internal sealed record PrivateRuntime(string Host, string Program)
         cache.DeleteExpired();
         return new(Path.Combine(runtime, "dotnet"), Path.Combine(application, $"{Launcher}.dll"));
     }
+
+    /// <summary>Whether it belongs to the application or its packages, and not to .NET, to Wetware, or to the tools that run a test.</summary>
+    private static bool IsForeign(string name, string path) =>
+        !path.StartsWith(Path.Combine(Installation, "shared"), StringComparison.Ordinal)
+        && !name.StartsWith("Wetware.", StringComparison.Ordinal)
+        && !Sandbox.IsTestTool(name);
 
     private static Dictionary<string, string> AssemblyPaths(Assembly scenario) =>
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)

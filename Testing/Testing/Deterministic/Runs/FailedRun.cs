@@ -22,7 +22,10 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
             FormattableString.Invariant(
                 $"seed {Plan.Seed}, after {Result.Run.Elapsed.TotalSeconds:F3} virtual seconds, with {items.Length} of {generated} generated calls and faults"
             ),
-            .. items.OrderByDescending(static item => item.IsFault).Take(ShownItemsMax).Select(static item => $"  {item.Text}"),
+            .. items
+                .OrderByDescending(static item => item.IsFault)
+                .Take(ShownItemsMax)
+                .Select(static item => $"  {(item.IsFault ? "" : "generated: ")}{item.Text}"),
             "the log ends:",
             .. Result
                 .Log.Split('\n', StringSplitOptions.RemoveEmptyEntries)

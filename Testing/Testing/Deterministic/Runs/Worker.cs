@@ -91,6 +91,9 @@ internal static class Worker
                 .. kernel.Runtime.Assertions.FirstUnexpected is { } caught
                     ? [new(GapKinds.CaughtAssertion, caught.GetType().Name)]
                     : Array.Empty<Gap>(),
+                .. kernel.Runtime.NativeLibraries.Select(static name => new Gap(GapKinds.ExternalCall, $"the native library {name}")),
+                .. kernel.Runtime.Discarded.Gaps.Distinct(),
+                .. kernel.Runtime.FailedRequests.Select(static text => new Gap(GapKinds.UnobservedWork, text)),
             ],
         };
         var failure = halt == Halt.Stuck ? Stuck(kernel, options.Watchdog) : kernel.Scheduler.Failure!;
@@ -127,25 +130,45 @@ internal static class Worker
     {
         var limit = options.TimeLimit;
         kernel.After(limit, () => kernel.Scheduler.Fail(new HangException($"the scenario has not ended after {limit} of virtual time")));
-        Exception end = new RunAbortedException();
+        Exception? failure = null;
         try
         {
             await scenario(cluster).ConfigureAwait(false);
-            end = (
-                options.Accepts.HasFlag(GapKinds.CaughtAssertion) || kernel.Runtime.Assertions.FirstUnexpected is not { } caught
-                    ? null
-                    : new CaughtAssertionException(caught)
-            )
-                ?? cluster.Hosts.Select(static host => host.CrashLoop).FirstOrDefault(static loop => loop is not null)
-                ?? end;
         }
-        catch (Exception failure)
+        catch (Exception thrown)
         {
-            end = failure;
+            failure = FailedAssertions.IsPass(thrown) ? null : thrown;
         }
 
+        var end = failure
+            ?? FindGap(kernel.Runtime, options.Accepts)
+            ?? cluster.Hosts.Select(static host => host.CrashLoop).FirstOrDefault(static loop => loop is not null)
+            ?? new RunAbortedException();
         kernel.Call(() => kernel.Network.Computers.ToList().ForEach(static computer => computer.Process?.Pause()));
         kernel.Scheduler.Fail(end);
+    }
+
+    /// <summary>The failure for something that could hide a bug, and that the test does not accept.</summary>
+    private static Exception? FindGap(RuntimeState runtime, GapKinds accepted)
+    {
+        if (!accepted.HasFlag(GapKinds.CaughtAssertion) && runtime.Assertions.FirstUnexpected is { } caught)
+        {
+            return new HiddenException(
+                $"an assertion failed, and did not reach the scenario; {Gap.Remedy(GapKinds.CaughtAssertion)}",
+                caught
+            );
+        }
+
+        if (!accepted.HasFlag(GapKinds.UnobservedWork) && runtime.Discarded.FirstBug is { } lost)
+        {
+            return new HiddenException($"a task that nobody awaits has failed; {Gap.Remedy(GapKinds.UnobservedWork)}", lost);
+        }
+
+        return !accepted.HasFlag(GapKinds.ExternalCall) && runtime.NativeLibraries.Count > 0
+            ? new EscapeException(
+                $"the run called the native library {runtime.NativeLibraries.Min}, whose files, sockets and clock no fault reaches; {Gap.Remedy(GapKinds.ExternalCall)}"
+            )
+            : null;
     }
 
     private static EscapeException Stuck(Kernel kernel, TimeSpan watchdog) =>
@@ -157,8 +180,8 @@ internal static class Worker
     private static RunResult Describe(ClusterRun run, Exception failure)
     {
         using var page = new StringWriter();
-        var isCaught = failure is CaughtAssertionException;
-        failure = isCaught ? failure.InnerException! : failure;
+        var hidden = failure as HiddenException;
+        failure = hidden?.InnerException ?? failure;
         var check = (failure as LinearizabilityException)?.Result;
         check?.WriteHtml(page);
         var (problem, text) = failure switch
@@ -167,10 +190,7 @@ internal static class Worker
             HangException => (SimulationProblem.Hang, failure.Message),
             LinearizabilityException => (SimulationProblem.NotLinearizable, failure.Message),
             InvariantException => (SimulationProblem.ClusterFailed, failure.Message),
-            _ when isCaught => (
-                SimulationProblem.ScenarioFailed,
-                $"an assertion failed, and did not reach the scenario; to accept that, set Accepts = GapKinds.CaughtAssertion in the options\n{failure}"
-            ),
+            _ when hidden is not null => (SimulationProblem.ScenarioFailed, $"{hidden.Message}\n{failure}"),
             _ => (SimulationProblem.ScenarioFailed, failure.ToString()),
         };
         return new(run, problem)
@@ -181,5 +201,5 @@ internal static class Worker
         };
     }
 
-    private sealed class CaughtAssertionException(Exception assertion) : Exception(assertion.Message, assertion);
+    private sealed class HiddenException(string message, Exception failure) : Exception(message, failure);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
@@ -53,6 +54,13 @@ internal sealed class EntryPoint
         using var signal = stop.Register(() => (lifetime is null ? () => ended.TrySetCanceled(stop) : (Action)lifetime.StopApplication)());
         var code = await ended.Task.ConfigureAwait(false);
         await NodePrograms.ThrowIfFailedAsync(services).ConfigureAwait(false);
+        if (place is not null && lifetime is null && code is null or 0)
+        {
+            throw new InvalidOperationException(
+                $"the Main of {process.EntryAssembly.GetName().Name} has returned without building a host; name a type of the application's project"
+            );
+        }
+
         if (code is int and not 0)
         {
             throw new IOException($"{process.EntryAssembly.GetName().Name} has exited with code {code}");
@@ -81,6 +89,7 @@ internal sealed class EntryPoint
             {
                 lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();
                 var node = place is null ? null : Place(application.Services, place);
+                new FailedRequests(Kernel.Current.Runtime, host.Name).Watch(application.Services.GetService<DiagnosticListener>());
                 Listen(application.Services.GetRequiredService<IConfiguration>());
                 lifetime.ApplicationStarted.Register(() =>
                 {

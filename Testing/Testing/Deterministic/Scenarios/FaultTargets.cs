@@ -15,13 +15,6 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
     public List<SimulatedHost> Others =>
         [.. cluster.Hosts.Skip(1).Where(static host => host is { IsNode: false, IsSpared: false, IsRunning: true })];
 
-    /// <summary>The host that has taken a lock or a message last; null for none.</summary>
-    public SimulatedHost? LastHolder =>
-        Nodes
-            .Concat(Others)
-            .Where(static host => host is { IsRunning: true, Computer.Process: { Lease: not null, IsPaused: false } })
-            .MaxBy(static host => host.Computer.Process!.Lease!.At);
-
     /// <summary>Null if all hosts are spared.</summary>
     public SimulatedHost? Choose(PlannedStep step)
     {
@@ -31,25 +24,40 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
         return leader ?? (all.Count == 0 ? null : all[(step.Target + (step.HitsOther ? step.Detail : 0)) % all.Count]);
     }
 
-    /// <summary>Waits until a host has just taken a lock or a message, and is a little into its work.</summary>
-    public async Task<SimulatedHost?> CatchHolderAsync(PlannedStep step)
+    /// <summary>One of the sorts of lease that the run uses, if possible one that is short enough; null for none.</summary>
+    public TakenLease? ChooseLease(PlannedStep step, Predicate<TimeSpan> isShortEnough)
     {
+        var held = kernel.Runtime.Leases.Latest.Where(lease => HostOf(lease) is not null).ToList();
+        var choices = held.Exists(lease => isShortEnough(lease.Length)) ? held.FindAll(lease => isShortEnough(lease.Length)) : held;
+        return choices.Count == 0 ? null : choices[step.AtMilliseconds / 2 % choices.Count];
+    }
+
+    /// <summary>Waits until a host has just taken such a lease, and is a little into its work.</summary>
+    public async Task<SimulatedHost?> CatchHolderAsync(PlannedStep step, TakenLease example)
+    {
+        var leases = kernel.Runtime.Leases;
         var taken = new TaskCompletionSource();
-        kernel.Runtime.OnLease = process =>
+        leases.OnTaken = lease =>
         {
-            if (LastHolder?.Computer == process.Computer)
+            if (lease.Sort == example.Sort && HostOf(lease) is not null)
             {
-                kernel.Runtime.OnLease = null;
+                leases.OnTaken = null;
                 cluster.Self.Computer.Process!.Queue("lease", () => taken.TrySetResult());
             }
         };
         await taken
             .Task.WaitAsync(s_leaseWait)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        kernel.Runtime.OnLease = null;
+        leases.OnTaken = null;
 
         // From nothing to a second, because the work may be short or long. Whoever holds the lock by then is hit.
         await Task.Delay((int)Math.Pow(1_000, step.Detail / 99.0) - 1).ConfigureAwait(false);
-        return LastHolder;
+        var holder = HostOf(leases.LatestLike(example));
+
+        // A node may have taken it for a client of the HTTP API.
+        return holder is { IsNode: true } && step.HitsOther ? Choose(step) : holder;
     }
+
+    private SimulatedHost? HostOf(TakenLease lease) =>
+        Nodes.Concat(Others).FirstOrDefault(host => host.IsRunning && host.Computer.Process == lease.Holder && !lease.Holder.IsPaused);
 }

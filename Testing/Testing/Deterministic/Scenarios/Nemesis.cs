@@ -60,13 +60,10 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
                 await (step.IsMild ? Task.CompletedTask : handover).ConfigureAwait(false);
 
                 // One in each call, because a run must wait for its end. A mild fault may overlap a step that relies on its being short.
-                var outlasts =
-                    !hasOutlasted
-                    && step.MayOutlastLease
-                    && (!step.IsMild || plan.All(static other => other.IsFault))
-                    && _targets.LastHolder is not null;
-                hasOutlasted |= outlasts;
-                faults.Add(outlasts ? OutlastLeaseAsync(step) : InjectAsync(step, _targets.Choose(step)));
+                var mayOutlast = !hasOutlasted && step.MayOutlastLease && (!step.IsMild || plan.All(static other => other.IsFault));
+                var lease = mayOutlast ? _targets.ChooseLease(step, CanOutlast) : null;
+                hasOutlasted |= lease is not null;
+                faults.Add(lease is null ? InjectAsync(step, _targets.Choose(step)) : OutlastAsync(step, lease));
                 continue;
             }
 
@@ -99,14 +96,16 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         };
     }
 
-    private async Task OutlastLeaseAsync(PlannedStep step)
+    private static TimeSpan Beyond(TimeSpan lease) => (1.5 * lease) + s_takeover;
+
+    private bool CanOutlast(TimeSpan lease) => lease < timeLimit && Beyond(lease) < (timeLimit - kernel.Now) / 2;
+
+    private async Task OutlastAsync(PlannedStep step, TakenLease lease)
     {
-        if (await _targets.CatchHolderAsync(step).ConfigureAwait(false) is { } holder)
+        if (await _targets.CatchHolderAsync(step, lease).ConfigureAwait(false) is { } holder)
         {
             // A lease too long for the run, such as one of an hour, leaves the fault as it was drawn.
-            var beyond = (1.5 * holder.Computer.Process!.Lease!.Length()) + s_takeover;
-            var length =
-                beyond < (timeLimit - kernel.Now) / 2 ? Math.Max(step.Milliseconds, (int)beyond.TotalMilliseconds) : step.Milliseconds;
+            var length = Math.Max(step.Milliseconds, CanOutlast(lease.Length) ? (int)Beyond(lease.Length).TotalMilliseconds : 0);
             await InjectAsync(step with { Milliseconds = length }, holder).ConfigureAwait(false);
         }
     }

@@ -1,0 +1,81 @@
+using System.Collections;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using System.Xml;
+using System.Xml.Linq;
+using Wetware.Linearizability.Values;
+
+namespace Wetware.Linearizability.Races;
+
+/// <summary>The other objects that a call reaches through an object of the base library.</summary>
+internal static class Parts
+{
+    /// <summary>The members of a node that read all the nodes below it.</summary>
+    private static readonly string[] s_deepReads = MemberNames.Words(
+        "ToString ToJson WriteTo WriteContentTo Save DeepClone DeepEquals Clone get_Value get_Inner get_Outer Select GetElementsByTagName"
+    );
+
+    private static readonly string[] s_innerTypes = MemberNames.Words(
+        "Stream DeflateStream TextWriter TextReader XmlWriter XmlReader IBufferWriter`1 ICryptoTransform DataTable IList`1"
+    );
+
+    /// <summary>The fields to which a wrapper passes its calls on, such as the stream of a writer, or the table of a row.</summary>
+    public static FieldInfo[] InnerOf(Type type) =>
+        Array.FindAll(Shape.FieldsOf(type), field =>
+            ThreadSafety.IsBaseLibrary(field.Module.Assembly)
+            && (
+                s_innerTypes.Contains(field.FieldType.Name)
+                || (field.FieldType.Name == "StringBuilder" && type.IsAssignableTo(typeof(TextWriter)))
+            )
+        );
+
+    /// <summary>What finds the objects that a member uses as it uses this one; null for none.</summary>
+    public static Func<object, IEnumerable>? FinderOf(Type type, string member)
+    {
+        var isDeep = MemberNames.Has(s_deepReads, member);
+        return type.Namespace switch
+        {
+            "System.Xml.Linq" when member is "Remove" or "ReplaceWith" or "AddAfterSelf" or "AddBeforeSelf" => ParentOfX,
+            "System.Xml.Linq" when isDeep => ChildrenOfX,
+            "System.Xml" when isDeep => ChildrenOfXml,
+            "System.Text.Json.Nodes" when isDeep => ChildrenOfJson,
+            _ => null,
+        };
+    }
+
+    /// <summary>What finds the items of a collection without taking a lock or running a query; null if that is not known, or they are plain.</summary>
+    public static Func<object, IEnumerable>? ItemFinderOf(Type type) =>
+        (type.GetElementType() ?? type.GenericTypeArguments.LastOrDefault()) is { } item && Shape.IsScalar(item) ? null
+        : !type.IsArray && !Shape.IsIn(type, "System.Collections") ? null
+        : typeof(IDictionary).IsAssignableFrom(type) ? ValuesOf
+        : typeof(IList).IsAssignableFrom(type) || type.Namespace == "System.Collections.Generic" ? ItemsOf
+        : null;
+
+    /// <summary>Whether a read fills it, as that of the matches of a regular expression does until the last is found.</summary>
+    public static bool IsFilledByReads(object one) =>
+        one is System.Text.RegularExpressions.MatchCollection
+        && one.GetType().GetField("_done", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one) is false;
+
+    private static IEnumerable ItemsOf(object collection) =>
+        collection.GetType().GetProperty("IsDefault")?.GetValue(collection) is true
+            ? Array.Empty<object>()
+            : collection as IEnumerable ?? Array.Empty<object>();
+
+    private static IEnumerable ValuesOf(object dictionary)
+    {
+        foreach (DictionaryEntry entry in (IDictionary)dictionary)
+        {
+            yield return entry.Value;
+        }
+    }
+
+    private static XElement?[] ParentOfX(object node) => [(node as XObject)?.Parent];
+
+    private static IEnumerable ChildrenOfX(object node) =>
+        ((node as XContainer)?.Elements() ?? []).Concat<object>((node as XElement)?.Attributes() ?? []);
+
+    private static IEnumerable ChildrenOfXml(object node) => (node as XmlNode)?.ChildNodes ?? (IEnumerable)Array.Empty<object>();
+
+    private static IEnumerable ChildrenOfJson(object node) =>
+        (node as JsonObject)?.Select(static pair => pair.Value) ?? node as JsonArray ?? Enumerable.Empty<JsonNode?>();
+}

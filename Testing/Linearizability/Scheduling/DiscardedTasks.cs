@@ -1,0 +1,48 @@
+namespace Wetware.Linearizability.Scheduling;
+
+/// <summary>The tasks of one run that the user's code has started and thrown away, so that nobody sees how they end.</summary>
+internal sealed class DiscardedTasks
+{
+    /// <summary>The list is cleared of the tasks that have succeeded whenever it has grown by this many.</summary>
+    private const int SweepPeriod = 1_024;
+
+    private readonly List<(Task Task, string Place)> _tasks = [];
+    private int _added;
+
+    /// <summary>One for each task that has failed or not ended. A failed assertion is a gap of another kind.</summary>
+    public IEnumerable<Gap> Gaps =>
+        from one in _tasks
+        where !one.Task.IsCompleted || (FailureOf(one.Task) is { } failure && !FailedAssertions.IsAssertion(failure.GetType()))
+        select new Gap(
+            GapKinds.UnobservedWork,
+            $"the task that nobody awaits at {one.Place} {(FailureOf(one.Task) is { } failure ? $"threw {failure.GetType().Name}" : "had not ended")}"
+        );
+
+    /// <summary>
+    /// The first exception of a type that nobody throws on purpose. Others may be meant: a fake throws <see cref="IOException"/> to show
+    /// that the caller does not depend on it.
+    /// </summary>
+    public Exception? FirstBug =>
+        _tasks
+            .Select(static one => FailureOf(one.Task))
+            .FirstOrDefault(static failure =>
+                failure
+                    is NullReferenceException
+                        or IndexOutOfRangeException
+                        or InvalidCastException
+                        or KeyNotFoundException
+                        or ArithmeticException
+            );
+
+    public void Add(Task task, string place)
+    {
+        if (++_added % SweepPeriod == 0)
+        {
+            _tasks.RemoveAll(static one => one.Task.IsCompleted && !one.Task.IsFaulted);
+        }
+
+        _tasks.Add((task, place));
+    }
+
+    private static Exception? FailureOf(Task task) => task.Exception?.GetBaseException();
+}

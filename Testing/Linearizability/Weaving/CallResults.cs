@@ -1,0 +1,42 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Says by the instructions after a call what its author does with the result.</summary>
+internal static class CallResults
+{
+    /// <summary>
+    /// Whether the next call, apart from those of an await, is an assertion. So it is with a wait that guards against a hang, as in
+    /// <c>Assert.True(done.Wait(5_000))</c> and <c>Assert.Same(work, await Task.WhenAny(work, Task.Delay(5_000)))</c>.
+    /// </summary>
+    public static bool IsAsserted(ReadOnlySpan<Instruction> following)
+    {
+        foreach (var instruction in following)
+        {
+            if (instruction.OpCode == OpCodes.Ret)
+            {
+                break;
+            }
+
+            if (
+                instruction.Operand is MethodReference callee
+                && HookTable.NamespaceOf(callee.DeclaringType) is not "System.Runtime.CompilerServices" and var space
+                && callee.Name is not ("WhenAny" or "ConfigureAwait" or "GetAwaiter")
+            )
+            {
+                return FailedAssertions.IsFramework(space);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a call returns a task, and the next instruction drops it.</summary>
+    public static bool IsDiscardedTask(Instruction? call, Instruction next) =>
+        next.OpCode == OpCodes.Pop
+        && call is { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference callee }
+        && Accesses.Resolve(callee.ReturnType, callee.DeclaringType, callee)
+            is { Namespace: "System.Threading.Tasks", Name: "Task" or "Task`1" };
+}

@@ -1,0 +1,58 @@
+using Mono.Cecil;
+using Wetware.Linearizability.Races;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Says which calls run code that cannot be rewritten: that of the file system, of a native library, or generated code.</summary>
+internal static class ExternalCalls
+{
+    /// <summary>Whether it reaches the file system or another process, or wraps a native function.</summary>
+    public static bool LeavesProcess(MethodReference callee) =>
+        (callee.DeclaringType.Namespace, callee.DeclaringType.Name, callee.Name)
+            is
+                ("System.IO", "File" or "Directory" or "RandomAccess" or "FileInfo" or "DirectoryInfo" or "FileSystemInfo", _)
+                or
+                ("System.IO", "FileStream", ".ctor")
+                or
+                ("System.Diagnostics", "Process", "Start")
+                or
+                ("System.Runtime.InteropServices", "Marshal", "GetDelegateForFunctionPointer")
+        || callee
+            is { Name: ".ctor", DeclaringType.Name: "StreamReader" or "StreamWriter", Parameters: [{ ParameterType.Name: "String" }, ..] };
+
+    public static bool GeneratesCode(MemberReference member) =>
+        (member.DeclaringType.Namespace, member.Name)
+            is
+                ("System.Linq.Expressions", "Compile")
+                or
+                ("System.Reflection.Emit", "CreateDelegate" or "CreateType" or "CreateTypeInfo");
+
+    /// <summary>The native library of an import; otherwise null.</summary>
+    public static string? LibraryOf(MethodReference callee, HookTable hooks)
+    {
+        if (callee is { HasThis: true } or GenericInstanceMethod || callee.DeclaringType is TypeSpecification)
+        {
+            return null;
+        }
+
+        try
+        {
+            var isBase = callee.DeclaringType.Scope is AssemblyNameReference scope && hooks.IsBaseLibrary(scope);
+            return isBase ? null : callee.Resolve()?.PInvokeInfo?.Module.Name;
+        }
+        catch (Exception failure) when (failure is IOException or AssemblyResolutionException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// What a call does with the file of its first argument in several steps, between which others would find it locked or half written.
+    /// To move, delete or open a file is one step in the real system too.
+    /// </summary>
+    public static Use UseOfFile(MethodReference callee) =>
+        callee is not { DeclaringType.FullName: "System.IO.File", Parameters: [{ ParameterType.Name: "String" }, ..] } ? Use.None
+        : MemberNames.Has(["WriteAll", "AppendAll"], callee.Name) ? Use.Write
+        : MemberNames.Has(["Read", "Copy", "OpenRead", "OpenText"], callee.Name) ? Use.Read
+        : Use.None;
+}

@@ -1,0 +1,25 @@
+using System.Diagnostics;
+using Wetware.Testing.Deterministic.Os;
+
+namespace Wetware.Testing.Deterministic.Scenarios;
+
+/// <summary>Notes the exceptions that a web application turns into status 500, and that no scenario sees.</summary>
+internal sealed class FailedRequests(RuntimeState runtime, string host) : IObserver<KeyValuePair<string, object?>>
+{
+    private const string EventName = "Microsoft.AspNetCore.Hosting.UnhandledException";
+
+    /// <summary>The subscription ends with the listener.</summary>
+    public void Watch(DiagnosticListener? listener) => listener?.Subscribe(this, static name => name == EventName);
+
+    public void OnNext(KeyValuePair<string, object?> value)
+    {
+        if (value.Key == EventName && value.Value?.GetType().GetProperty("exception")?.GetValue(value.Value) is Exception failure)
+        {
+            runtime.FailedRequests.Add($"a request to {host} threw {failure.GetType().Name}");
+        }
+    }
+
+    public void OnError(Exception error) { }
+
+    public void OnCompleted() { }
+}
