@@ -36,6 +36,9 @@ spec:
   replicas: 3
   # After a restart of all pods, the first one cannot become ready alone.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update deletes ww-2 although ww-0 is down, and ignores the disruption budget. The script roll restarts the pods.
+  # The null removes the default of a StatefulSet that was created with rolling updates.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   minReadySeconds: 15
   selector:
     matchLabels: { app.kubernetes.io/name: ww }
