@@ -17,12 +17,13 @@ internal static class AuthCommand
         new(
             "auth",
             "Control the access to a cluster: create its authority, sign certificates for its nodes and clients, and revoke them. Start "
-                + "the nodes with --authority and the id of the authority. Only 'revoke' and 'rotate' connect to the cluster."
+                + "the nodes with --authority and the id of the authority. Only 'renew', 'revoke' and 'rotate' connect to the cluster."
         )
         {
             Init(),
             Id(),
             Issue(),
+            RenewCommand.Create(Key(), Days()),
             Revoke(),
             Rotate(),
             List(),
@@ -53,6 +54,24 @@ internal static class AuthCommand
             }
         });
         return type;
+    }
+
+    private static Option<int> Days()
+    {
+        var days = new Option<int>("--days")
+        {
+            Description = "How long the certificate is valid.",
+            HelpName = "days",
+            DefaultValueFactory = _ => 365,
+        };
+        days.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int>() is < 1 or > 36_500)
+            {
+                result.AddError("--days takes 1 to 36500.");
+            }
+        });
+        return days;
     }
 
     private static Command Init()
@@ -102,19 +121,7 @@ internal static class AuthCommand
                 + "certificate; node for a new peer]",
             HelpName = "name",
         };
-        var days = new Option<int>("--days")
-        {
-            Description = "How long the certificate is valid.",
-            HelpName = "days",
-            DefaultValueFactory = _ => 365,
-        };
-        days.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() is < 1 or > 36_500)
-            {
-                result.AddError("--days takes 1 to 36500.");
-            }
-        });
+        var days = Days();
         var command = new Command("issue", "Sign a certificate for a node or client.") { who, key, ns, roles, days, type };
         var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
@@ -263,8 +270,8 @@ internal static class AuthCommand
         var next = new Argument<string>("new") { Description = "File for the new key. Created if it does not exist." };
         var command = new Command(
             "rotate",
-            "Replace the key of the authority. From then on, nodes accept certificates of both keys. Issue all certificates again with the "
-                + "new one, then end the old one: 'ww auth revoke OLD-ID --key NEW'."
+            "Replace the key of the authority. From then on, nodes accept certificates of both keys. Renew all certificates with the new "
+                + "one ('ww auth renew --clients --key NEW'), then end the old one: 'ww auth revoke OLD-ID --key NEW'."
         )
         {
             next,

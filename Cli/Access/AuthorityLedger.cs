@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Wetware.Core;
 using Wetware.Core.Files;
+using Wetware.Core.Identity;
 
 namespace Wetware.Cli.Access;
 
@@ -20,8 +21,10 @@ internal sealed class AuthorityLedger(string key)
     private const string Inherited = "inherited";
     private readonly string _path = Path.ChangeExtension(key, ".issued");
 
-    public void Add(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) =>
-        Append([string.Create(CultureInfo.InvariantCulture, $"{peer} {end:O} {string.Join(',', roles)}")]);
+    public void Add(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) => Append([Line(peer, end, roles)]);
+
+    public void Add(IEnumerable<MembershipCertificate> certificates) =>
+        Append(certificates.Select(static one => Line(one.Peer, one.End, one.Roles)));
 
     public void Revoke(PeerId peer) => Append([$"{peer} {Revoked}"]);
 
@@ -62,6 +65,9 @@ internal sealed class AuthorityLedger(string key)
         }
     }
 
+    private static string Line(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) =>
+        string.Create(CultureInfo.InvariantCulture, $"{peer} {end:O} {string.Join(',', roles)}");
+
     private void Append(IEnumerable<string> lines)
     {
         using var file = new FileStream(_path, FileMode.Append, FileAccess.Write, FileShare.Read);
@@ -70,7 +76,7 @@ internal sealed class AuthorityLedger(string key)
         DiskSync.SyncParent(_path);
     }
 
-    private HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
+    public HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
 
     private string[][] Lines() =>
         File.Exists(_path)

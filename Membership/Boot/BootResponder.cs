@@ -25,6 +25,9 @@ public sealed class BootResponder : IDisposable
     private IReadOnlyList<Multiaddr> _addresses = [];
     private TokenBucket _limit;
 
+    /// <summary>The certificate in the sealed answers.</summary>
+    private ReadOnlyMemory<byte> _certificate;
+
     /// <summary>Creates a responder without advertisements.</summary>
     /// <param name="key">The node's.</param>
     /// <param name="now">The present, in milliseconds.</param>
@@ -182,6 +185,12 @@ public sealed class BootResponder : IDisposable
 
     private byte[] Answer(string ns)
     {
+        if (!_certificate.Equals(_key.Certificate))
+        {
+            _certificate = _key.Certificate;
+            _sealed.Clear();
+        }
+
         if (!_sealed.TryGetValue(ns, out var answer))
         {
             var addresses = new ReadOnlyMemory<byte>[Math.Min(_addresses.Count, Limits.AddressesMax)];

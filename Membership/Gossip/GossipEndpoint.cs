@@ -33,6 +33,9 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     private ulong _published;
     private ulong _renewAt;
 
+    /// <summary>The certificate in the latest record of this node.</summary>
+    private ReadOnlyMemory<byte> _certificate;
+
     /// <summary>Creates a node that knows only itself.</summary>
     /// <param name="identity">The identity of the node and the data that it publishes.</param>
     /// <param name="options">The protocol's times and sizes.</param>
@@ -177,6 +180,11 @@ public sealed class GossipEndpoint : ISelf, IDisposable
             _seal.Renew(_now);
             Node.Refresh(_now);
         }
+        else if (!_certificate.Equals(_key.Certificate))
+        {
+            // The other members would drop this one when the certificate in its last record expires.
+            Node.Refresh(_now);
+        }
 
         Node.Tick(now);
         _feed.Tick(now);
@@ -269,6 +277,9 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         return false;
     }
 
-    SignedRecord ISelf.Seal(ulong seq, bool leave) =>
-        _heartbeats.Seal(_key, new PeerRecord(_profile, _server, seq, _ttlMs), leave, _seal.Session);
+    SignedRecord ISelf.Seal(ulong seq, bool leave)
+    {
+        _certificate = _key.Certificate;
+        return _heartbeats.Seal(_key, new PeerRecord(_profile, _server, seq, _ttlMs), leave, _seal.Session);
+    }
 }

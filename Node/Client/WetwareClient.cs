@@ -121,7 +121,7 @@ public sealed class WetwareClient : IAsyncDisposable
             ContinuesElsewhere = true,
             PreferredServices = [.. options.PreferredServices],
             Network = options.Network,
-            BeforeDial = () => options.RenewCertificate(key),
+            ReloadCertificate = () => options.RenewCertificate(key),
         };
         return new WetwareClient(parsed, dialer, options);
     }

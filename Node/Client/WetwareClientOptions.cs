@@ -41,8 +41,11 @@ public sealed record WetwareClientOptions
     /// <inheritdoc cref="Net.Dialer.Network"/>
     internal Net.INetwork? Network { get; init; }
 
+    /// <summary>The key of a client without an <see cref="IdentityFile"/>; borrowed. Null for a new one.</summary>
+    internal PeerKey? Key { get; init; }
+
     internal PeerKey LoadKey() =>
-        IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : PeerKey.Create(KeyKind.Ecdsa, Crypto);
+        IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : Key?.Copy() ?? PeerKey.Create(KeyKind.Ecdsa, Crypto);
 
     /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>
     internal void RenewCertificate(PeerKey key)

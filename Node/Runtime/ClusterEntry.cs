@@ -38,7 +38,7 @@ internal sealed class ClusterEntry(
             access.Dialer,
             LearnAsync,
             condition => consensus.Conditions.Joining = condition,
-            () => consensus.Conditions.Cluster is not null || group.Refusal is not null,
+            () => consensus.Conditions.Cluster is not null || group.Refusal is not null || consensus.Certificates.KeepsOut,
             env.Logger,
             env.Time
         );

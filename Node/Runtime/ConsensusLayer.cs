@@ -81,6 +81,9 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
         Backups = new(Loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, env.Time);
         Conditions = new(Loop, Group, Links, States.Memory);
         Health = new(Loop, Conditions, options.LeaveOnStop);
+        Census = new(access.Admission, access.Certificate, peer => _members.Members.Any(member => member.Peer == peer), env.Time);
+        Certificates = new(Census, Group);
+        Health.Add(Certificates.Read);
         LoadAndRun(stored);
     }
 
@@ -117,6 +120,10 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
     public RaftLinks Links { get; }
 
     public ConsensusConditions Conditions { get; }
+
+    public Admission.CertificateCensus Census { get; }
+
+    public CertificateConditions Certificates { get; }
 
     /// <summary>All conditions of the node. The layers above add theirs.</summary>
     public NodeHealth Health { get; }

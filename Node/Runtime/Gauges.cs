@@ -57,6 +57,12 @@ internal static class Gauges
             One(node, node.Groups().First().Level)
         ),
         Create("wetware.key.count", "{key}", "Keys with values, in the node's replica.", node => One(node, node.Keys())),
+        WetwareTelemetry.Meter.CreateObservableGauge(
+            "wetware.certificate.time_left",
+            static () => s_nodes.SelectMany(CertificateTimes).ToArray(),
+            "s",
+            "The time until the node's certificate expires, and until the first one of a client does."
+        ),
         .. QueueGauges.Create(static () => s_nodes),
     ];
 
@@ -83,6 +89,9 @@ internal static class Gauges
 
     private static Measurement<long>[] Any(NodeReadings node, Func<HealthCondition, bool> holds) =>
         One(node, node.Health().Conditions.Any(holds) ? 1 : 0);
+
+    private static IEnumerable<Measurement<long>> CertificateTimes(NodeReadings node) =>
+        node.CertificateTimes().Select(one => new Measurement<long>(one.Seconds, node.Name, new("kind", one.Kind)));
 
     private static bool BlocksLog(HealthCondition condition) =>
         condition.Severity == ConditionSeverity.Critical

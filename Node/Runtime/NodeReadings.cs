@@ -14,6 +14,11 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
 {
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>The longest validity that 'ww auth' gives.</summary>
+    private static readonly TimeSpan s_withoutClients = TimeSpan.FromDays(36_500);
+
+    private bool _hasSeenClients;
+
     public IReadOnlyList<ModuleInstance> Modules => modules;
 
     public DateTimeOffset Now => node.Env.Time.GetUtcNow();
@@ -34,6 +39,24 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
     public IEnumerable<GroupStatus> Groups() => node.Consensus.Loop.Status;
 
     public HealthReport Health() => node.Groups.Readiness.Check();
+
+    /// <summary>The seconds until the node's certificate expires, and until the first one of a client does.</summary>
+    public IEnumerable<(string Kind, long Seconds)> CertificateTimes()
+    {
+        var census = node.Consensus.Census;
+        if (census.Own is { } own)
+        {
+            yield return ("node", (long)(own.End - Now).TotalSeconds);
+        }
+
+        // Some exporters repeat the last value of a series that vanishes, so an alert would outlive the last client.
+        var first = census.Clients.Min(static one => (DateTimeOffset?)one.End);
+        _hasSeenClients |= first is not null;
+        if (_hasSeenClients)
+        {
+            yield return ("client", (long)((first - Now) ?? s_withoutClients).TotalSeconds);
+        }
+    }
 
     public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
 

@@ -211,6 +211,7 @@ internal sealed class NodeRun : IAsyncDisposable
             Env.Folder.SaveRevocations,
             CloseRefused,
             access.Certificate,
+            Services.Certificates,
             Env.Logger,
             Env.Time,
             Env.Jobs.Pulse

@@ -7,6 +7,7 @@ using Wetware.Host.Membership;
 using Wetware.Host.Modules;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Certificates;
 using Wetware.Host.Services.Machines;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
@@ -43,6 +44,17 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         _admission = access.Admission;
         Revocations = new(replication.Commands, replication.First.QueryAsync, _admission.Authorities, access.Peer, env.Logger);
         Policies = new(replication.Commands, replication.First.QueryAsync);
+        Certificates = new(
+            _admission,
+            consensus.Census,
+            access.Certificate,
+            Revocations,
+            replication.KeysOf(CertificateBook.Service, isLinear: false),
+            () => consensus.Group.Status,
+            env.Options.Namespace,
+            env.Time,
+            env.Logger
+        );
         Security = new(SecurityRecord.Of(env.Options), replication.Commands, replication.First.QueryAsync, env.Logger, env.Time);
         Copy = new(_admission, Revocations, access.Policy, Policies, () => consensus.Group.Status.IsReady);
 
@@ -86,6 +98,8 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     public RevocationBook Revocations { get; }
 
     public PolicyBook Policies { get; }
+
+    public CertificateBook Certificates { get; }
 
     /// <summary>The security options in the replicated state.</summary>
     public SecurityBook Security { get; }
@@ -151,6 +165,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     public async Task RefreshAsync()
     {
         await Revocations.ReadAsync(isLinear: true).ConfigureAwait(false);
+        await Certificates.ReadAsync().ConfigureAwait(false);
         if (!IsOpen && await Policies.ReadAsync(0, isLinear: false).ConfigureAwait(false) is ({ } text, var version))
         {
             _node.Access.Policy.Offer(new(text, version));
@@ -175,6 +190,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             throw new WetwareException(FailureReason.Denied, $"login of peer {account} denied: {refusal}");
         }
 
+        _node.Consensus.Census.NoteAccount(rights.Certificate);
         return rights;
     }
 
@@ -203,6 +219,14 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     private ISessionService[] CreateRuntimeServices()
     {
         var (env, access, membership, consensus, _, groups) = _node;
+        var certificates = new CertificateHandler(
+            _admission,
+            consensus.Census,
+            access.Certificate,
+            Certificates,
+            consensus.Group.Directory,
+            membership.Gossip.Table
+        );
         var admin = new Lazy<MemberAdminServer>(() =>
             new(
                 groups.Members,
@@ -234,7 +258,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             LazyService.Of(
                 ServiceNames.MemberAdmin,
                 () => new PolicyHandler(_admission.Rules, access.Policy, Policies, () => consensus.Group.Status.Level),
-                (policies, session) => new MemberScope(admin.Value, policies, session.Rights)
+                (policies, session) => new MemberScope(admin.Value, policies, session.Rights) { Certificates = certificates }
             ),
             new LazyService(ServiceNames.Machines, session => new MachineServer(
                 Router,

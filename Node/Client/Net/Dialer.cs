@@ -23,8 +23,8 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>The release of this side, and the level that other nodes must support.</summary>
     public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
 
-    /// <summary>Called before each connection, for example to read a renewed certificate.</summary>
-    public Action BeforeDial { get; init; } = static () => { };
+    /// <summary>Reads a renewed certificate of the key. Called before each connection, and now and then while one is open.</summary>
+    public Action ReloadCertificate { get; init; } = static () => { };
 
     /// <summary>Creates the quota for the memory that the peer of a new connection can take; null for the default.</summary>
     public Func<MemoryQuota>? NewQuota { get; init; }
@@ -61,7 +61,6 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <exception cref="WetwareException">The address cannot be dialed, or the relay cannot be reached.</exception>
     public async Task<PeerConnection> OpenAsync(Multiaddr address, PeerId expected, CancellationToken cancellationToken)
     {
-        BeforeDial();
         if (!address.TrySplitCircuit(out var way))
         {
             var endPoint = Endpoints.ToEndPoint(address) ?? throw new WetwareException($"cannot dial {address}");

@@ -23,6 +23,9 @@ internal sealed class RemoteNode : IAsyncDisposable
     private readonly PeerConnection _secured;
     private readonly Guide.Client _guide;
 
+    /// <summary>The last certificate of this side that the node has been shown.</summary>
+    private ReadOnlyMemory<byte> _shown;
+
     private RemoteNode(
         RpcConnection connection,
         Dialer dialer,
@@ -86,9 +89,21 @@ internal sealed class RemoteNode : IAsyncDisposable
         using var limit = cancellationToken.WithTimeout(dialer.Timeout);
         try
         {
+            dialer.ReloadCertificate();
+            var shown = dialer.Key.Certificate;
             var secured = await dialer.OpenAsync(address, expected, limit.Token).ConfigureAwait(false);
-            return await LogInAsync(dialer, address, secured with { Peer = secured.Peer.IsNone ? expected : secured.Peer }, limit.Token)
+            var remote = await LogInAsync(
+                    dialer,
+                    address,
+                    secured with
+                    {
+                        Peer = secured.Peer.IsNone ? expected : secured.Peer,
+                    },
+                    limit.Token
+                )
                 .ConfigureAwait(false);
+            remote._shown = shown;
+            return remote;
         }
         catch (Exception failure) when (failure is OperationCanceledException or RpcException && limit.IsCancellationRequested)
         {
@@ -141,6 +156,20 @@ internal sealed class RemoteNode : IAsyncDisposable
         return HeldSession.From((await answer.ConfigureAwait(false)).Session);
     }
 
+    /// <summary>Shows a renewed certificate to the node, which would end the connection when the earlier one expires.</summary>
+    /// <exception cref="RpcException">The node refused or was lost.</exception>
+    public async Task FollowRenewalAsync(CancellationToken cancellationToken)
+    {
+        _dialer.ReloadCertificate();
+        var certificate = _dialer.Key.Certificate;
+        if (!certificate.Equals(_shown))
+        {
+            using var session = await NewSessionAsync(SessionRequest.Own with { Certificate = certificate }, cancellationToken)
+                .ConfigureAwait(false);
+            _shown = certificate;
+        }
+    }
+
     /// <summary>Asks the node what it knows now.</summary>
     public async Task<NodeDirections> AskAsync(CancellationToken cancellationToken)
     {
@@ -152,9 +181,14 @@ internal sealed class RemoteNode : IAsyncDisposable
     public ValueTask CloseAsync() => _connection.DisposeAsync();
 
     private static string GuessRefusal(Dialer dialer) =>
-        dialer.Key.Certificate.IsEmpty || MembershipCertificate.TryRead(dialer.Key.Certificate.Span, dialer.Namespace, out _)
-            ? $"it may not let peer {dialer.Key.Peer} in, whose key this is"
-            : $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'";
+        MembershipCertificate.TryRead(dialer.Key.Certificate.Span, dialer.Namespace, out var own) switch
+        {
+            true when own!.End < TimeProvider.System.GetUtcNow() =>
+                $"the certificate of this key expired at {own.End:u}; run 'ww auth renew {own.Peer}' where the authority's key is",
+            false when !dialer.Key.Certificate.IsEmpty =>
+                $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'",
+            _ => $"it may not let peer {dialer.Key.Peer} in, whose key this is",
+        };
 
     private static SignerServer SignerFor(Dialer dialer, PeerConnection secured) =>
         new(dialer.Key, secured.Peer, dialer.Namespace, secured.Binding);

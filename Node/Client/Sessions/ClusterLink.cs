@@ -38,6 +38,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>The interval at which a node without a leader is checked.</summary>
     private static readonly TimeSpan s_leaderlessPulse = TimeSpan.FromSeconds(0.1);
 
+    /// <summary>The interval at which the file of the client's certificate is read.</summary>
+    private static readonly TimeSpan s_renewalPulse = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan s_dialMin = TimeSpan.FromSeconds(2);
 
     /// <summary>How long the link waits for a node before it also dials the next one. This is longer than a healthy node takes.</summary>
@@ -63,7 +66,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
         _connected = new Connected(remote, incarnation, new(DialLeaderAsync));
-        _watching = Task.Run(WatchAsync);
+        _watching = Task.WhenAll(Task.Run(WatchAsync), dialer.Key.Certificate.IsEmpty ? Task.CompletedTask : Task.Run(FollowRenewalsAsync));
     }
 
     public GrantedServices Current => _connected.Services;
@@ -159,6 +162,18 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             next ??= await RedialAsync(connected.Remote).ConfigureAwait(false);
             _connected = new Connected(next, connected.Services.Incarnation, new(DialLeaderAsync));
             connected.Replaced.TrySetResult();
+        }
+    }
+
+    private async Task FollowRenewalsAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(s_renewalPulse, _stop.Token).ConfigureAwait(false);
+            using var limit = _stop.Token.WithTimeout(s_busyMax);
+
+            // The next round repeats it, and a new connection shows the certificate by itself.
+            await Remote.FollowRenewalAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -143,4 +143,10 @@ public enum ConditionKind
 
     /// <summary>The cluster survives the loss of a node, but a state machine does not: fewer than three nodes register it.</summary>
     MachineUnderReplicated = 60,
+
+    /// <summary>The certificate of a node, or of a client that has been seen, expires within 30 days.</summary>
+    CertificateExpiring = 80,
+
+    /// <summary>The certificate of a node, or of a client that has been seen, has expired. The other nodes refuse that peer.</summary>
+    CertificateExpired = 81,
 }

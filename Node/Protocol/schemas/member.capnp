@@ -57,6 +57,23 @@ interface MemberAdmin {
 
   forcePolicy @16 (text :Text) -> ();
   # Like `setPolicy`, but the change may open the cluster. Releases up to 0.6.3 lack it, and their `setPolicy` accepts such a change.
+
+  certificates @17 () -> (holders :List(CertificateHolder));
+  # The members, the other running nodes, and the clients that have been seen, as far as they need a certificate. It needs no leader.
+
+  renew @18 (certificates :List(Data)) -> (own :Data, isStored :Bool);
+  # Hands over membership certificates of any peers, from the newest key of the authority. The node admits these peers by them at once, and
+  # takes its own into use. It needs no leader, and can be repeated. `own` is the certificate that the node then presents. `isStored` says
+  # that all are replicated, so that each node gets them. Releases up to 0.6.3 lack both calls.
+}
+
+struct CertificateHolder {
+  peer @0 :Data;
+  certificate @1 :Data;
+  # The best one that the queried node knows; empty if it knows none.
+
+  isNode @2 :Bool;
+  addrs @3 :List(Data);
 }
 
 struct Release {

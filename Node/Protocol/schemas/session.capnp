@@ -29,6 +29,7 @@ interface Terminal {
   # restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
   # for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
   # rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
+  # Without `client`, `certificate` can be a renewed one of the account itself, which then also counts for its earlier sessions.
   # `release` is the caller's build. A node that does not support the cluster's level is refused.
   # Set `textPeerIds` if your library checks that Text is UTF-8. Without it, the Text fields `peer` of this session hold raw bytes.
 }

@@ -7,8 +7,8 @@ using Wetware.Host.Net;
 namespace Wetware.Host.Admission;
 
 /// <summary>
-/// Reads new revocations and the policy every second. Then it closes the connections of peers that no longer belong to the cluster, or
-/// whose rights have changed, and ends everything that their sessions gave to others.
+/// Reads new revocations, certificates and the policy every second. Then it closes the connections of peers that no longer belong to the
+/// cluster, or whose rights have changed, and ends everything that their sessions gave to others.
 /// </summary>
 /// <param name="admission">Decides which peers belong to the cluster.</param>
 /// <param name="book">The revocations.</param>
@@ -17,6 +17,7 @@ namespace Wetware.Host.Admission;
 /// <param name="save">Saves all revocations on this node, so that it respects them after a restart.</param>
 /// <param name="close">Closes the connections of the peers that are refused.</param>
 /// <param name="own">Reads the certificate of this node.</param>
+/// <param name="certificates">The replicated certificates.</param>
 /// <param name="logger">Logs revocations.</param>
 /// <param name="time">The clock of the node.</param>
 /// <param name="pulse">Wakes it.</param>
@@ -28,11 +29,15 @@ internal sealed class AdmissionWatch(
     Action<IEnumerable<ReadOnlyMemory<byte>>> save,
     Action<IAdmission> close,
     CertificateWatch own,
+    ICertificateBook certificates,
     ILogger logger,
     TimeProvider time,
     Pulse pulse
 )
 {
+    /// <summary>The short pauses of a starting node, which refuses peers until it has read their renewals: ten seconds in all.</summary>
+    private const int UrgentRoundsMax = 200;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause while clients of a new node wait for the policy.</summary>
@@ -47,9 +52,9 @@ internal sealed class AdmissionWatch(
     {
         try
         {
-            for (var isFirst = true; !admission.IsOpen; isFirst = false)
+            for (var round = 0L; !admission.IsOpen; round++)
             {
-                var isUrgent = isFirst || !admission.Rules.IsKnown;
+                var isUrgent = round == 0 || !admission.Rules.IsKnown || (!certificates.IsCurrent && round < UrgentRoundsMax);
                 await (isUrgent ? Task.Delay(s_pauseAtFirst, time, stop) : pulse.NextAsync(s_pause, stop)).ConfigureAwait(false);
                 try
                 {
@@ -90,6 +95,7 @@ internal sealed class AdmissionWatch(
             // Also if the cluster does not answer, or the disk is full: certificates may have expired.
             close(admission);
             EndRights();
+            certificates.Follow(stop);
         }
     }
 
@@ -125,6 +131,7 @@ internal sealed class AdmissionWatch(
     private async Task ReadAsync()
     {
         await book.ReadAsync(isLinear: false).ConfigureAwait(false);
+        await certificates.ReadAsync().ConfigureAwait(false);
         await policy.CheckAsync(policies).ConfigureAwait(false);
     }
 

@@ -26,6 +26,9 @@ internal sealed class Authorities(string ns, PeerId first)
     /// <summary>Whether the cluster has no authority.</summary>
     public bool IsNone => first.IsNone;
 
+    /// <summary>The key that has no successor. There must be an authority.</summary>
+    public PeerId Newest => _keys[^1];
+
     /// <summary>The statements that had an effect, in their order. Accepting them again restores this object.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Statements { get; private set; } = [];
 

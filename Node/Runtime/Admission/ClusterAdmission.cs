@@ -63,6 +63,29 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>Decides what accounts can do.</summary>
     public GrantRules Rules { get; }
 
+    /// <summary>The known certificates by which peers are admitted, or were until these expired.</summary>
+    public IEnumerable<MembershipCertificate> Certificates => _shown.Select(static one => one.Value).Where(Counts);
+
+    /// <summary>Whether a peer is admitted only with a certificate: it is neither in the allow list nor revoked.</summary>
+    public bool NeedsCertificate(in PeerId peer) => !Authorities.IsNone && !_listed.Contains(peer) && !Authorities.IsRevoked(peer);
+
+    /// <summary>Whether a certificate admits its peer until it expires.</summary>
+    public bool Counts(MembershipCertificate certificate) =>
+        NeedsCertificate(certificate.Peer) && Authorities.IndexOf(certificate.Issuer) >= 0;
+
+    /// <summary>Whether a certificate replaces another one of its peer, which may be null.</summary>
+    public bool Outranks(MembershipCertificate certificate, MembershipCertificate? other) =>
+        other is null || Rank(certificate).CompareTo(Rank(other)) > 0;
+
+    /// <summary>Remembers a certificate that did not come from its peer, if it is of the authority and the best one of that peer.</summary>
+    public void Learn(MembershipCertificate certificate)
+    {
+        if (Authorities.IndexOf(certificate.Issuer) >= 0)
+        {
+            _shown.AddOrUpdate(certificate.Peer, certificate, (_, known) => Outranks(certificate, known) ? certificate : known);
+        }
+    }
+
     public string? Refuse(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
     {
         if (peer == _self)
@@ -118,7 +141,8 @@ internal sealed class ClusterAdmission : IAdmission
     public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights() =>
         _rights.Renew(peer => Refuse(peer, default, asNode: false), peer => CertificateOf(peer));
 
-    private MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
+    /// <summary>The best known certificate of a peer, which may have expired.</summary>
+    public MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
 
     private string? WhyNoMember(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
     {
@@ -178,14 +202,10 @@ internal sealed class ClusterAdmission : IAdmission
                 _early[peer] = certificate.ToArray();
             }
         }
-        else if (
-            MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened)
-            && opened.Peer == peer
-            // An older record may still arrive.
-            && (known is null || Rank(opened).CompareTo(Rank(known)) >= 0)
-        )
+        else if (MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened) && opened.Peer == peer)
         {
-            _shown[peer] = opened;
+            // An older record may still arrive, and a peer may not know of its renewal.
+            _shown.AddOrUpdate(peer, opened, (_, best) => Outranks(best, opened) ? best : opened);
         }
     }
 

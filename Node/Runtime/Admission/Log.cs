@@ -41,8 +41,18 @@ internal static partial class Log
     [LoggerMessage(97, LogLevel.Error, "the new certificate in {File} is not used: {Reason}")]
     public static partial void NotRenewed(ILogger logger, string file, string reason);
 
-    [LoggerMessage(98, LogLevel.Warning, "the certificate of this node ends at {End:u}; 'ww auth issue' renews it without a restart")]
+    [LoggerMessage(98, LogLevel.Warning, "the certificate of this node ends at {End:u}; 'ww auth renew' renews it without a restart")]
     public static partial void EndsSoon(ILogger logger, DateTimeOffset end);
+
+    [LoggerMessage(
+        6580,
+        LogLevel.Warning,
+        "the new certificate is in use, but not saved in {File}; after a start, the node takes it from the cluster again: {Reason}"
+    )]
+    public static partial void RenewalNotSaved(ILogger logger, string file, string reason);
+
+    [LoggerMessage(6581, LogLevel.Warning, "certificates are not replicated yet, which is tried again: {Reason}")]
+    public static partial void CertificatesNotStored(ILogger logger, string reason);
 
     [LoggerMessage(1803, LogLevel.Warning, "the certificate in {File} is not for namespace '{Namespace}'; see 'ww auth issue --namespace'")]
     public static partial void OtherNamespace(ILogger logger, string file, string @namespace);

@@ -22,7 +22,9 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     public void AddReports(Func<IEnumerable<HealthCondition>> source) =>
         ImmutableInterlocked.Update(ref _reports, sources => sources.Add(source));
 
-    public List<HealthCondition> Read()
+    public List<HealthCondition> Read() => CertificateConditions.Explain(Collect(), consensus.Groups.First().Topology.Node);
+
+    private List<HealthCondition> Collect()
     {
         List<HealthCondition> own = [.. _sources.SelectMany(static source => source()).OfType<HealthCondition>()];
         return

@@ -10,7 +10,7 @@ internal interface IAccounts
     /// <summary>The certificate of this node; empty if it has none.</summary>
     ReadOnlyMemory<byte> OwnCertificate { get; }
 
-    /// <summary>Learns the revocations and the policy from a majority. A node that has just started may have missed some.</summary>
+    /// <summary>Learns the revocations, the certificates and the policy from a majority. A node that has just started may have missed some.</summary>
     Task RefreshAsync();
 
     /// <summary>Returns the current rights of an account.</summary>

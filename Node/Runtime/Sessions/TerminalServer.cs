@@ -39,7 +39,7 @@ internal sealed class TerminalServer(
         var login = await AskAsync(call.Params.Account, challenge, call.Cancellation).ConfigureAwait(false);
         var isForClient = !call.Params.Client.IsEmpty;
         var account = isForClient ? ReadClient(login, call.Params.Client.Span) : login;
-        var refusal = admission.Refuse(account, isForClient ? call.Params.Certificate.Span : default, call.Params.AsPeer);
+        var refusal = admission.Refuse(account, call.Params.Certificate.Span, call.Params.AsPeer);
         refusal ??= call.Params.AsPeer ? services.Node.Gate.Refuse(Protocol.Release.Read(call.Params.Release)) : null;
         var rights = refusal is null ? await rightsOf(account).ConfigureAwait(false) : null;
         if (rights is null || rights.IsNone)

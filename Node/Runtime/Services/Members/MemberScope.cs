@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Host.Admission;
+using Wetware.Host.Services.Certificates;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
@@ -13,6 +14,9 @@ namespace Wetware.Host.Services.Members;
 /// <param name="rights">The rights of the session.</param>
 internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler policies, SessionRights rights) : MemberAdmin.IServer
 {
+    /// <summary>Lists and renews certificates.</summary>
+    public required CertificateHandler Certificates { get; init; }
+
     public ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call)
     {
         Require(GrantText.Read);
@@ -100,6 +104,19 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
     /// <summary>The authority's signature is the permission.</summary>
     public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
         AmongFewAsync(() => members.RevokeAsync(call));
+
+    public ValueTask CertificatesAsync(CallContext<MemberAdmin.CertificatesParams.Reader, MemberAdmin.CertificatesResults.Builder> call)
+    {
+        Require(GrantText.Read);
+        Certificates.List(call.Results);
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask RenewAsync(CallContext<MemberAdmin.RenewParams.Reader, MemberAdmin.RenewResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return AmongFewAsync(() => Certificates.RenewAsync(call));
+    }
 
     public ValueTask PolicyAsync(CallContext<MemberAdmin.PolicyParams.Reader, MemberAdmin.PolicyResults.Builder> call)
     {

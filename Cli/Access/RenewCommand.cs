@@ -1,0 +1,104 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Wetware.AspNetCore.Display;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Cli.Access;
+
+/// <summary><c>ww auth renew</c>: signs new certificates, and hands them to a running cluster.</summary>
+internal static class RenewCommand
+{
+    public static Command Create(Option<string> key, Option<int> days)
+    {
+        var peers = new Argument<string[]>("peer")
+        {
+            Description = "Peer ids of nodes or clients; 'ww auth list' shows them. [default: all members and running nodes]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var clients = new Option<bool>("--clients")
+        {
+            Description = "Also renew the clients that the cluster has seen, unless their certificates have expired.",
+        };
+        var command = new Command(
+            "renew",
+            "Renew the certificates of all nodes while they serve, or after they have expired. The roles stay, and no file is copied. It "
+                + "logs in with the authority's key, so it needs no --identity."
+        )
+        {
+            peers,
+            key,
+            days,
+            clients,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var named = Array.ConvertAll(parsed.GetValue(peers) ?? [], ParsePeer);
+                using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+                var connector = connect.Read(parsed).AsAuthority(authority);
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var renewal = new CertificateRenewal(client, connector.Timeout);
+                var holders = await renewal.ListAsync(cancellationToken).ConfigureAwait(false);
+
+                var now = TimeProvider.System.GetUtcNow();
+                var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+                var signer = new RenewalSigner(authority, connector.Namespace, ledger, now.AddDays(parsed.GetValue(days)));
+                var chosen = Choose(holders, named, parsed.GetValue(clients), now);
+                var (signed, refused) = signer.Sign(chosen);
+                var outcomes = await renewal.DeliverAsync(signed, holders, cancellationToken).ConfigureAwait(false);
+                var certificates = signed.ToDictionary(static one => one.Peer);
+                foreach (var peer in chosen.Select(static one => one.Peer))
+                {
+                    Print(parsed, result, peer, certificates.GetValueOrDefault(peer), refused.GetValueOrDefault(peer) ?? outcomes[peer]);
+                }
+
+                var open = refused.Count + outcomes.Values.Count(static one => one.State is RenewalState.Pending or RenewalState.Failed);
+                return open == 0 ? ExitCode.Success : throw new CommandException($"{open} of {chosen.Count} renewals are not confirmed");
+            }
+        );
+        return command;
+    }
+
+    private static PeerId ParsePeer(string text) =>
+        PeerId.TryParse(text, out var peer) ? peer : throw new CommandException($"'{text}' is not a peer id; see 'ww auth list'");
+
+    /// <summary>An expired client may have been left to expire, so it must be named.</summary>
+    private static List<CertificateHolder> Choose(List<CertificateHolder> holders, PeerId[] named, bool hasClients, DateTimeOffset now) =>
+        [
+            .. named
+                .Select(peer => holders.Find(one => one.Peer == peer) ?? new(peer, null, IsNode: false, []))
+                .Concat(holders.Where(one => one.IsNode ? named.Length == 0 : hasClients && one.Certificate?.End >= now))
+                .DistinctBy(static one => one.Peer),
+        ];
+
+    private static void Print(ParseResult parsed, ResultLine result, PeerId peer, MembershipCertificate? signed, RenewalOutcome outcome)
+    {
+        var state = JsonNamingPolicy.CamelCase.ConvertName($"{outcome.State}");
+        var isValid = outcome.State is RenewalState.Renewed or RenewalState.Pending;
+        var fields = new
+        {
+            peer = peer.ToString(),
+            state,
+            expires = isValid ? signed?.End : null,
+            roles = signed?.Roles ?? [],
+            reason = outcome.Reason,
+        };
+        string[] words =
+        [
+            fields.peer,
+            $"{state, -7}",
+            fields.expires?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "",
+            string.Join(',', fields.roles),
+            outcome.State == RenewalState.Pending ? $"it takes the certificate when it returns: {outcome.Reason}" : outcome.Reason,
+        ];
+        result.Print(parsed, fields, Printable.Of(string.Join("  ", words.Where(static word => word.Length > 0))));
+    }
+}

@@ -1,0 +1,48 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Cli.Access;
+
+/// <summary>
+/// Signs certificates for the peers that a node lists, if the authority has let them in before. A node's word is no proof, and neither is
+/// the signature of an earlier key: a thief of that key could have made an operator, who would then survive the rotation.
+/// </summary>
+/// <param name="authority">The key.</param>
+/// <param name="ns">The cluster's name.</param>
+/// <param name="ledger">What this key and those before it have signed. It gets the new certificates.</param>
+/// <param name="end">The expiry of the new certificates.</param>
+internal sealed class RenewalSigner(PeerKey authority, string ns, AuthorityLedger ledger, DateTimeOffset end)
+{
+    public (List<MembershipCertificate> Signed, Dictionary<PeerId, RenewalOutcome> Refused) Sign(IEnumerable<CertificateHolder> holders)
+    {
+        var known = ledger.Roles();
+        var revoked = ledger.RevokedPeers();
+        var signed = new List<MembershipCertificate>();
+        var refused = new Dictionary<PeerId, RenewalOutcome>();
+        foreach (var (peer, last, _, _) in holders)
+        {
+            var roles = known.GetValueOrDefault(peer.ToString()) ?? (last?.Issuer == authority.Peer ? last.Roles : null);
+            if (revoked.Contains(peer.ToString()))
+            {
+                refused[peer] = new(RenewalState.Failed, "it is revoked, so no certificate lets it in");
+            }
+            else if (roles is null)
+            {
+                refused[peer] = new(
+                    RenewalState.Failed,
+                    $"this key has no record of it; if it is yours, run 'ww auth issue {peer} --role ROLE', and renew again"
+                );
+            }
+            else
+            {
+                var isValid = MembershipCertificate.TryRead(MembershipCertificate.Issue(authority, ns, peer, end, roles), ns, out var one);
+                Invariant.Check(isValid);
+                signed.Add(one!);
+            }
+        }
+
+        ledger.Add(signed);
+        return (signed, refused);
+    }
+}
