@@ -81,7 +81,10 @@ internal static class LocalReads
                 FailureReason.Unavailable,
                 found?.Runner.Fault?.Message
                     ?? $"this node's replica of machine '{name}' is starting, is behind, or differs from the others"
-            );
+            )
+            {
+                NeedsOperator = found?.Runner.Fault is not null,
+            };
         }
 
         if (!isStale)

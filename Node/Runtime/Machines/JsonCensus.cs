@@ -7,11 +7,12 @@ namespace Wetware.Host.Machines;
 
 /// <summary>
 /// Counts the values of a snapshot in JSON, by their content and by the name of their property, in constant memory and in any order.
-/// Defaults such as 0 and null do not count, because a lost value turns into one.
+/// Defaults such as 0 and false are counted apart, because a lost value usually turns into one.
 /// </summary>
 /// <remarks>
 /// A loss shows in both counts. After <c>{"total":7}</c>, <c>{"sum":0}</c> lacks a name and a value. <c>{"sum":7}</c> lacks only a name,
-/// so its Load knows the former one. <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews.
+/// so its Load knows the former one. <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews. A default is lost if a new
+/// name has a value in its place: after <c>{"allowed":false}</c>, <c>{"isAllowed":true}</c> is a loss, and <c>{}</c> is none.
 /// </remarks>
 internal sealed class JsonCensus
 {
@@ -32,6 +33,7 @@ internal sealed class JsonCensus
 
     private readonly int[] _byName = new int[Buckets];
     private readonly int[] _byValue = new int[Buckets];
+    private readonly int[] _defaultsByName = new int[Buckets];
     private readonly Dictionary<int, string> _names = [];
 
     // The bucket of the property to which a value at each depth belongs.
@@ -88,6 +90,14 @@ internal sealed class JsonCensus
         int[] fewer = [.. all.Where(bucket => later._byName[bucket] < _byName[bucket])];
         if (fewer.Length == 0 || !all.Any(bucket => later._byValue[bucket] < _byValue[bucket]))
         {
+            var isReplaced =
+                later._defaultsByName.Sum(static count => (long)count) < _defaultsByName.Sum(static count => (long)count)
+                && all.Any(bucket => later._byName[bucket] > 0 && !Has(bucket));
+            fewer = [.. all.Where(bucket => isReplaced && _defaultsByName[bucket] > 0 && !later.Has(bucket))];
+        }
+
+        if (fewer.Length == 0)
+        {
             return null;
         }
 
@@ -102,6 +112,8 @@ internal sealed class JsonCensus
             : head.IndexOfAny("{["u8);
 
     private static int BucketOf(ReadOnlySpan<byte> text) => (int)(StateHash.Of(text) % Buckets);
+
+    private bool Has(int name) => _byName[name] > 0 || _defaultsByName[name] > 0;
 
     private void Count(ref Utf8JsonReader reader)
     {
@@ -126,6 +138,9 @@ internal sealed class JsonCensus
             case JsonTokenType.Number when text.ContainsAnyInRange((byte)'1', (byte)'9'):
                 _byName[_owners[depth]]++;
                 _byValue[BucketOf(text)]++;
+                break;
+            case JsonTokenType.False or JsonTokenType.String or JsonTokenType.Number or JsonTokenType.Null:
+                _defaultsByName[_owners[depth]]++;
                 break;
         }
 

@@ -33,6 +33,13 @@ internal static partial class Log
     [LoggerMessage(3259, LogLevel.Warning, "machine '{Name}' has loaded the snapshot of an earlier version, and {Finding}")]
     public static partial void Lost(ILogger logger, string name, string finding);
 
+    [LoggerMessage(
+        3260,
+        LogLevel.Warning,
+        "machine '{Name}' is not checked for shared state, because a new instance saves over 16 MiB; give it a Digest"
+    )]
+    public static partial void SharingUnchecked(ILogger logger, string name);
+
     [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
     public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
 }

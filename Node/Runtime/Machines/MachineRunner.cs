@@ -223,6 +223,11 @@ internal sealed class MachineRunner : IMachineState
     private void Load(MachineCore core, StoredMachine? stored)
     {
         _sharing = new(Registration, core.Machine);
+        if (_sharing.IsTooLarge)
+        {
+            Log.SharingUnchecked(_logger, Registration.Name);
+        }
+
         _sharing.Probe();
         using (var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null)
         {

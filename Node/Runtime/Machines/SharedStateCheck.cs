@@ -17,8 +17,14 @@ internal sealed class SharedStateCheck
     /// <summary>A machine whose state seems not to change is no longer observed after so many entries.</summary>
     private const int EntriesMax = 10_000;
 
-    /// <summary>Snapshots up to this size are compared.</summary>
-    private const int SavedBytesMax = 16 << 10;
+    /// <summary>The largest initial snapshot that is compared.</summary>
+    private const int InitialBytesMax = 16 << 20;
+
+    /// <summary>A later snapshot that has doubled, and has grown by this much more, differs without a comparison.</summary>
+    private const int GrownBytesMin = 16 << 10;
+
+    /// <summary>Bytes of snapshots after which the probe and the observation each end, so that they delay a large state little.</summary>
+    private const int ComparedBytesMax = 256 << 20;
 
     /// <summary>The changes that are tried at the start.</summary>
     private const int VariantsMax = 256;
@@ -28,7 +34,9 @@ internal sealed class SharedStateCheck
 
     // Null if nothing can be checked.
     private State? _initial;
-    private int _entriesLeft = EntriesMax;
+    private readonly int _savedBytesMax = InitialBytesMax;
+    private readonly int _comparisonsMax;
+    private int _entriesLeft;
 
     /// <param name="registration">The machine.</param>
     /// <param name="running">Its new instance.</param>
@@ -38,8 +46,17 @@ internal sealed class SharedStateCheck
         _running = running;
 
         // Without the verification of snapshots, the application may rely on having one instance at a time.
-        _initial = registration.VerifiedSnapshotBytesMax > 0 && TryRead(running) is { IsLarge: false } state ? state : null;
+        var state = registration.VerifiedSnapshotBytesMax > 0 ? TryRead(running) : null;
+        IsTooLarge = state is { IsLarge: true };
+        _initial = IsTooLarge ? null : state;
+        var bytes = _initial?.Saved.Length ?? 0;
+        _savedBytesMax = (2 * bytes) + GrownBytesMin;
+        _comparisonsMax = ComparedBytesMax / Math.Max(1, bytes);
+        _entriesLeft = Math.Min(EntriesMax, _comparisonsMax);
     }
+
+    /// <summary>Whether nothing is checked, because a new instance has no digest and a very large snapshot.</summary>
+    public bool IsTooLarge { get; }
 
     /// <summary>
     /// Called first. It finds state in the objects that all instances are given, before there is a command that changes it.
@@ -91,7 +108,7 @@ internal sealed class SharedStateCheck
             return false;
         }
 
-        foreach (var changed in InjectedVariants.Read(second, _running, TrySave).Take(VariantsMax))
+        foreach (var changed in InjectedVariants.Read(second, _running, TrySave).Take(Math.Min(VariantsMax, _comparisonsMax)))
         {
             // A timestamp in the snapshot cannot feign this: the one before the load is not older than the changed one.
             if (
@@ -123,9 +140,7 @@ internal sealed class SharedStateCheck
         }
 
         // A timestamp changes a snapshot too. But it does not grow with the running state, and no load turns it back.
-        var hasGrown = fresh.IsLarge
-            ? _initial.Saved.Length <= SavedBytesMax / 2
-            : fresh.Saved.Length != _initial.Saved.Length && fresh.Matches(TryRead(_running));
+        var hasGrown = fresh.IsLarge || (fresh.Saved.Length != _initial.Saved.Length && fresh.Matches(TryRead(_running)));
         return hasGrown || (Load(second, _initial) && WithNew(third => _initial.Matches(TryRead(third))));
     }
 
@@ -172,7 +187,7 @@ internal sealed class SharedStateCheck
 
     private State? TrySave(IReplicatedMachine machine)
     {
-        using var output = new BoundedStream();
+        using var output = new BoundedStream(_savedBytesMax);
         try
         {
             machine.Save(output, _registration.Version);
@@ -190,7 +205,7 @@ internal sealed class SharedStateCheck
             other is not null && Digest == other.Digest && IsLarge == other.IsLarge && Saved.AsSpan().SequenceEqual(other.Saved);
     }
 
-    private sealed class BoundedStream() : SequentialStream(FileAccess.Write)
+    private sealed class BoundedStream(int bytesMax) : SequentialStream(FileAccess.Write)
     {
         public ArrayBufferWriter<byte> Bytes { get; } = new();
 
@@ -206,7 +221,7 @@ internal sealed class SharedStateCheck
 
         public override void Write(ReadOnlySpan<byte> buffer)
         {
-            HasOverflowed |= Length + buffer.Length > SavedBytesMax;
+            HasOverflowed |= Length + buffer.Length > bytesMax;
             Bytes.Write(HasOverflowed ? throw new IOException("the state is too large to be compared") : buffer);
         }
     }

@@ -82,6 +82,18 @@ public sealed class SharedStateTests
     }
 
     [Fact]
+    public void A_singleton_is_found_beside_a_large_initial_state()
+    {
+        var (books, catalog) = (new Books(), new string('x', 100_000));
+        var check = CheckOf(
+            () => new Stored(books, one => new object[] { catalog, one.Count }, static (one, json) => one.Count = json[1].GetInt64()),
+            out _
+        );
+
+        Assert.Throws<MachineStoppedException>(check.Probe);
+    }
+
+    [Fact]
     public void A_shared_object_that_is_only_read_and_a_timestamp_are_no_state()
     {
         var (books, saves) = (new Books { Count = 5 }, 0);
