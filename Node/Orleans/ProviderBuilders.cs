@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Providers;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Orleans;
 
 [assembly: RegisterProvider("Wetware", "Clustering", "Silo", typeof(ProviderBuilders.Clustering))]
@@ -15,9 +16,30 @@ namespace Wetware.Orleans;
 /// <summary>Adds the providers whose sections of the configuration have the ProviderType "Wetware".</summary>
 internal static class ProviderBuilders
 {
+    /// <summary>Orleans reads the first, and .NET Aspire adds the second.</summary>
+    private static readonly string[] s_foreignKeys = ["ProviderType", "ServiceKey"];
+
+    private static readonly string[] s_keys =
+    [
+        nameof(WetwareOrleansOptions.Prefix),
+        nameof(WetwareOrleansOptions.Group),
+        nameof(WetwareOrleansOptions.Timeout),
+    ];
+
     /// <summary>All providers share their options, so two sections must not disagree.</summary>
     private static void Bind(IServiceCollection services, IConfigurationSection section)
     {
+        if (
+            section
+                .GetChildren()
+                .ExceptBy([.. s_foreignKeys, .. s_keys], static one => one.Key, StringComparer.OrdinalIgnoreCase)
+                .FirstOrDefault() is
+            { } unknown
+        )
+        {
+            throw new WetwareOptionsException($"{unknown.Path} is no setting of a Wetware provider; there are {string.Join(", ", s_keys)}");
+        }
+
         Set(nameof(WetwareOrleansOptions.Prefix), static text => text, static (options, prefix) => options.Prefix = prefix);
         Set(
             nameof(WetwareOrleansOptions.Group),
@@ -26,7 +48,7 @@ internal static class ProviderBuilders
         );
         Set(
             nameof(WetwareOrleansOptions.Timeout),
-            static text => TimeSpan.Parse(text, CultureInfo.InvariantCulture),
+            static text => DurationText.Parse(text),
             static (options, timeout) => options.Timeout = timeout
         );
 

@@ -64,10 +64,17 @@ public sealed class SetupTests
 
     [Theory]
     [InlineData("Reminders:Group=3", "differs from")]
+    [InlineData("Reminders:Prefx=shop/", "Orleans:Reminders:Prefx is no setting")]
     [InlineData("Reminders:Timeout=soon", "Orleans:Reminders:Timeout cannot be 'soon'")]
     public void Sections_that_disagree_or_cannot_be_read_are_refused(string setting, string error)
     {
-        var builder = Configured("Clustering:ProviderType=Wetware", "Clustering:Group=2", "Reminders:ProviderType=Wetware", setting)
+        var builder = Configured(
+                "Clustering:ProviderType=Wetware",
+                "Clustering:Group=2",
+                "Clustering:Timeout=3s",
+                "Reminders:ProviderType=Wetware",
+                setting
+            )
             .UseOrleans(static _ => { });
 
         Assert.Contains(error, Assert.Throws<WetwareOptionsException>(builder.Build).Message, StringComparison.Ordinal);
