@@ -14,18 +14,18 @@ public sealed class LeaderElection
     /// <summary>Its name.</summary>
     public string Name { get; }
 
-    /// <summary>Waits until the caller leads.</summary>
+    /// <summary>Waits until the caller leads, also through an outage of any length, which it reports like <see cref="ObserveAsync"/>.</summary>
     /// <param name="candidate">What observers see as the <see cref="LockLease.Owner"/>, such as an address.</param>
     /// <param name="timeToLive">How long a dead leader stays in office; null for 15 seconds.</param>
     /// <param name="cancellationToken">Ends the campaign. It does not end the leadership.</param>
     /// <returns>Dispose it to resign.</returns>
-    /// <inheritdoc cref="LockClient.AcquireAsync" path="/exception"/>
-    public Task<LockHandle> CampaignAsync(string candidate, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
-        _locks.AcquireAsync(
-            Name,
-            new() { Owner = candidate, TimeToLive = timeToLive ?? LockOptions.Default.TimeToLive },
-            cancellationToken
-        );
+    /// <exception cref="WetwareException">An option is invalid, or the policy denies the election.</exception>
+    public Task<LockHandle> CampaignAsync(string candidate, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default)
+    {
+        var options = new LockOptions { Owner = candidate, TimeToLive = timeToLive ?? LockOptions.Default.TimeToLive };
+        var outages = new OutageWait($"the campaign in election '{Name}'", _store.Owner);
+        return OutageWait.ReadAsync(outages, () => _locks.AcquireAsync(Name, options, cancellationToken), cancellationToken);
+    }
 
     /// <summary>The current leader; null if there is no candidate.</summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>

@@ -31,6 +31,7 @@ public sealed class WatchOutageTests
         Task[] cancelled =
         [
             election.ObserveAsync(stop.Token).CountAsync(Limit).AsTask(),
+            session.Locks.Election("deputy").CampaignAsync("bob", null, stop.Token),
             queue.FollowAsync(default, stop.Token).CountAsync(Limit).AsTask(),
         ];
         Task<ScannedMessage>[] waiting =
@@ -42,7 +43,7 @@ public sealed class WatchOutageTests
         var reported = reports
             .Reader.ReadAllAsync(Limit)
             .Where(static text => text.Contains("waits for the cluster", StringComparison.Ordinal))
-            .Take(6)
+            .Take(7)
             .CountAsync(Limit)
             .AsTask();
         Assert.Same(reported, await Task.WhenAny([reported, elected, .. cancelled, .. waiting]));

@@ -23,7 +23,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     /// <summary>The first bytes of the copy of a group. They have its number, index and size, and the checksum of all others.</summary>
     private const uint HeadBytes = 4096;
 
-    private readonly KeptBackup _kept = new(peers.Time);
+    private readonly KeptBackup _kept = new(queues.First.Replica.Loop.Jobs.Guard, peers.Time);
 
     /// <summary>The copies of this node's replicas.</summary>
     public ReplicaCopies Own { get; } = new(backups, queues);

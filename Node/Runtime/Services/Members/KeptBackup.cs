@@ -11,7 +11,7 @@ internal sealed class KeptBackup : IDisposable
     private BackupCopy? _kept;
     private bool _isDisposed;
 
-    public KeptBackup(TimeProvider time) => _expiry = Guard.Unowned.CreateTimer(time, () => Keep(null));
+    public KeptBackup(Guard guard, TimeProvider time) => _expiry = guard.CreateTimer(time, () => Keep(null));
 
     /// <summary>Takes a reference to a backup, and releases the one before.</summary>
     public void Keep(BackupCopy? backup)
