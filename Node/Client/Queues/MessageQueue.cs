@@ -32,7 +32,6 @@ public sealed class MessageQueue : IMessageQueue
     {
         (_commands, Name, Options) = (commands, name, options);
         _binding = new QueueBinding(this, pinned, id);
-        pinned.LearnName(id, name);
     }
 
     /// <summary>A handle from the cache. Another client may have deleted its queue before, so its first use creates that again.</summary>

@@ -8,10 +8,29 @@ namespace Wetware.Client;
 /// <param name="id">The number of the queue there.</param>
 internal sealed class QueueBinding(MessageQueue queue, PinnedCommands commands, QueueId id)
 {
+    /// <summary>The last group whose telemetry has been told the name of the queue.</summary>
+    private ulong _namedIn = ulong.MaxValue;
+
     public MessageQueue Queue => queue;
 
     public PinnedCommands Commands => commands;
 
     /// <summary>The number of the queue, in its placement group as far as this client knows.</summary>
-    public QueueId Id => commands.Moves.Follow(id);
+    public QueueId Id
+    {
+        get
+        {
+            var current = commands.Moves.Follow(id);
+            if (Volatile.Read(ref _namedIn) != current.Group.Value)
+            {
+                commands.LearnName(current, queue.Name);
+                Volatile.Write(ref _namedIn, current.Group.Value);
+            }
+
+            return current;
+        }
+    }
+
+    /// <summary>The name of the queue in the metrics of its consumers.</summary>
+    public string ConsumerLabel => commands.SenderOf(Id.Group).Telemetry.ConsumerLabels.Of(queue.Name);
 }

@@ -108,7 +108,13 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
         );
         foreach (var metric in story.Metrics.ToLookup(static point => point.Name, StringComparer.Ordinal))
         {
-            RequireSame(metric.Key, page[metric.Key].Attributes, metric.SelectMany(static point => point.Attributes.Keys));
+            // The nodes publish only in transactions over several queues. ConsumerMetricTests has publishes to one.
+            string[] elsewhere = metric.Key == "messaging.client.sent.messages" ? ["messaging.destination.name"] : [];
+            RequireSame(
+                metric.Key,
+                page[metric.Key].Attributes,
+                [.. metric.SelectMany(static point => point.Attributes.Keys), .. elsewhere]
+            );
         }
     }
 

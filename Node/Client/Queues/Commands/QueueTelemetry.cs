@@ -10,15 +10,19 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The spans and metrics of one session's queue commands: publish, lease, ack and others, each including all its retries. Metrics do not
-/// contain the queue's name, because the number of queues is unlimited. Safe for concurrent use.
+/// The spans and metrics of one session's queue commands: publish, lease, ack and others, each including all its retries.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class QueueTelemetry
 {
-    /// <summary>The number of queues whose names are remembered for spans. Spans of further queues do not contain a name.</summary>
+    /// <summary>The number of queues whose names are remembered. The spans and metrics of further queues do not contain a name.</summary>
     private const int NamesMax = 1_024;
 
     private readonly ConcurrentDictionary<QueueId, string> _names = new();
+    private readonly QueueLabels _publisherLabels = new();
+
+    /// <summary>Apart from those of publishes, so that a publisher to many queues still names the ones that it consumes.</summary>
+    public QueueLabels ConsumerLabels { get; } = new();
 
     private static Histogram<double> Duration { get; } =
         WetwareTelemetry.Meter.CreateHistogram(
@@ -40,7 +44,7 @@ internal sealed class QueueTelemetry
     /// <summary>Names a command; null if it is not measured, or telemetry has no listener.</summary>
     public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command) : null;
 
-    /// <summary>Remembers the name of a queue for its spans.</summary>
+    /// <summary>Remembers the name of a queue for its spans and metrics.</summary>
     public void LearnName(QueueId queue, string name)
     {
         if (!_names.ContainsKey(queue) && _names.Count < NamesMax)
@@ -125,7 +129,7 @@ internal sealed class QueueTelemetry
         }
     }
 
-    private static void Count(Counter<long> counter, in QueueOperationName operation, int messages, string? error)
+    private void Count(Counter<long> counter, in QueueOperationName operation, int messages, string? error)
     {
         if (messages > 0)
         {
@@ -133,9 +137,15 @@ internal sealed class QueueTelemetry
         }
     }
 
-    private static TagList Tags(in QueueOperationName operation, string? error)
+    private TagList Tags(in QueueOperationName operation, string? error)
     {
         var tags = new TagList { { "messaging.system", "wetware.queue" }, { "messaging.operation.name", operation.Name } };
+        if (operation.Queue.Value != 0)
+        {
+            var labels = operation.Sent > 0 ? _publisherLabels : ConsumerLabels;
+            tags.Add("messaging.destination.name", labels.Of(_names.GetValueOrDefault(operation.Queue)));
+        }
+
         if (error is not null)
         {
             tags.Add("error.type", error);

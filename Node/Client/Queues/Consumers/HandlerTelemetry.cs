@@ -11,9 +11,17 @@ internal readonly struct HandlerTelemetry
     private readonly Activity? _span;
     private readonly long _started;
 
+    /// <summary>The label of the queue; null if the duration has no listener.</summary>
+    private readonly string? _queue;
+
     public HandlerTelemetry(Lease lease)
     {
-        _started = Duration.Enabled ? Stopwatch.GetTimestamp() : 0;
+        if (Duration.Enabled)
+        {
+            _queue = lease.Binding.ConsumerLabel;
+            _started = Stopwatch.GetTimestamp();
+        }
+
         _span = WetwareTelemetry.Activities.HasListeners() || lease.MayHaveTrace ? StartSpan(lease) : null;
         if (_span is { IsAllDataRequested: true })
         {
@@ -44,8 +52,9 @@ internal readonly struct HandlerTelemetry
         }
 
         _span?.Dispose();
-        if (_started != 0)
+        if (_queue is not null)
         {
+            tags.Add("messaging.destination.name", _queue);
             Duration.Record(Stopwatch.GetElapsedTime(_started).TotalSeconds, tags);
         }
     }

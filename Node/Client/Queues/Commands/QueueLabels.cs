@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The values of <c>messaging.destination.name</c> in metrics. Each value makes series of its own, so only the first queues get their
+/// names. The partitions of a queue share its name. Safe for concurrent use.
+/// </summary>
+internal sealed class QueueLabels
+{
+    /// <summary>The number of queues with a name. Further ones are <see cref="Others"/>.</summary>
+    private const int LabelsMax = 100;
+
+    /// <summary>The number of queues and partitions whose label is remembered. That of a further one is found anew each time.</summary>
+    private const int RememberedMax = 1_024;
+
+    private const string Others = "_OTHER";
+
+    private readonly ConcurrentDictionary<string, string> _remembered = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _labels = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+
+    /// <summary>The label of a queue or partition; <paramref name="name"/> is null if it is unknown.</summary>
+    public string Of(string? name) =>
+        name is null ? Others
+        : _remembered.TryGetValue(name, out var label) ? label
+        : Choose(name);
+
+    private string Choose(string name)
+    {
+        var queue = PartitionNames.QueueOf(name) ?? name;
+        lock (_gate)
+        {
+            if (_labels.Count < LabelsMax)
+            {
+                _labels.Add(queue);
+            }
+
+            var label = _labels.Contains(queue) ? queue : Others;
+            if (_remembered.Count < RememberedMax)
+            {
+                _remembered[name] = label;
+            }
+
+            return label;
+        }
+    }
+}
