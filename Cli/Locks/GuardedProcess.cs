@@ -15,13 +15,16 @@ internal static class GuardedProcess
     private const int CannotRun = 126;
     private const int NoSuchProgram = 127;
 
+    /// <summary>The most that a process without privileges can make a pipe hold on Linux.</summary>
+    private const int PipeBytesMax = 1 << 20;
+
     /// <summary>How long the command can take to end after an interruption. It is less than <see cref="Interruption"/> gives ww.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(20);
 
     /// <summary>How long killed processes can take to vanish. Then they belong to another user, or hang in the kernel.</summary>
     private static readonly TimeSpan s_killMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long the output of an ended command is still read after an interruption.</summary>
+    /// <summary>How long ww waits in silence for the output of an ended command.</summary>
     private static readonly TimeSpan s_lastOutput = TimeSpan.FromSeconds(1);
 
     /// <summary>No system call waits for a process group to become empty.</summary>
@@ -29,10 +32,17 @@ internal static class GuardedProcess
 
     /// <summary>Returns the exit code of the command, or a failure if the lock was lost before its end.</summary>
     /// <param name="program">The program and its arguments.</param>
-    /// <param name="held">The lock. It is released when the last process of the command has ended.</param>
+    /// <param name="held">The lock. It is released when the last process of the command has ended, or has been left.</param>
+    /// <param name="leftovers">What happens to the processes that outlast the first one.</param>
     /// <param name="output">Takes the standard output instead, if it is not null.</param>
     /// <param name="interrupted">Asks the command to end.</param>
-    public static async Task<int> RunAsync(string[] program, LockHandle held, Stream? output, CancellationToken interrupted)
+    public static async Task<int> RunAsync(
+        string[] program,
+        LockHandle held,
+        Leftovers leftovers,
+        Stream? output,
+        CancellationToken interrupted
+    )
     {
         var start = new ProcessStartInfo(program[0], program[1..]) { RedirectStandardOutput = output is not null };
         start.Environment["WETWARE_FENCING_TOKEN"] = held.FencingToken.ToString(CultureInfo.InvariantCulture);
@@ -47,13 +57,22 @@ internal static class GuardedProcess
         var copied = output is null
             ? Task.CompletedTask
             : Task.Run(() => CopyAsync(group.Output!, output, abandon.Token), CancellationToken.None);
-        await SuperviseAsync(group, held, interrupted).ConfigureAwait(false);
+        await SuperviseAsync(group, held, leftovers, interrupted).ConfigureAwait(false);
         code = held.IsHeld ? await group.Exited.ConfigureAwait(false) : ReportLoss(group, held);
 
         // A daemon that has left the group can keep the output open. It does not keep the lock.
         await held.DisposeAsync().ConfigureAwait(false);
-        await using (interrupted.Register(() => abandon.CancelAfter(s_lastOutput)))
+        await using (interrupted.Register(abandon.Cancel))
         {
+            if (leftovers == Leftovers.Wait)
+            {
+                await ExplainOpenOutputAsync(copied).ConfigureAwait(false);
+            }
+            else
+            {
+                await abandon.CancelAsync().ConfigureAwait(false);
+            }
+
             await copied.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -75,8 +94,8 @@ internal static class GuardedProcess
         }
     }
 
-    /// <summary>Waits until the group is empty, or has outlived both the lock and its own killing.</summary>
-    private static async Task SuperviseAsync(IProcessGroup group, LockHandle held, CancellationToken interrupted)
+    /// <summary>Waits until the group is empty or released, or has outlived both the lock and its own killing.</summary>
+    private static async Task SuperviseAsync(IProcessGroup group, LockHandle held, Leftovers leftovers, CancellationToken interrupted)
     {
         // A fifth of the time to live is left when the lock counts as lost. The command gets half of that.
         var tenth = held.Lease.TimeToLive / 10;
@@ -84,10 +103,25 @@ internal static class GuardedProcess
         var nextDeadline = tenth;
         TimeSpan? killAt = null;
         var isTerminated = false;
+        LeftoverNotice? notice = null;
         while (!group.IsEmpty && (held.IsHeld || killAt is null || clock.Elapsed < killAt + s_killMax))
         {
             var now = clock.Elapsed;
-            if (!held.IsHeld || interrupted.IsCancellationRequested)
+            var hasEnded = group.Exited.IsCompleted;
+            var isAborted = !held.IsHeld || interrupted.IsCancellationRequested;
+            if (hasEnded && !isAborted && leftovers == Leftovers.Leave)
+            {
+                group.Release();
+                return;
+            }
+
+            if (hasEnded && held.IsHeld)
+            {
+                notice ??= new(held.Lease.Name, leftovers);
+                notice.PrintIfDue(group);
+            }
+
+            if (isAborted || (hasEnded && leftovers == Leftovers.Stop))
             {
                 // The steps that a shell runs in the background ignore SIGINT. They get SIGTERM when the shell has ended.
                 var interrupts = Interruption.IsInterrupt && held.IsHeld && !group.Exited.IsCompleted;
@@ -131,12 +165,37 @@ internal static class GuardedProcess
         return Commands.Complain($"lock '{held.Lease.Name}' was lost while the command ran: {why}{left}", ExitCode.Failure);
     }
 
+    private static async Task ExplainOpenOutputAsync(Task copied)
+    {
+        await copied.WaitAsync(s_lastOutput).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!copied.IsCompleted)
+        {
+            await Console
+                .Error.WriteLineAsync("ww: the lock is released, but the command's output has not ended; '--leftovers leave' does not wait")
+                .ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Closes the pipe after a failure too, so that the command does not block on it.</summary>
     private static async Task CopyAsync(Stream pipe, Stream output, CancellationToken stop)
     {
         await using (pipe)
         {
-            await pipe.CopyToAsync(output, stop).ConfigureAwait(false);
+            var buffer = new byte[PipeBytesMax];
+            try
+            {
+                while (await pipe.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var count)
+                {
+                    await output.WriteAsync(buffer.AsMemory(0, count), CancellationToken.None).ConfigureAwait(false);
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                // What the command has written before its end may still be in the pipe. One read takes all of that.
+                using var last = new CancellationTokenSource(s_lastOutput);
+                var count = await pipe.ReadAsync(buffer, last.Token).ConfigureAwait(false);
+                await output.WriteAsync(buffer.AsMemory(0, count), CancellationToken.None).ConfigureAwait(false);
+            }
         }
     }
 }

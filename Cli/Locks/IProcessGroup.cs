@@ -11,6 +11,12 @@ internal interface IProcessGroup : IDisposable
 
     bool IsEmpty { get; }
 
+    /// <summary>The ids of the processes that this user can see.</summary>
+    int[] Members();
+
+    /// <summary>Lets the processes outlive ww.</summary>
+    void Release();
+
     /// <summary>Asks all processes to end. Where the system has no such request, it kills them.</summary>
     void Terminate();
 

@@ -6,6 +6,7 @@ using Wetware.Cli.Parsing;
 using Wetware.Cli.Programs;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Locks;
 
@@ -34,6 +35,13 @@ internal sealed class LockCommand
         DefaultValueFactory = static _ => 1,
     };
 
+    private readonly Option<Leftovers?> _leftovers = new("--leftovers")
+    {
+        Description = "For processes that outlast the command: hold the lock and wait, stop them, or leave them running. [default: wait]",
+        HelpName = "wait|stop|leave",
+        CustomParser = static result => SharedOptions.Read("--leftovers", result, ParseLeftovers),
+    };
+
     private readonly Option<ulong> _group = SharedOptions.PlacementGroup("The placement group. Each has its own locks.");
 
     private readonly JsonFlag _json = new() { Description = "Print each line of the command's output as JSON, and then its exit code." };
@@ -51,6 +59,7 @@ internal sealed class LockCommand
             self._timeToLive,
             self._wait,
             self._permits,
+            self._leftovers,
             self._group,
             self._json,
         };
@@ -96,20 +105,30 @@ internal sealed class LockCommand
             return Commands.Complain($"lock '{name}' is held by {owners}", ExitCode.Failure);
         }
 
+        var leftovers = parsed.GetValue(_leftovers) ?? Leftovers.Wait;
         if (!parsed.GetValue(_json))
         {
-            return await GuardedProcess.RunAsync(program, held, output: null, stop).ConfigureAwait(false);
+            return await GuardedProcess.RunAsync(program, held, leftovers, output: null, stop).ConfigureAwait(false);
         }
 
         int exitCode;
         await using (var lines = new PrefixedLineWriter(Console.Out, static output => JsonSerializer.Serialize(new { output })))
         {
-            exitCode = await GuardedProcess.RunAsync(program, held, lines, stop).ConfigureAwait(false);
+            exitCode = await GuardedProcess.RunAsync(program, held, leftovers, lines, stop).ConfigureAwait(false);
         }
 
         Console.WriteLine(JsonSerializer.Serialize(new { fencingToken = held.FencingToken, exitCode }));
         return exitCode;
     }
+
+    private static Leftovers ParseLeftovers(string text) =>
+        text.ToLowerInvariant() switch
+        {
+            "wait" => Leftovers.Wait,
+            "stop" => Leftovers.Stop,
+            "leave" => Leftovers.Leave,
+            _ => throw new ValueException("wait, stop or leave", text),
+        };
 
     /// <summary>In flock, the option limits the wait. Here, scripts rely on it to limit only the time without a cluster.</summary>
     private static async Task ExplainTimeoutAsync(Task acquiring, TimeSpan timeout)

@@ -48,6 +48,9 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "getpgrp")]
     public static partial int OwnGroup();
 
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    public static partial int GroupOf(int process);
+
     [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
     public static partial int GetForeground(int terminal);
 

@@ -81,6 +81,16 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
     }
 
+    public int[] Members()
+    {
+        var all = Process.GetProcesses();
+        int[] members = [.. all.Select(static process => process.Id).Where(id => id > 0 && _groups.Contains(Posix.GroupOf(id)))];
+        Array.ForEach(all, static process => process.Dispose());
+        return members;
+    }
+
+    public void Release() => _watchdog.Dismiss();
+
     public void Terminate() => Ask(Posix.SigTerm);
 
     public void Interrupt()

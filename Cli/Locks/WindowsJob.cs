@@ -25,11 +25,8 @@ internal sealed partial class WindowsJob : IProcessGroup
     /// <exception cref="Win32Exception">The command cannot be started.</exception>
     public WindowsJob(ProcessStartInfo start)
     {
-        // In JOBOBJECT_EXTENDED_LIMIT_INFORMATION, the flags follow two times.
-        var limits = new byte[Environment.Is64BitProcess ? 144 : 112];
-        MemoryMarshal.Write(limits.AsSpan(2 * sizeof(long)), KillOnClose);
         using var self = Process.GetCurrentProcess();
-        if (_job == 0 || !Set(_job, ExtendedLimits, limits, limits.Length) || !Assign(_job, self.Handle))
+        if (_job == 0 || !TrySetFlags(KillOnClose) || !Assign(_job, self.Handle))
         {
             throw new Win32Exception();
         }
@@ -45,6 +42,24 @@ internal sealed partial class WindowsJob : IProcessGroup
     public Stream? Output { get; }
 
     public bool IsEmpty => Exited.IsCompleted && Members().Length == 0;
+
+    public int[] Members()
+    {
+        // Two counts precede the ids. A list that is too short is still filled.
+        const int HeaderBytes = 2 * sizeof(uint);
+        var list = new byte[HeaderBytes + (ListedMax * nint.Size)];
+        _ = Query(_job, ProcessList, list, list.Length, 0);
+        var ids = MemoryMarshal.Cast<byte, nint>(list.AsSpan(HeaderBytes))[..BitConverter.ToInt32(list, sizeof(uint))].ToArray();
+        return [.. ids.Select(static id => (int)id).Where(static id => id != Environment.ProcessId)];
+    }
+
+    public void Release()
+    {
+        if (!TrySetFlags(0))
+        {
+            Console.Error.WriteLine($"ww: the processes of the command end with ww: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
 
     public void Terminate() => Kill();
 
@@ -90,14 +105,12 @@ internal sealed partial class WindowsJob : IProcessGroup
         return _process.ExitCode;
     }
 
-    private int[] Members()
+    private bool TrySetFlags(uint flags)
     {
-        // Two counts precede the ids. A list that is too short is still filled.
-        const int HeaderBytes = 2 * sizeof(uint);
-        var list = new byte[HeaderBytes + (ListedMax * nint.Size)];
-        _ = Query(_job, ProcessList, list, list.Length, 0);
-        var ids = MemoryMarshal.Cast<byte, nint>(list.AsSpan(HeaderBytes))[..BitConverter.ToInt32(list, sizeof(uint))].ToArray();
-        return [.. ids.Select(static id => (int)id).Where(static id => id != Environment.ProcessId)];
+        // In JOBOBJECT_EXTENDED_LIMIT_INFORMATION, the flags follow two times.
+        var limits = new byte[Environment.Is64BitProcess ? 144 : 112];
+        MemoryMarshal.Write(limits.AsSpan(2 * sizeof(long)), flags);
+        return Set(_job, ExtendedLimits, limits, limits.Length);
     }
 
     [LibraryImport("kernel32", EntryPoint = "CreateJobObjectW", SetLastError = true)]

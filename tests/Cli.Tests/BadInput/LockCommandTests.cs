@@ -46,6 +46,46 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task The_processes_that_keep_the_lock_after_the_command_are_named_without_their_arguments()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists arguments");
+        using var holder = new WwWatch(["lock", "named", .. Join, "--", "sh", "-c", "tail -n 4711 -f /dev/null & echo left $!; exit 3"]);
+        var left = (await holder.SaysAsync("left", ""))[5..];
+        var notice = await holder.Error.FirstAsync(static line => line.Contains("--leftovers", StringComparison.Ordinal), "the notice");
+        Assert.Contains($"lock 'named' stays held for its processes: {left} (tail null);", notice, StringComparison.Ordinal);
+        (await Ww.RunAsync(["lock", "named", "--wait", "0", .. Join, "--", "true"])).Refused(1, "is held by");
+
+        Signals.Send("TERM", int.Parse(left, System.Globalization.CultureInfo.InvariantCulture));
+
+        Assert.Equal(3, await holder.EndAsync());
+    }
+
+    [Theory]
+    [InlineData("stop", "--json=false")]
+    [InlineData("leave", "--json=false")]
+    [InlineData("leave", "--json")]
+    public async Task The_processes_that_outlast_the_command_are_stopped_or_left(string leftovers, string format)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the test looks for the process in /proc");
+
+        // With --json, the process keeps the pipe of ww open.
+        var script = $"sleep 100 {(format == "--json" ? "" : "> /dev/null")} 2> /dev/null & echo $! >&2; seq 20000; exit 3";
+        var ran = await Ww.RunAsync(["lock", "left", "--leftovers", leftovers, format, .. Join, "--", "sh", "-c", script]);
+        var left = int.Parse(ran.Error.Split('\n')[0], System.Globalization.CultureInfo.InvariantCulture);
+        Assert.Equal(3, ran.Code);
+        Assert.Contains("20000", ran.OutputLines[19_999], StringComparison.Ordinal);
+        (await Ww.RunAsync(["lock", "left", "--wait", "0", .. Join, "--", "true"])).Succeeded();
+        if (leftovers == "stop")
+        {
+            Assert.False(Directory.Exists($"/proc/{left}"));
+            return;
+        }
+
+        Assert.Contains("(sleep) S", await File.ReadAllTextAsync($"/proc/{left}/stat"), StringComparison.Ordinal);
+        Signals.Send("TERM", left);
+    }
+
+    [Fact]
     public async Task An_option_behind_the_command_is_named()
     {
         var ran = await Ww.RunAsync(["lock", "note", .. Join, "hostname", "--wait", "5"]);
