@@ -65,6 +65,26 @@ public sealed class ContainerTests : IDisposable
         await CheckAsync(variables.Select(static pair => (pair.Key, pair.Value)), []);
     }
 
+    /// <summary>The controller's rolling update of parallel pods deletes one while another is down (kubernetes/kubernetes#96218).</summary>
+    [Fact]
+    public void No_controller_stops_a_pod_while_another_is_down()
+    {
+        Assert.Equal("OnDelete", Find(Read("kubernetes/wetware.yaml")[^1], "spec", "updateStrategy", "type"));
+        Assert.Equal("0", Find(Read("kubernetes/ephemeral.yaml")[^1], "spec", "strategy", "rollingUpdate", "maxUnavailable"));
+    }
+
+    /// <summary>These block openat2 for cached reads, executable memory for the compilers, and sched_setattr for programs.</summary>
+    [Theory]
+    [InlineData("RestrictSUIDSGID")]
+    [InlineData("DynamicUser")]
+    [InlineData("MemoryDenyWriteExecute")]
+    [InlineData("RestrictRealtime")]
+    [InlineData("SystemCallFilter")]
+    public void The_systemd_unit_allows_the_system_calls_of_the_fast_paths(string setting) =>
+        Assert.DoesNotContain(File.ReadAllLines(Path.Combine(Conformance.Root, "deploy", "systemd", "ww.service")), line =>
+            line.StartsWith(setting + "=", StringComparison.Ordinal)
+        );
+
     private static List<object> Read(string file) =>
         [
             .. Regex
