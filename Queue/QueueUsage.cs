@@ -20,17 +20,24 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
     /// <summary>Groups of readers that are compared, for the same reason. Those with later names are left out.</summary>
     private const int ReadersMax = 256;
 
+    /// <summary>Whether it has the signs of a stream, whose messages stay: a reader group, or a retention by age or size.</summary>
+    internal bool IsStream { get; init; }
+
     internal static QueueUsage Of(QueueState state, LiveQueue queue)
     {
         var (bytes, live, keys) = ((long)queue.Stats.Bytes, (long)queue.Live, (long)(queue.Keys?.Count ?? 0));
         var cached = queue.Backlog?.Blocks is { } blocks
             ? CachedShare(state, blocks.Index, blocks.Next)
             : CachedShare(state, queue.Index, queue.NextOffset);
+        var lag = LagOf(state, queue);
         return new(
             queue.Index.Measure(SamplesMax) + (keys * Limits.DedupeKeyBytes) + queue.PackedBytes + (long)(bytes * cached),
             bytes + (live * (PayloadRecord.HeaderBytes + SavedMessageFormat.BytesMin)) + (keys * QueueLimits.DedupeKeyBytes),
-            LagOf(state, queue)
-        );
+            lag ?? 0
+        )
+        {
+            IsStream = lag is not null || queue.Options is { DropsOldest: true } or { RetentionMilliseconds: > 0 },
+        };
     }
 
     private static double CachedShare(QueueState state, OffsetIndex index, ulong next)
@@ -46,15 +53,20 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
         return all == 0 ? 1 : cached / all;
     }
 
-    private static long LagOf(QueueState state, LiveQueue queue)
+    /// <summary>Null without readers.</summary>
+    private static long? LagOf(QueueState state, LiveQueue queue)
     {
-        var (prefix, least) = (Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name))), queue.Accepted);
+        var prefix = Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name)));
+        ulong? least = null;
         var entry = state.Keys.From(prefix);
         for (var i = 0; i < ReadersMax && entry.Exists && entry.Key.StartsWith(prefix); i++, entry = state.Keys.Next())
         {
-            least = Math.Min(least, ReaderKeys.Decode(new((uint)queue.Number), entry.Small) ?? least);
+            if (ReaderKeys.Decode(new((uint)queue.Number), entry.Small) is { } next)
+            {
+                least = Math.Min(least ?? queue.Accepted, next);
+            }
         }
 
-        return (long)(queue.Accepted - least);
+        return (long?)(queue.Accepted - least);
     }
 }

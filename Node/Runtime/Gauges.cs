@@ -63,6 +63,7 @@ internal static class Gauges
             "s",
             "The time until the node's certificate expires, and until the first one of a client does."
         ),
+        .. DiskGauges.Create(static () => s_nodes),
         .. QueueGauges.Create(static () => s_nodes),
     ];
 

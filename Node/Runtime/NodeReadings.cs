@@ -18,6 +18,7 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
     private static readonly TimeSpan s_withoutClients = TimeSpan.FromDays(36_500);
 
     private bool _hasSeenClients;
+    private Task<(long Available, long Capacity)?>? _space;
 
     public IReadOnlyList<ModuleInstance> Modules => modules;
 
@@ -59,6 +60,13 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
     }
 
     public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
+
+    /// <summary>Null if the disk does not answer within a second. A network disk can hang, so a question in progress is shared.</summary>
+    public (long Available, long Capacity)? DiskSpace()
+    {
+        var answer = _space is { IsCompleted: false } pending ? pending : _space = Task.Run(node.Env.Folder.MeasureSpace);
+        return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : null;
+    }
 
     /// <summary>Blocks until the Raft loop has answered, so it must not be called on a loop. Empty if that takes over a second.</summary>
     public IReadOnlyList<QueueSum> Queues()

@@ -56,6 +56,12 @@ internal static class QueueGauges
                 "s",
                 "The time since the oldest message of a queue was published."
             ),
+            meter.CreateObservableUpDownCounter(
+                "wetware.queue.stream",
+                () => Read<long>(nodes, static sum => [("", sum.Usage.IsStream ? 1 : 0)]),
+                "{queue}",
+                "1 for a queue with a reader group, or with a retention by age or size."
+            ),
             .. OfGroups(meter, nodes),
         ];
     }

@@ -27,3 +27,16 @@ tests:
         exp_alerts:
           - exp_labels: { job: wetware, severity: critical, messaging_destination_name: bills }
             exp_annotations: { summary: "The group of queue bills has no leader. See 'ww group ls'." }
+  # An application that is scraped under its own name is a node. Another target is not.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="shop",instance="a"}', values: 1 0x12 }
+      - { series: 'wetware_node_ready{job="shop",instance="a"}', values: 1 stale }
+      - { series: 'up{job="database",instance="b"}', values: 1 0x12 }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: WetwareNodeDown
+        exp_alerts:
+          - exp_labels: { job: shop, instance: a, severity: warning }
+            exp_annotations: { summary: "a does not answer. See 'ww member ls'." }
+      - { eval_time: 3m, alertname: WetwareNoMetrics }

@@ -2,11 +2,19 @@
 groups:
   - name: wetware
     rules:
+      # The job of an application has any name. Nodes that push their metrics have no series "up", so there the other members tell.
       - alert: WetwareNodeDown
-        expr: up{job=~"wetware.*"} == 0
+        expr: |
+          up == 0 and on (job, instance) (up{job=~"wetware.*"} or last_over_time(wetware_node_ready[1d]))
+          or (max by (job) (wetware_node_conditions{wetware_condition_kind="voter_down"}) > 0 unless on (job) up)
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} does not answer. See 'ww member ls'." }
+        annotations: { summary: "{{ or $labels.instance `A voter` }} does not answer. See 'ww member ls'." }
+      - alert: WetwareNoMetrics
+        expr: count by (job) (last_over_time(wetware_node_ready[1d])) unless on (job) (wetware_node_ready or up)
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "No node of {{ $labels.job }} sends metrics: all are down, or their collector is." }
       - alert: WetwareNoLeader
         expr: sum by (job) (wetware_raft_leading) == 0
         for: 30s
@@ -32,6 +40,12 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} stores no commands: a disk is full, hangs or has failed." }
+      # A node refuses new data below 192 MiB, or earlier if its state is large.
+      - alert: WetwareDiskSpaceLow
+        expr: wetware_disk_available_bytes < 0.15 * wetware_disk_capacity_bytes or wetware_disk_available_bytes < 512 * 1024 * 1024
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk. Free space, or purge queues." }
       - alert: WetwareStateDamaged
         expr: wetware_log_damaged > 0
         for: 1m
@@ -60,3 +74,32 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "Queue {{ $labels.messaging_destination_name }} has dead letters. See 'ww queue dead ls'." }
+      # An age is no backlog if only delayed messages or dead letters can explain it, in a stream that nobody consumes,
+      # and in the cluster's own queues other than outboxes.
+      - alert: WetwareOldMessages
+        expr: |
+          max by (job, messaging_destination_name) (wetware_queue_oldest_age_seconds) > 3600
+          and (
+            max by (job, messaging_destination_name) (wetware_queue_messages{wetware_queue_state=~"ready|waiting"}) > 0
+            or max by (job, messaging_destination_name) (wetware_queue_messages{wetware_queue_state=~"delayed|dead"}) == 0
+          )
+          unless (
+            max by (job, messaging_destination_name) (wetware_queue_stream) == 1
+            and max by (job, messaging_destination_name) (wetware_queue_outcomes_total{wetware_queue_outcome="acked"}) == 0
+          )
+          unless on (job, messaging_destination_name)
+            wetware_queue_oldest_age_seconds{messaging_destination_name=~"ww/.*", messaging_destination_name!~"ww/outbox/.*"}
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The oldest message of {{ $labels.messaging_destination_name }} has waited {{ $value | humanizeDuration }}. Check its consumers."
+      - alert: WetwareCertificateExpiring
+        expr: wetware_certificate_time_left_seconds < 30 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "A {{ $labels.kind }} certificate at {{ $labels.instance }} ends within 30 days. Run 'ww auth renew --clients'." }
+      - alert: WetwareCertificateExpiryImminent
+        expr: wetware_certificate_time_left_seconds < 3 * 86400
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "A {{ $labels.kind }} certificate at {{ $labels.instance }} ends within 3 days. Run 'ww auth renew --clients'." }

@@ -220,6 +220,20 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
+    /// <summary>The bytes of its disk; null if the system does not tell them.</summary>
+    public (long Available, long Capacity)? MeasureSpace()
+    {
+        try
+        {
+            var drive = new DriveInfo(FullPath);
+            return (drive.AvailableFreeSpace, drive.TotalSize);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Whether files can be written.</summary>
     /// <param name="needsRoom">Whether there must also be room for two segments of the log.</param>
     public bool CanWrite(bool needsRoom)

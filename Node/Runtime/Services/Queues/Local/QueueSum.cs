@@ -65,7 +65,10 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
         Stats.Oldest == 0 ? 0 : Math.Max(0, (now.ToUnixTimeMilliseconds() - (long)Stats.Oldest) / 1000.0);
 
     private static QueueUsage Add(in QueueUsage one, in QueueUsage other) =>
-        new(one.MemoryBytes + other.MemoryBytes, one.DiskBytes + other.DiskBytes, Math.Max(one.ReaderLag, other.ReaderLag));
+        new(one.MemoryBytes + other.MemoryBytes, one.DiskBytes + other.DiskBytes, Math.Max(one.ReaderLag, other.ReaderLag))
+        {
+            IsStream = one.IsStream && other.IsStream,
+        };
 
     private static QueueStats Add(in QueueStats one, in QueueStats other) =>
         new()
