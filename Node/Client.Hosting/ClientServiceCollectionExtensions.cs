@@ -68,7 +68,8 @@ public static class ClientServiceCollectionExtensions
                 configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default
             ),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
-            provider.GetRequiredService<IHostApplicationLifetime>()
+            provider.GetRequiredService<IHostApplicationLifetime>(),
+            provider.GetRequiredService<ApplicationConditions>()
         ));
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedClient>().Client);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);

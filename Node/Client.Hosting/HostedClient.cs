@@ -9,8 +9,13 @@ namespace Wetware.Client.Hosting;
 /// <param name="client">A client that has not dialed yet; owned.</param>
 /// <param name="logger">The log.</param>
 /// <param name="lifetime">Tells when the host begins to stop.</param>
-internal sealed partial class HostedClient(WetwareClient client, ILogger logger, IHostApplicationLifetime lifetime)
-    : HostedConnection(lifetime)
+/// <param name="application">The conditions of the host's consumers, singletons and queues.</param>
+internal sealed partial class HostedClient(
+    WetwareClient client,
+    ILogger logger,
+    IHostApplicationLifetime lifetime,
+    ApplicationConditions application
+) : HostedConnection(lifetime)
 {
     /// <summary>How long the host's start waits for nodes that neither answer nor refuse.</summary>
     private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(3);
@@ -47,8 +52,28 @@ internal sealed partial class HostedClient(WetwareClient client, ILogger logger,
         }
     }
 
-    protected override HealthCheckResult CheckTraffic() =>
-        client.Outage is { } outage ? HealthCheckResult.Unhealthy(outage.Message) : HealthCheckResult.Healthy();
+    protected override HealthCheckResult CheckTraffic() => Check(isRollout: false);
+
+    protected override HealthCheckResult CheckRollout() => Check(isRollout: true);
+
+    private HealthCheckResult Check(bool isRollout)
+    {
+        if (client.Outage is { } outage)
+        {
+            return HealthCheckResult.Unhealthy(outage.Message);
+        }
+
+        var conditions = application.Read().ToList();
+        return conditions.Count == 0
+            ? HealthCheckResult.Healthy()
+            : new(
+                isRollout && conditions.Exists(static one => one.StopsRollout) ? HealthStatus.Unhealthy : HealthStatus.Degraded,
+                string.Join("; ", conditions.Select(static one => one.Message)),
+                data: conditions
+                    .DistinctBy(static one => one.Kind)
+                    .ToDictionary(static one => one.Kind.ToString(), static one => (object)one.Remedy, StringComparer.Ordinal)
+            );
+    }
 
     [LoggerMessage(3100, LogLevel.Warning, "the host starts without the cluster, and the client keeps dialing: {Reason}")]
     private static partial void NotConnected(ILogger logger, string? reason);

@@ -42,6 +42,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
         services.AddSingleton(new Marker(isNode));
         services.AddSingleton(create);
+        ApplicationConditions.AddTo(services);
         AddClients(services);
         services.AddHostedService(static provider => provider.GetRequiredService<T>());
         services

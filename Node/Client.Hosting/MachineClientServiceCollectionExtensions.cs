@@ -18,13 +18,19 @@ public static class MachineClientServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(contract);
-        AddRaw(services, contract.Name);
-        Add(
-            services,
-            contract.Name,
-            typeof(RemoteMachine<TCommand, TQuery, TReply>),
-            typeof(IRemoteMachine<TCommand, TQuery, TReply>),
-            provider => MachinesOf(provider).Get(contract)
+        return services.AddClientsOf(contract.Name, _ => contract);
+    }
+
+    /// <summary>Adds the clients of a machine whose contract comes from other services.</summary>
+    internal static IServiceCollection AddClientsOf<TCommand, TQuery, TReply>(
+        this IServiceCollection services,
+        string name,
+        Func<IServiceProvider, MachineContract<TCommand, TQuery, TReply>> contract
+    )
+    {
+        AddRaw(services, name);
+        Add(services, name, typeof(RemoteMachine<TCommand, TQuery, TReply>), typeof(IRemoteMachine<TCommand, TQuery, TReply>), provider =>
+            MachinesOf(provider).Get(contract(provider))
         );
         return services;
     }
@@ -61,7 +67,8 @@ public static class MachineClientServiceCollectionExtensions
         return client;
     }
 
-    private static MachineClient MachinesOf(IServiceProvider provider) => provider.GetRequiredService<WetwareSession>().Machines;
+    private static MachineClient MachinesOf(IServiceProvider provider) =>
+        ServiceGraph.SessionOf(provider, "the client of a machine").Machines;
 
     private static void AddRaw(IServiceCollection services, string name) =>
         Add(services, name, typeof(RemoteMachine), typeof(IRemoteMachine), provider => MachinesOf(provider).Get(name));

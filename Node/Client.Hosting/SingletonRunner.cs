@@ -14,6 +14,7 @@ namespace Wetware.Client.Hosting;
 /// <param name="options">Its options.</param>
 /// <param name="scopes">Creates the scope of each run.</param>
 /// <param name="create">Creates the service in a scope, which owns it.</param>
+/// <param name="health">Its condition.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class SingletonRunner(
     LockClient locks,
@@ -21,14 +22,32 @@ internal sealed partial class SingletonRunner(
     LockOptions? options,
     IServiceScopeFactory scopes,
     Func<IServiceProvider, LockHandle, IHostedService> create,
+    SingletonHealth health,
     ILogger logger
 ) : BackgroundService
 {
     private static readonly TimeSpan s_delay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_delayMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_refusalMax = TimeSpan.FromSeconds(5);
+
+    private bool _hasFailedTrial;
 
     /// <summary>Cancelled when the host's shutdown is no longer graceful. Set before the stop begins.</summary>
     private CancellationToken _shutdownTimeout;
+
+    /// <summary>Creates the service in a scope without its lock, and so shows a fault on a copy that does not run it; null for no trial.</summary>
+    public Action<IServiceProvider>? Trial { get; init; }
+
+    /// <exception cref="InvalidOperationException">The container cannot resolve the service.</exception>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (await TryCreateAsync().ConfigureAwait(false) is InvalidOperationException failure)
+        {
+            throw new InvalidOperationException($"singleton '{name}' cannot be created: {failure.Message}", failure);
+        }
+
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     public override Task StopAsync(CancellationToken cancellationToken)
     {
@@ -39,6 +58,12 @@ internal sealed partial class SingletonRunner(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var retry = new Retry(s_delay) { DelayMax = s_delayMax };
+        while (_hasFailedTrial && !stoppingToken.IsCancellationRequested)
+        {
+            await retry.DelayAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await TryCreateAsync().ConfigureAwait(false);
+        }
+
         while (await TryAcquireAsync(stoppingToken).ConfigureAwait(false) is { } held)
         {
             var (started, hasFailed) = (TimeProvider.System.GetTimestamp(), false);
@@ -47,7 +72,7 @@ internal sealed partial class SingletonRunner(
                 hasFailed = !await TryRunAsync(held, stoppingToken).ConfigureAwait(false);
             }
 
-            if (TimeProvider.System.GetElapsedTime(started) > s_delayMax)
+            if (TimeProvider.System.GetElapsedTime(started) > SingletonHealth.WorksAfter)
             {
                 retry.Reset();
             }
@@ -59,6 +84,30 @@ internal sealed partial class SingletonRunner(
         }
     }
 
+    /// <summary>Runs the <see cref="Trial"/>, and returns why it has failed.</summary>
+    private async Task<Exception?> TryCreateAsync()
+    {
+        try
+        {
+            var scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                Trial?.Invoke(scope.ServiceProvider);
+            }
+
+            _hasFailedTrial = false;
+            health.SetObstacle(null);
+            return null;
+        }
+        catch (Exception failure)
+        {
+            Failed(logger, name, failure);
+            _hasFailedTrial = true;
+            health.SetObstacle($"it cannot be created: {ConsumerErrors.Describe(failure)}");
+            return failure;
+        }
+    }
+
     /// <summary>Returns null if the host stops, or its client is closed.</summary>
     private async Task<LockHandle?> TryAcquireAsync(CancellationToken stop)
     {
@@ -66,11 +115,24 @@ internal sealed partial class SingletonRunner(
         {
             try
             {
-                return await locks.AcquireAsync(name, options, stop).ConfigureAwait(false);
+                // A refusal comes at once. A copy that still waits after that has been let in.
+                var acquiring = locks.AcquireAsync(name, options, stop);
+                await ((Task)acquiring).WaitAsync(s_refusalMax, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!acquiring.IsFaulted)
+                {
+                    health.SetObstacle(null);
+                }
+
+                return await acquiring.ConfigureAwait(false);
             }
             catch (WetwareException failure)
             {
                 NotAcquired(logger, name, failure.Message);
+                if (failure.Reason is FailureReason.Denied or FailureReason.Invalid)
+                {
+                    health.SetObstacle($"it cannot take its lock: {failure.Message}");
+                }
+
                 await retry.DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception failure) when (failure is ObjectDisposedException || stop.IsCancellationRequested)
@@ -86,6 +148,8 @@ internal sealed partial class SingletonRunner(
     private async Task<bool> TryRunAsync(LockHandle held, CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, stop);
+        Exception? thrown = null;
+        health.OnStarted();
         try
         {
             end.Token.ThrowIfCancellationRequested();
@@ -105,7 +169,12 @@ internal sealed partial class SingletonRunner(
         catch (Exception failure)
         {
             Failed(logger, name, failure);
+            thrown = end.IsCancellationRequested ? null : failure;
             return false;
+        }
+        finally
+        {
+            health.OnEnded(thrown);
         }
     }
 

@@ -24,6 +24,12 @@ public static class SingletonServiceCollectionExtensions
     public static IServiceCollection AddWetwareSingleton<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
     >(this IServiceCollection services, string? name = null, LockOptions? options = null)
+        where TService : class, IHostedService => services.AddSingletonRunner<TService>(name, options, hasTrial: false);
+
+    /// <summary>With a trial, each copy creates the service at its start, and disposes of it unstarted.</summary>
+    internal static IServiceCollection AddSingletonRunner<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
+    >(this IServiceCollection services, string? name, LockOptions? options, bool hasTrial)
         where TService : class, IHostedService
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -40,23 +46,51 @@ public static class SingletonServiceCollectionExtensions
 
         services.AddKeyedScoped<TService>(key);
         services.TryAddScoped(static _ => new CurrentLock());
-        services.TryAddScoped(static scope =>
-            scope.GetRequiredService<CurrentLock>().Handle
-            ?? throw new InvalidOperationException("only the services of AddWetwareSingleton can take a LockHandle")
-        );
+        services.TryAddScoped(static scope => scope.GetRequiredService<CurrentLock>().Take());
         services.TryAddScoped<ILockHandle>(static scope => scope.GetRequiredService<LockHandle>());
-        return services.AddSingleton<IHostedService>(provider => new SingletonRunner(
-            provider.GetService<LockClient>() ?? provider.GetRequiredService<WetwareSession>().Locks,
-            key.Name,
-            options,
-            provider.GetRequiredService<IServiceScopeFactory>(),
-            (scope, held) =>
+        ServiceGraph.AddTo(services);
+        ApplicationConditions.AddTo(services);
+        return services.AddSingleton<IHostedService>(provider =>
+        {
+            var part = $"singleton '{key.Name}'";
+            var locks = provider.GetService<LockClient>() ?? ServiceGraph.SessionOf(provider, part).Locks;
+            provider.GetRequiredService<ServiceGraph>().RequireResolvable(typeof(TService), key, part);
+            var application = provider.GetRequiredService<ApplicationConditions>();
+            var health = new SingletonHealth(key.Name, application);
+            application.Add(health.Read);
+            var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware");
+            return new SingletonRunner(
+                locks,
+                key.Name,
+                options,
+                provider.GetRequiredService<IServiceScopeFactory>(),
+                Create,
+                health,
+                logger
+            )
             {
-                scope.GetRequiredService<CurrentLock>().Handle = held;
-                return scope.GetRequiredKeyedService<TService>(key);
-            },
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware")
-        ));
+                Trial = hasTrial ? Try : null,
+            };
+        });
+
+        IHostedService Create(IServiceProvider scope, LockHandle held)
+        {
+            scope.GetRequiredService<CurrentLock>().Handle = held;
+            return scope.GetRequiredKeyedService<TService>(key);
+        }
+
+        void Try(IServiceProvider scope)
+        {
+            var current = scope.GetRequiredService<CurrentLock>();
+            try
+            {
+                _ = scope.GetRequiredKeyedService<TService>(key);
+            }
+            catch (InvalidOperationException) when (current.IsMissed)
+            {
+                // It takes its lock, so only the holder can create it.
+            }
+        }
     }
 
     private sealed record Key(string Name);
@@ -65,5 +99,14 @@ public static class SingletonServiceCollectionExtensions
     private sealed class CurrentLock
     {
         public LockHandle? Handle { get; set; }
+
+        /// <summary>Whether a service has asked for it in a scope without one.</summary>
+        public bool IsMissed { get; private set; }
+
+        public LockHandle Take()
+        {
+            IsMissed = Handle is null;
+            return Handle ?? throw new InvalidOperationException("only the services of AddWetwareSingleton can take a LockHandle");
+        }
     }
 }

@@ -58,6 +58,11 @@ internal sealed class NodeRun : IAsyncDisposable
             Consensus.Health.Add(() => exposure);
         }
 
+        if (session.Owner.Conditions is { } application)
+        {
+            Consensus.Health.Add(() => application().Select(one => one with { Replica = Consensus.Self.Node }));
+        }
+
         Log.Started(Env.Logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), Env.Folder.FullPath);
         Env.Run("connections", _ => acceptor.RunAsync());
         Env.Run("memory alarms", stop => Consensus.States.Memory.WatchAsync(Env.Time, Env.Logger, stop));

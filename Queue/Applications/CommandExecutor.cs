@@ -61,7 +61,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         {
             machine.Apply(effects, command, NewResult());
         }
-        catch (Exception failure) when (tag.RejectsBadEffects && effects.RuleBehind(failure) is { } rule)
+        catch (Exception failure) when ((tag.RejectsBadEffects || effects.HasRefusedOptions) && effects.RuleBehind(failure) is { } rule)
         {
             // Every replica has got equally far, so what the command has done until then stays.
             effects.Reject(rule);

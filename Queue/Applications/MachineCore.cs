@@ -147,6 +147,7 @@ public sealed class MachineCore
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
         _skipsRefused = _skipsRefused || ShowsEighthLevel(entry);
+        _effects.TakesOptions = _skipsRefused;
         try
         {
             for (var left = MachineLimits.TimersPerEntryMax; left > 0 && _effects.TakeDue() is { } timer; left--)
@@ -296,7 +297,7 @@ public sealed class MachineCore
         {
             call(_machine, _effects, argument);
         }
-        catch (Exception failure) when (_skipsRefused && _effects.RuleBehind(failure) is { } rule)
+        catch (Exception failure) when ((_skipsRefused || _effects.HasRefusedOptions) && _effects.RuleBehind(failure) is { } rule)
         {
             // Every replica has got equally far, so what the method has done until then stays.
             Refusal = (Applied, $"{method} has ended early, because {rule}");

@@ -83,6 +83,12 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Why the current command is rejected; null if it is not.</summary>
     public string? Rejection { get; private set; }
 
+    /// <summary>Whether the log has shown cluster level 8, from which on a snapshot can have messages with options.</summary>
+    public bool TakesOptions { get; set; }
+
+    /// <summary>Whether the last refusal was of such options. At no level does that stop the machine.</summary>
+    public bool HasRefusedOptions { get; private set; }
+
     internal override bool IsValidated => _isValidated;
 
     internal override bool RejectsBadReplies => _rejectsBadReplies;
@@ -142,24 +148,7 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Removes the first timer if its time has come, and returns its name; otherwise null.</summary>
     public string? TakeDue() => First is (var due, { } name) && due <= Clock && CancelTimer(name) ? name : null;
 
-    public override void Publish(string queue, ReadOnlySpan<byte> payload)
-    {
-        RequireName(queue, QueueLimits.QueueNameBytesMax, "queue");
-        if (payload.Length > MachineLimits.CommandBytesMax)
-        {
-            var rule = $"a published message has at most {MachineLimits.CommandBytesMax} bytes";
-            throw Refuse(new ArgumentOutOfRangeException(nameof(payload), payload.Length, rule), rule);
-        }
-
-        if (queue.StartsWith("ww/", StringComparison.Ordinal) || queue.AsSpan().ContainsAnyInRange('\0', '\x1f'))
-        {
-            const string Rule = "the name of a queue has no control characters, and does not start with 'ww/'";
-            throw Refuse(new ArgumentException(Rule, nameof(queue)), Rule);
-        }
-
-        Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(payload));
-        Add(queue, payload.ToArray());
-    }
+    public override void Publish(string queue, ReadOnlySpan<byte> payload) => Publish(queue, payload, options: []);
 
     public override void Reject(string reason) =>
         Rejection = reason ?? throw Refuse(new ArgumentNullException(nameof(reason)), "a rejection has a reason");
@@ -190,6 +179,13 @@ internal sealed class MachineEffects : MachineContext
         foreach (var message in _messages)
         {
             output.Write(message.Queue);
+            if (!message.Options.IsEmpty)
+            {
+                // No payload has a negative length.
+                output.Write(-message.Options.Length);
+                output.Write(message.Options.Span);
+            }
+
             output.Write(message.Payload.Length);
             output.Write(message.Payload.Span);
         }
@@ -206,8 +202,34 @@ internal sealed class MachineEffects : MachineContext
         NextMessage = input.ReadUInt64();
         for (var left = input.ReadInt32(); left > 0; left--)
         {
-            Add(input.ReadString(), input.ReadBytes(Math.Min(input.ReadInt32(), MachineLimits.CommandBytesMax)));
+            var queue = input.ReadString();
+            var length = input.ReadInt32();
+            byte[] options = [];
+            if (length < 0)
+            {
+                options = input.ReadBytes(Math.Min(-length, MessageOptions.FixedBytes + MachineLimits.CommandBytesMax));
+                length = input.ReadInt32();
+            }
+
+            Add(queue, input.ReadBytes(Math.Min(length, MachineLimits.CommandBytesMax)), options);
         }
+    }
+
+    internal override void PublishWith(string queue, ReadOnlySpan<byte> payload, in MessageOptions options)
+    {
+        if (!TakesOptions)
+        {
+            throw RefuseOptions("a machine's message with options needs cluster level 8; run 'ww upgrade finalize'");
+        }
+
+        Publish(queue, payload, options.Encode());
+    }
+
+    internal override ArgumentException RefuseOptions(string rule)
+    {
+        var thrown = Refuse(new(rule), rule);
+        HasRefusedOptions = true;
+        return thrown;
     }
 
     internal override void RejectReply(string reason) => Rejection ??= reason;
@@ -222,7 +244,28 @@ internal sealed class MachineEffects : MachineContext
 
     private static long Cost(string timer) => TimerBytes + (sizeof(char) * timer.Length);
 
-    private static long Cost(in PublishedMessage message) => MessageBytes + message.Queue.Length + message.Payload.Length;
+    private static long Cost(in PublishedMessage message) =>
+        MessageBytes + message.Queue.Length + message.Payload.Length + message.Options.Length;
+
+    private void Publish(string queue, ReadOnlySpan<byte> payload, byte[] options)
+    {
+        RequireName(queue, QueueLimits.QueueNameBytesMax, "queue");
+        if (payload.Length > MachineLimits.CommandBytesMax)
+        {
+            var rule = $"a published message has at most {MachineLimits.CommandBytesMax} bytes";
+            throw Refuse(new ArgumentOutOfRangeException(nameof(payload), payload.Length, rule), rule);
+        }
+
+        if (queue.StartsWith("ww/", StringComparison.Ordinal) || queue.AsSpan().ContainsAnyInRange('\0', '\x1f'))
+        {
+            const string Rule = "the name of a queue has no control characters, and does not start with 'ww/'";
+            throw Refuse(new ArgumentException(Rule, nameof(queue)), Rule);
+        }
+
+        Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(payload));
+        Checksum += options.Length > 0 ? StateHash.Mix(NextMessage, StateHash.Of(options)) : 0;
+        Add(queue, payload.ToArray(), options);
+    }
 
     /// <summary>Text that is not valid would be another one after a snapshot.</summary>
     private void RequireName(string name, int bytesMax, string owner)
@@ -243,6 +286,7 @@ internal sealed class MachineEffects : MachineContext
     private ArgumentException Refuse(ArgumentException thrown, string rule)
     {
         _refusal = (thrown, rule);
+        HasRefusedOptions = false;
         return thrown;
     }
 
@@ -266,9 +310,9 @@ internal sealed class MachineEffects : MachineContext
         Checksum += StateHash.Mix(HashOf(name), due);
     }
 
-    private void Add(string queue, byte[] payload)
+    private void Add(string queue, byte[] payload, byte[] options)
     {
-        var message = new PublishedMessage(NextMessage++, queue, payload);
+        var message = new PublishedMessage(NextMessage++, queue, payload) { Options = options };
         _messages.Enqueue(message);
         BytesWaiting += Cost(message);
     }

@@ -7,4 +7,8 @@ namespace Wetware.Queue.Applications;
 /// <param name="Queue">The name of its queue.</param>
 /// <param name="Payload">Its bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PublishedMessage(ulong Number, string Queue, ReadOnlyMemory<byte> Payload);
+public readonly record struct PublishedMessage(ulong Number, string Queue, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>Its encoded time of delivery, time to live, group, priority and headers; empty if it has none.</summary>
+    public ReadOnlyMemory<byte> Options { get; init; }
+}

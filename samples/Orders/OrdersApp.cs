@@ -1,9 +1,8 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Wetware.Client.Hosting;
+using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 
 namespace Wetware.Samples.Orders;
 
@@ -18,10 +17,10 @@ internal static class OrdersApp
         builder.Services.AddRequestTimeouts(static all =>
             all.DefaultPolicy = new() { Timeout = TimeSpan.FromSeconds(10), TimeoutStatusCode = 503 }
         );
-        builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
+        var wetware = builder.AddWetware().UseJson(OrderJson.Default);
+        wetware.AddQueue<Order>(OrderBook.Orders).AddHandler<ShippingHandler>(new() { Concurrency = 16 });
+        wetware.AddQueue<Order>(OrderBook.Shipments);
         builder.Services.AddSingleton<OrderBook>();
-        var shipping = new QueueConsumerOptions { Handling = new() { Concurrency = 16 } };
-        builder.Services.AddQueueConsumer<Order, ShippingHandler>(OrderBook.Orders, OrderBook.Serializer, shipping);
 
         var app = builder.Build();
         app.MapHealthChecks("/live", new() { Predicate = static check => check.Tags.Contains("live") });

@@ -1,10 +1,9 @@
 using Wetware.Client;
-using Wetware.Client.Hosting;
 
 namespace Wetware.Samples.Orders;
 
 /// <summary>Ships an order. The handlers of all copies share the queue.</summary>
-internal sealed class ShippingHandler(OrderBook book) : IQueueHandler<Order>
+internal sealed class ShippingHandler(OrderBook book) : IMessageHandler<Order>
 {
     public async ValueTask HandleAsync(QueueMessage<Order> message, CancellationToken cancellationToken) =>
         await book.ShipAsync(message, cancellationToken);

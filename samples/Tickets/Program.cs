@@ -2,13 +2,11 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Wetware.Client;
-using Wetware.Host.Hosting;
 using Wetware.Samples.Tickets;
 
 var builder = WebApplication.CreateBuilder(args);
 var version = builder.Configuration.GetValue("TicketVersion", 1);
-builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
-builder.Services.AddWetwareMachine<TicketCounter>("tickets", machine => machine with { Version = version, HoldUpgrade = true });
+builder.AddWetware().AddMachine<TicketCounter>("tickets", machine => machine with { Version = version, HoldUpgrade = true });
 
 var app = builder.Build();
 app.MapHealthChecks("/ready");

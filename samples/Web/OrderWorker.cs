@@ -1,15 +1,14 @@
-using System.Text;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 
 namespace Wetware.Samples.Web;
 
-/// <summary>Handles the orders. The workers of all instances share them.</summary>
-internal sealed class OrderWorker : IQueueHandler
+internal sealed record Order(string Item);
+
+internal sealed class OrderWorker : IMessageHandler<Order>
 {
-    public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken)
+    public ValueTask HandleAsync(QueueMessage<Order> message, CancellationToken cancellationToken)
     {
-        Console.WriteLine($"shipping {Encoding.UTF8.GetString(message.Payload.Span)}");
+        Console.WriteLine($"shipping {message.Value.Item}");
         return ValueTask.CompletedTask;
     }
 }

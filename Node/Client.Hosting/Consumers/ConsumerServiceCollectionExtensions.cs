@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
@@ -23,7 +22,10 @@ public static class ConsumerServiceCollectionExtensions
     >(this IServiceCollection services, string queue, QueueConsumerOptions? options = null)
         where THandler : class, IQueueHandler
     {
-        Add(services, queue, options, static (scope, message, stop) => scope.GetRequiredService<THandler>().HandleAsync(message, stop));
+        var valid = Validate(queue, options);
+        services.AddConsumer(_ =>
+            new(queue, valid, typeof(THandler), static (handler, message, stop) => ((THandler)handler).HandleAsync(message, stop))
+        );
         services.TryAddScoped<THandler>();
         return services;
     }
@@ -41,36 +43,28 @@ public static class ConsumerServiceCollectionExtensions
         where THandler : class, IQueueHandler<T>
     {
         ArgumentNullException.ThrowIfNull(serializer);
-        Add(services, queue, options, Handle);
+        var valid = Validate(queue, options);
+        services.AddConsumer(_ => ConsumerPlan.Of<T, THandler>(queue, valid, serializer));
         services.TryAddScoped<THandler>();
         return services;
-
-        ValueTask Handle(IServiceProvider scope, QueueMessage message, CancellationToken stop) =>
-            scope.GetRequiredService<THandler>().HandleAsync(new(message, serializer.Deserialize(message.Payload.Span)), stop);
     }
 
-    private static void Add(
-        IServiceCollection services,
-        string queue,
-        QueueConsumerOptions? options,
-        Func<IServiceProvider, QueueMessage, CancellationToken, ValueTask> handle
-    )
+    internal static void AddConsumer(this IServiceCollection services, Func<IServiceProvider, ConsumerPlan> plan)
     {
         ArgumentNullException.ThrowIfNull(services);
+        ServiceGraph.AddTo(services);
+        ApplicationConditions.AddTo(services);
+
+        // AddHostedService would keep only the first consumer.
+        services.AddSingleton<IHostedService>(provider => new HostedConsumer(plan(provider), provider));
+    }
+
+    private static QueueConsumerOptions Validate(string queue, QueueConsumerOptions? options)
+    {
         ArgumentException.ThrowIfNullOrEmpty(queue);
         QueueFailures.RequireName(queue);
         options ??= QueueConsumerOptions.Default;
         options.Handling.Validate();
-
-        // AddHostedService would keep only the first consumer.
-        services.AddSingleton<IHostedService>(provider => new HostedConsumer(
-            provider.GetRequiredService<WetwareSession>(),
-            queue,
-            options,
-            handle,
-            provider.GetRequiredService<IServiceScopeFactory>(),
-            provider.GetRequiredService<IHostApplicationLifetime>(),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Consumer")
-        ));
+        return options;
     }
 }

@@ -1,22 +1,51 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Processes a queue while the host runs. A missing queue or right is logged and tried again, as operators can add it.</summary>
-internal sealed partial class HostedConsumer(
-    WetwareSession session,
-    string name,
-    QueueConsumerOptions options,
-    Func<IServiceProvider, QueueMessage, CancellationToken, ValueTask> handle,
-    IServiceScopeFactory scopes,
-    IHostApplicationLifetime lifetime,
-    ILogger logger
-) : BackgroundService
+/// <summary>
+/// Processes a queue while the host runs. A missing queue or right, or a handler that cannot be created, is a condition, and is tried again.
+/// </summary>
+internal sealed partial class HostedConsumer : BackgroundService
 {
     private readonly CancellationTokenSource _shutdownTimeout = new();
+    private readonly ConsumerPlan _plan;
+    private readonly IServiceProvider _services;
+    private readonly IServiceScopeFactory _scopes;
+    private readonly QueueClient _queues;
+    private readonly ILogger _logger;
+    private readonly ConsumerHealth _health;
+    private object? _shared;
+
+    /// <exception cref="InvalidOperationException">The host has no session, or the handler needs a service that it lacks.</exception>
+    public HostedConsumer(ConsumerPlan plan, IServiceProvider services)
+    {
+        _plan = plan;
+        _services = services;
+        _scopes = services.GetRequiredService<IServiceScopeFactory>();
+        _queues = ServiceGraph.SessionOf(services, $"the consumer of queue '{plan.Queue}'").Queues;
+        _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Consumer");
+        services.GetRequiredService<ServiceGraph>().RequireResolvable(plan.Handler, key: null, $"the handler of queue '{plan.Queue}'");
+        var application = services.GetRequiredService<ApplicationConditions>();
+        _health = new(plan.Queue, application);
+        application.Add(_health.Read);
+    }
+
+    /// <exception cref="InvalidOperationException">The container cannot resolve the handler.</exception>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_plan.IsDeclared && await TryHandlerAsync().ConfigureAwait(false) is InvalidOperationException failure)
+        {
+            throw new InvalidOperationException($"the handler of queue '{_plan.Queue}' cannot be created: {failure.Message}", failure);
+        }
+
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -27,9 +56,17 @@ internal sealed partial class HostedConsumer(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // The host stops its services one after another. All consumers begin to drain before that.
+        var lifetime = _services.GetRequiredService<IHostApplicationLifetime>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
         try
         {
+            if (_plan.IsDeclared)
+            {
+                // Its own queue must have its limit on attempts, and a transaction of the handler can use the others.
+                var opened = _services.GetServices<QueueReconciler>().Select(static queue => queue.Opened);
+                await Task.WhenAll(opened).WaitAsync(stop.Token).ConfigureAwait(false);
+            }
+
             await ProcessAsync(stop.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -38,37 +75,50 @@ internal sealed partial class HostedConsumer(
         }
         catch (ObjectDisposedException failure)
         {
-            Ended(logger, name, failure.Message);
+            Ended(_logger, _plan.Queue, failure.Message);
         }
     }
 
     private async Task ProcessAsync(CancellationToken stop)
     {
         var ended = (Exception?)null;
-        var handling = options.Handling with { OnError = Report, DrainLimit = _shutdownTimeout.Token };
-        for (var (retry, mayCreate) = (QueueProcessor.OutageRetry(), true); !stop.IsCancellationRequested; )
+        var handling = _plan.Options.Handling with { OnError = Report, DrainLimit = _shutdownTimeout.Token, Observe = _health.Observe };
+        var retry = QueueProcessor.OutageRetry();
+        for (var hasOpened = false; !stop.IsCancellationRequested; )
         {
             try
             {
-                var queue = await OpenAsync(mayCreate, stop).ConfigureAwait(false);
+                while (_health.HasHandlerFailed)
+                {
+                    await retry.DelayAsync(stop).ConfigureAwait(false);
+                    await TryHandlerAsync().ConfigureAwait(false);
+                }
 
                 // A queue that an operator has deleted stays deleted.
-                mayCreate = false;
-                await queue.ProcessAsync(HandleAsync, handling, stop).ConfigureAwait(false);
+                var queue = await OpenAsync(hasOpened ? null : _plan.Options.CreateWith, stop).ConfigureAwait(false);
+                hasOpened = true;
+                await RunAsync(queue, handling, stop).ConfigureAwait(false);
+                _health.OnDrained();
             }
             catch (WetwareException failure) when (failure != ended)
             {
-                CannotConsume(logger, name, failure.Message);
+                CannotConsume(_logger, _plan.Queue, failure.Message);
+                if (!QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure))
+                {
+                    var waits = !hasOpened && _plan is { IsDeclared: false, Options.CreateWith: null };
+                    _health.OnFailed(failure.Message, isAwaited: waits && failure.Reason == FailureReason.NotFound);
+                }
+
                 await retry.DelayAsync(stop).ConfigureAwait(false);
             }
         }
 
         void Report(WetwareException failure)
         {
-            Failed(logger, failure is MessageException { Reason: FailureReason.Failed } ? failure.InnerException : null, failure.Message);
+            Failed(_logger, failure is MessageException { Reason: FailureReason.Failed } ? failure.InnerException : null, failure.Message);
             try
             {
-                options.Handling.OnError?.Invoke(failure);
+                _plan.Options.Handling.OnError?.Invoke(failure);
             }
             catch (Exception thrown)
             {
@@ -78,30 +128,89 @@ internal sealed partial class HostedConsumer(
         }
     }
 
-    private async Task<PartitionedQueue> OpenAsync(bool mayCreate, CancellationToken stop)
+    /// <summary>Processes messages until the stop, or until a handler cannot be created.</summary>
+    private async Task RunAsync(PartitionedQueue queue, HandlerOptions handling, CancellationToken stop)
     {
+        using var run = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Func<QueueMessage, CancellationToken, ValueTask> handle = _shared is { } shared
+            ? (message, token) => _plan.Handle(shared, message, token)
+            : (message, token) => HandleInScopeAsync(message, run, token);
+        await queue.ProcessAsync(handle, handling, run.Token).ConfigureAwait(false);
+    }
+
+    private async Task<PartitionedQueue> OpenAsync(QueueOptions? createWith, CancellationToken stop)
+    {
+        var name = _plan.Queue;
         try
         {
-            return await session.Queues.FindPartitionedAsync(name, stop).ConfigureAwait(false);
-        }
-        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound && mayCreate && options.CreateWith is { } wanted)
-        {
-            var queue = await session.Queues.OpenPartitionedAsync(name, partitions: 1, wanted, stop).ConfigureAwait(false);
-            foreach (var warning in await session.Queues.CheckDeadLettersAsync(name, stop).ConfigureAwait(false))
+            var queue = await _queues.FindPartitionedAsync(name, stop).ConfigureAwait(false);
+            if (createWith is { } wanted && wanted != default && queue.Partitions[0].Options is var actual && actual != wanted)
             {
-                Warning(logger, warning);
+                Warning(_logger, $"{QueueUpdate.Differs(name, actual, wanted).Message}; CreateWith changes no queue, but AddQueue does");
+            }
+
+            return queue;
+        }
+        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound && createWith is { } wanted)
+        {
+            var queue = await _queues.OpenPartitionedAsync(name, partitions: 1, wanted, stop).ConfigureAwait(false);
+            foreach (var warning in await _queues.CheckDeadLettersAsync(name, stop).ConfigureAwait(false))
+            {
+                Warning(_logger, warning);
             }
 
             return queue;
         }
     }
 
-    private async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken)
+    /// <summary>Creates a handler without a message.</summary>
+    /// <returns>Why that has failed; null if it has not.</returns>
+    private async Task<Exception?> TryHandlerAsync()
     {
-        var scope = scopes.CreateAsyncScope();
+        try
+        {
+            var scope = _scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                // One that can be shared has nothing from the scope.
+                var handler = scope.ServiceProvider.GetRequiredService(_plan.Handler);
+                _shared = _plan.IsShared ? handler : null;
+            }
+
+            _health.OnHandlerCreated();
+            _health.OnHandlerRecovered();
+            return null;
+        }
+        catch (Exception failure)
+        {
+            CannotCreate(_logger, _plan.Queue, failure);
+            _health.OnHandlerFailed(failure);
+            return failure;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask HandleInScopeAsync(QueueMessage message, CancellationTokenSource run, CancellationToken cancellationToken)
+    {
+        var scope = _scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            await handle(scope.ServiceProvider, message, cancellationToken).ConfigureAwait(false);
+            object handler;
+            try
+            {
+                handler = scope.ServiceProvider.GetRequiredService(_plan.Handler);
+                _health.OnHandlerCreated();
+            }
+            catch (Exception failure)
+            {
+                // That is not the fault of the message, so it loses no attempt, and other copies get it.
+                _health.OnHandlerFailed(failure);
+                await run.CancelAsync().ConfigureAwait(false);
+                await message.Lease.ReleaseAsync().ConfigureAwait(false);
+                throw;
+            }
+
+            await _plan.Handle(handler, message, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -116,4 +225,7 @@ internal sealed partial class HostedConsumer(
 
     [LoggerMessage(3123, LogLevel.Warning, "{Reason}")]
     private static partial void Warning(ILogger logger, string reason);
+
+    [LoggerMessage(3124, LogLevel.Error, "cannot create the handler of queue '{Queue}', and takes no messages until it can")]
+    private static partial void CannotCreate(ILogger logger, string queue, Exception failure);
 }

@@ -8,5 +8,8 @@ namespace Wetware.Client;
 /// <typeparam name="TInterface">Its interface.</typeparam>
 internal interface ITypedMachine<out TClient, out TInterface>
 {
+    /// <summary>The name in its contract; null if it has none.</summary>
+    string? ContractName { get; }
+
     TClient ClientOf(RemoteMachine machine);
 }

@@ -95,6 +95,8 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
 #pragma warning disable CA1033 // A public member could collide with one of a derived class.
     int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => contract.VersionOf(contract.Read(command, version));
 
+    string ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>.ContractName => contract.Name;
+
     RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
         RemoteMachine<TCommand, TQuery, TReply>,
         IRemoteMachine<TCommand, TQuery, TReply>

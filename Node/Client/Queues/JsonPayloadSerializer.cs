@@ -14,7 +14,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     /// <summary>Null unless the values are objects, each of which is written as its own type.</summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
 
-    private bool AllowsNull { get; init; }
+    internal bool AllowsNull { get; init; }
 
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output) => JsonWriterSlot.Serialize(value, type, output);

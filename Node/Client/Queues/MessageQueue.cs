@@ -434,31 +434,27 @@ public sealed class MessageQueue : IMessageQueue
     {
         options ??= ConsumeOptions.Default;
         options.Validate();
-        var waiting = new Queue<Lease>();
         using var source = new LeaseSource(this, options);
         try
         {
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                await source.FillAsync(waiting, cancellationToken).ConfigureAwait(false);
-                if (waiting.Count == 0)
+                await source.FillAsync(cancellationToken).ConfigureAwait(false);
+                if (source.Waiting.Count == 0)
                 {
                     await RestAsync(cancellationToken).ConfigureAwait(false);
                 }
 
-                while (waiting.TryDequeue(out var lease))
+                while (source.Waiting.TryTake(out var lease))
                 {
-                    if (!lease.IsLost)
-                    {
-                        yield return lease;
-                    }
+                    yield return lease;
                 }
             }
         }
         finally
         {
-            await source.EndLoopAsync(waiting).ConfigureAwait(false);
+            await source.EndLoopAsync().ConfigureAwait(false);
         }
     }
 

@@ -70,12 +70,17 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     /// cref="ConsumeOptions.OnError"/>.
     /// </summary>
     /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
-    public async IAsyncEnumerable<Lease<T>> ConsumeAsync(
-        ConsumeOptions? options = null,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    public IAsyncEnumerable<Lease<T>> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ConsumeFromAsync(Messages, options, cancellationToken);
+
+    /// <summary>Leases the values of this queue, or of all partitions of which it is one.</summary>
+    internal async IAsyncEnumerable<Lease<T>> ConsumeFromAsync(
+        IMessageQueue source,
+        ConsumeOptions? options,
+        [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        await foreach (var lease in Messages.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
+        await foreach (var lease in source.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
         {
             T value;
             try

@@ -27,6 +27,9 @@ public sealed class QueueTransaction : IQueueTransaction
 
     /// <summary>What the conditions stand for whose revisions come from a read, and so differ between attempts.</summary>
     private Dictionary<int, string>? _derived;
+
+    /// <summary>Each waits for a declared queue that was not open yet, and puts its message in the place that was kept for it.</summary>
+    private List<Func<CancellationToken, Task>>? _unopened;
     private LockConditions? _locks;
     private bool _isCommitted;
     private bool _isPlainPublish;
@@ -62,13 +65,8 @@ public sealed class QueueTransaction : IQueueTransaction
     public QueueTransaction Publish(MessageQueue queue, ReadOnlyMemory<byte> payload, PublishOptions options = default)
     {
         ArgumentNullException.ThrowIfNull(queue);
-        if (options.IdempotencyKey is { } key && key != _idempotencyKey)
-        {
-            throw new ArgumentException("an idempotency key is for a whole transaction; call WithIdempotencyKey first", nameof(options));
-        }
-
         var binding = queue.Binding;
-        return Add(QueueFailures.Publish(binding, payload, options) with { IsRequired = !_isPlainPublish }, binding);
+        return Add(Enqueue(binding, payload, options), binding);
     }
 
     /// <summary>Publishes a value.</summary>
@@ -204,7 +202,7 @@ public sealed class QueueTransaction : IQueueTransaction
         Publish(queue is PartitionedQueue parts ? parts.Choose(options) : RequireReal<MessageQueue>(queue), payload, options);
 
     IQueueTransaction IQueueTransaction.Publish<T>(IMessageQueue<T> queue, T value, PublishOptions options) =>
-        Publish(RequireReal<MessageQueue<T>>(queue), value, options);
+        queue is IQueueHandle<T> handle ? PublishTo(handle, value, options) : Publish(RequireReal<MessageQueue<T>>(queue), value, options);
 
     IQueueTransaction IQueueTransaction.Ack(Lease lease) => Ack(lease);
 
@@ -259,6 +257,34 @@ public sealed class QueueTransaction : IQueueTransaction
         return AddInPlace(_locks.Add(_operations.Count, lease, revision));
     }
 
+    private QueueOperation Enqueue(QueueBinding queue, ReadOnlyMemory<byte> payload, PublishOptions options) =>
+        options.IdempotencyKey is { } key && key != _idempotencyKey
+            ? throw new ArgumentException("an idempotency key is for a whole transaction; call WithIdempotencyKey first", nameof(options))
+            : QueueFailures.Publish(queue, payload, options) with
+            {
+                IsRequired = !_isPlainPublish,
+            };
+
+    private QueueTransaction PublishTo<T>(IQueueHandle<T> handle, T value, PublishOptions options)
+    {
+        var payload = new System.Buffers.ArrayBufferWriter<byte>();
+        handle.Serializer.Serialize(value, payload);
+        if (handle.Queue is { } open)
+        {
+            return Publish(open.Choose(options), payload.WrittenMemory, options);
+        }
+
+        var place = _operations.Count;
+        Add(default, queue: null);
+        (_unopened ??= []).Add(async stop =>
+        {
+            var binding = (await handle.OpenAsync(stop).ConfigureAwait(false)).Choose(options).Binding;
+            _operations[place] = Enqueue(binding, payload.WrittenMemory, options);
+            _queues[place] = binding;
+        });
+        return this;
+    }
+
     /// <summary>Adds an operation that stays in its own group, and does not follow the keys.</summary>
     private QueueTransaction AddInPlace(in QueueOperation operation)
     {
@@ -309,6 +335,11 @@ public sealed class QueueTransaction : IQueueTransaction
         if (_operations.Count == 0)
         {
             return new();
+        }
+
+        for (var i = 0; i < _unopened?.Count; i++)
+        {
+            await _unopened[i](cancellationToken).ConfigureAwait(false);
         }
 
         TieLeases();

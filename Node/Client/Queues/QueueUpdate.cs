@@ -93,7 +93,8 @@ internal static class QueueUpdate
             : throw new WetwareException(FailureReason.Invalid, $"cannot update queue '{name}': {problem}");
     }
 
-    private static string? Problem(in QueueOptions before, in QueueOptions after) =>
+    /// <summary>Why a queue cannot change from some options to others; null if it can.</summary>
+    public static string? Problem(in QueueOptions before, in QueueOptions after) =>
         after.Dedupe != before.Dedupe ? "deduplication cannot be switched on or off, because publishers depend on it"
         : after is { Dedupe: false, DedupeMilliseconds: > 0 } ? "a deduplication window needs a queue with deduplication"
         : after is { DropsOldest: true, MessagesMax: 0, BytesMax: 0 } ? "to drop its oldest messages, it needs a limit on messages or bytes"

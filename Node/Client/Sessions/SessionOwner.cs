@@ -21,6 +21,9 @@ internal sealed class SessionOwner
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
     public Action<WetwareException>? Log { get; set; }
 
+    /// <summary>Reads the conditions of the application's consumers, singletons and queues; null outside a host.</summary>
+    public Func<IEnumerable<Protocol.Health.HealthCondition>>? Conditions { get; set; }
+
     /// <summary>The clock of the node, or else that of the system.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 

@@ -141,6 +141,15 @@ public enum ConditionKind
     /// <summary>The private folder of a detached program is full.</summary>
     ProgramFolderFull = 52,
 
+    /// <summary>A hosted consumer cannot create its handler, or cannot consume its queue.</summary>
+    ConsumerFailing = 55,
+
+    /// <summary>A singleton service cannot be created, cannot take its lock, or keeps throwing.</summary>
+    SingletonFailing = 56,
+
+    /// <summary>A queue that the application declares is missing, or cannot get the declared options.</summary>
+    QueueNotAsDeclared = 57,
+
     /// <summary>The cluster survives the loss of a node, but a state machine does not: fewer than three nodes register it.</summary>
     MachineUnderReplicated = 60,
 

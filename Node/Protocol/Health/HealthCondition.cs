@@ -16,4 +16,9 @@ public sealed record HealthCondition(ConditionKind Kind, ConditionSubject Subjec
 
     /// <summary>The member at fault, which need not be the one that reports; <see cref="NodeId.None"/> if no single one is.</summary>
     public NodeId Replica { get; init; }
+
+    /// <summary>
+    /// Whether a part of the application has never worked on this copy, so that the copy is not ready even if it has been. Not sent.
+    /// </summary>
+    internal bool StopsRollout { get; init; }
 }

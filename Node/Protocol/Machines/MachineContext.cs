@@ -62,6 +62,12 @@ public abstract class MachineContext
     /// <summary>Fails the call of the client instead of replying. It undoes nothing, so reject a command before it has an effect.</summary>
     public abstract void Reject(string reason);
 
+    /// <summary>Publishes a message with <see cref="MessageOptions"/>. A context of a test gets it without them.</summary>
+    internal virtual void PublishWith(string queue, ReadOnlySpan<byte> payload, in MessageOptions options) => Publish(queue, payload);
+
+    /// <summary>Returns the exception for options of a message that break a rule.</summary>
+    internal virtual ArgumentException RefuseOptions(string rule) => new(rule);
+
     /// <summary>Rejects a command that this build cannot read, and of which the log does not say whether another build could.</summary>
     /// <remarks>Replies are replicated state, and the text of an exception may differ between builds.</remarks>
     internal virtual void RejectUnreadable() => Reject("its serializer cannot read it");

@@ -7,7 +7,8 @@ namespace Wetware.Host.Health;
 
 /// <summary>
 /// Decides which errors keep a copy from being ready. For a starting copy, all of its own do. Once it was ready, only the fault of a
-/// machine that works on another copy does: a fault that all share would empty the load balancer. Safe for concurrent use.
+/// machine that works on another copy does, or that of a consumer or singleton that has never worked on this one: a fault that all share
+/// would empty the load balancer. Safe for concurrent use.
 /// </summary>
 internal sealed class ReadinessGate(NodeId self)
 {
@@ -64,8 +65,11 @@ internal sealed class ReadinessGate(NodeId self)
     private bool IsOwn(HealthCondition condition) => condition.Replica == self || condition.Replica == NodeId.None;
 
     private bool IsIsolated(HealthCondition condition) =>
-        IsOwnMachineFault(condition)
-        && _evidence.GetValueOrDefault(condition.Subject.Group) is { IsShared: false, WorkingSurveys: SurveysMin };
+        condition.StopsRollout
+        || (
+            IsOwnMachineFault(condition)
+            && _evidence.GetValueOrDefault(condition.Subject.Group) is { IsShared: false, WorkingSurveys: SurveysMin }
+        );
 
     /// <summary>What the other replicas have said since a fault began.</summary>
     private readonly record struct Evidence(bool IsShared, int WorkingSurveys);

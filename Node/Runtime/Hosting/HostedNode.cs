@@ -22,11 +22,13 @@ internal sealed class HostedNode : HostedConnection
     /// <param name="options">Creates the options. Called once, when the host starts.</param>
     /// <param name="logger">The logger of the node.</param>
     /// <param name="lifetime">Stops the host.</param>
+    /// <param name="application">The conditions of the host's consumers, singletons and queues.</param>
     private HostedNode(
         Func<NodeSupervisor, WetwareRuntime> create,
         Func<RuntimeOptions> options,
         ILogger logger,
-        IHostApplicationLifetime lifetime
+        IHostApplicationLifetime lifetime,
+        ApplicationConditions application
     )
         : base(lifetime)
     {
@@ -34,6 +36,7 @@ internal sealed class HostedNode : HostedConnection
         _logger = logger;
         _lifetime = lifetime;
         _supervisor = new NodeSupervisor(isHosted: true, logger);
+        _supervisor.Session.Owner.Conditions = application.Read;
         Node = create(_supervisor);
     }
 
@@ -52,7 +55,8 @@ internal sealed class HostedNode : HostedConnection
             create,
             () => options(provider).WithMachinesOf(provider),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
-            provider.GetRequiredService<IHostApplicationLifetime>()
+            provider.GetRequiredService<IHostApplicationLifetime>(),
+            provider.GetRequiredService<ApplicationConditions>()
         ));
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareRuntime>().Session);

@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Core;
+using Wetware.Host.Machines;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Hosting;
@@ -33,17 +35,52 @@ public static class MachineServiceCollectionExtensions
     public static IServiceCollection AddWetwareMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure)
+        where TMachine : class, IReplicatedMachine => services.AddMachine<TMachine>(name, configure, hasTrial: false);
+
+    /// <summary>With a trial, the start creates an instance, and requires that its contract has the name.</summary>
+    internal static IServiceCollection AddMachine<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
+    >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure, bool hasTrial)
         where TMachine : class, IReplicatedMachine
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        var added = new Added(provider => configure(new(name, () => ActivatorUtilities.CreateInstance<TMachine>(provider!))));
+        var added = new Added(provider => configure(new(name, () => Create(provider!))));
         var earlier = services
             .Where(static service => service.ServiceType == typeof(Added))
             .Select(static one => (Added)one.ImplementationInstance!);
         MachineRegistration.Validate(earlier.Append(added).Select(static one => one.Bind(null)));
         services.AddClientsOf<TMachine>(added.Bind(null).Name, provider => added.Bind(provider).Create());
+        ServiceGraph.AddTo(services);
+        StartCheck.Add(services, Check);
         return services.AddSingleton(added);
+
+        static IReplicatedMachine Create(IServiceProvider provider) =>
+            WithJson(ActivatorUtilities.CreateInstance<TMachine>(provider), provider);
+
+        void Check(IServiceProvider provider)
+        {
+            var part = $"machine '{name}'";
+            if (provider.GetService<HostedNode>() is null)
+            {
+                throw new InvalidOperationException(
+                    $"{part} needs a node; call AddWetware or AddWetwareRuntime, or AddMachineClient to call it on other hosts"
+                );
+            }
+
+            // The callback can replace the constructor.
+            var own = new MachineRegistration(name, () => Create(provider));
+            var registration = configure(own);
+            if (registration.Create == own.Create)
+            {
+                provider.GetRequiredService<ServiceGraph>().RequireUnscoped(typeof(TMachine), part);
+            }
+
+            if (hasTrial)
+            {
+                RequireContractName(registration);
+            }
+        }
     }
 
     /// <summary>Adds the machines of a host to the options of its node.</summary>
@@ -52,6 +89,25 @@ public static class MachineServiceCollectionExtensions
         {
             Machines = [.. options.Machines, .. provider.GetServices<Added>().Select(one => one.Bind(provider))],
         };
+
+    private static IReplicatedMachine WithJson(IReplicatedMachine machine, IServiceProvider provider)
+    {
+        (machine as IJsonMachine)?.Use(WetwareBuilder.JsonOf(provider));
+        return machine;
+    }
+
+    private static void RequireContractName(MachineRegistration registration)
+    {
+        var machine = registration.Create();
+        var name = (machine as ITypedMachine<object, object>)?.ContractName;
+        _ = MachineInstance.Dispose(machine);
+        if (name is not null && name != registration.Name)
+        {
+            throw new InvalidOperationException(
+                $"machine '{registration.Name}' has the name '{name}' in its contract, by which callers look for it; use one name for both"
+            );
+        }
+    }
 
     /// <param name="Bind">Returns the registration. Without services, it can be checked, but creates no machine.</param>
     private sealed record Added(Func<IServiceProvider?, MachineRegistration> Bind);

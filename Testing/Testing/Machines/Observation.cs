@@ -24,13 +24,19 @@ internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMess
     {
         var same = got.Zip(expected)
             .TakeWhile(static pair =>
-                pair.First.Queue == pair.Second.Queue && pair.First.Payload.Span.SequenceEqual(pair.Second.Payload.Span)
+                pair.First.Queue == pair.Second.Queue
+                && pair.First.Payload.Span.SequenceEqual(pair.Second.Payload.Span)
+                && pair.First.Options.Span.SequenceEqual(pair.Second.Options.Span)
             )
             .Count();
         return same == got.Length && same == expected.Length
             ? null
             : $"had other published messages ({Show(got)} instead of {Show(expected)})";
 
-        string Show(PublishedMessage[] all) => same < all.Length ? $"{Replies.Show(all[same].Payload.Span)} to {all[same].Queue}" : "none";
+        string Show(PublishedMessage[] all) =>
+            same < all.Length ? $"{Replies.Show(all[same].Payload.Span)} to {all[same].Queue}{ShowOptions(all[same].Options)}" : "none";
+
+        static string ShowOptions(ReadOnlyMemory<byte> options) =>
+            options.IsEmpty ? "" : $" with {Protocol.Machines.MessageOptions.Decode(options)}";
     }
 }

@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 
 namespace Wetware.Cli.Tests.Packages;
 
@@ -12,9 +10,6 @@ internal static class ConsumerSnippets
         var options = new HandlerOptions { Concurrency = 16 };
         await orders.ProcessAsync(async (message, token) => await ShipAsync(message.Payload, token), options, stopping);
     }
-
-    public static void Register(IServiceCollection services) =>
-        services.AddQueueConsumer<BillingHandler>("orders", new() { Handling = new() { Concurrency = 16 } });
 
     public static async Task LoopAsync(MessageQueue orders, CancellationToken stopping)
     {
@@ -28,10 +23,4 @@ internal static class ConsumerSnippets
 
     private static ValueTask ShipAsync(ReadOnlyMemory<byte> order, CancellationToken cancellationToken) =>
         Stream.Null.WriteAsync(order, cancellationToken);
-
-    internal sealed class BillingHandler(WetwareSession session) : IQueueHandler
-    {
-        public async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) =>
-            await session.Keys.PutAsync($"bills/{message.Offset}", message.Payload, default, cancellationToken);
-    }
 }

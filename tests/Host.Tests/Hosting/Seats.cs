@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Hosting;
@@ -57,7 +56,7 @@ internal sealed class Seats() : ReplicatedMachine<SeatCommand, CountSeats, objec
     }
 }
 
-internal sealed class WaitingList(IRemoteMachine<SeatCommand, CountSeats, object> seats) : IQueueHandler<int>
+internal sealed class WaitingList(IRemoteMachine<SeatCommand, CountSeats, object> seats) : IMessageHandler<int>
 {
     public async ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken)
     {

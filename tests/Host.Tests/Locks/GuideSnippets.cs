@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Extensions;
 
 namespace Wetware.Host.Tests.Locks;
@@ -36,11 +35,8 @@ public static class GuideSnippets
         await using var permit = await session.Locks.AcquireAsync("exports", new LockOptions { Permits = 3 });
     }
 
-    public static void RunOnce(IHostApplicationBuilder builder)
-    {
-        builder.Services.AddWetwareClient(["/dns4/wetware/tcp/9000"]);
-        builder.Services.AddWetwareSingleton<NightlyReport>("nightly-report");
-    }
+    public static void RunOnce(IHostApplicationBuilder builder) =>
+        builder.AddWetware().AddSingletonService<NightlyReport>("nightly-report");
 
     public static async Task AppendAsync(WetwareSession session)
     {
@@ -55,7 +51,7 @@ public static class GuideSnippets
 
     public static void Extend(WebApplicationBuilder builder)
     {
-        builder.Services.AddWetwareClient(["/dns4/wetware/tcp/9000"]);
+        builder.AddWetwareClient();
         builder.Services.AddWetwareCache().AddSession();
         builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToWetware();
     }

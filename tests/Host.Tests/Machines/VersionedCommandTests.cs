@@ -15,7 +15,8 @@ public sealed class VersionedCommandTests : ShopCluster
     public async Task Each_command_is_read_in_its_own_format_also_after_the_switch_and_in_a_replay()
     {
         var services = new ServiceCollection();
-        services.AddWetwareMachine<Counter>("sum", machine => machine with { Version = 2, HoldUpgrade = true });
+        var wetware = new WetwareBuilder(services);
+        wetware.AddMachine<Counter>("sum", machine => machine with { Version = 2, HoldUpgrade = true });
         await using var provider = services.BuildServiceProvider();
         await DeployAsync(WetwareOptions.Default.WithMachinesOf(provider).Machines[0]);
 

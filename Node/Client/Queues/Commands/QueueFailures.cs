@@ -78,7 +78,7 @@ internal static class QueueFailures
     }
 
     /// <summary>The number of a group, from the hash of its name; 0 for none.</summary>
-    private static ulong NumberOf(string? group) =>
+    public static ulong NumberOf(string? group) =>
         group is null ? 0 : Math.Max(1, BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(group))));
 
     /// <summary>Converts a time that can be long to milliseconds.</summary>

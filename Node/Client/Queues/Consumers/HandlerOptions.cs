@@ -13,6 +13,7 @@ public sealed record HandlerOptions
     public int Concurrency { get; init; } = 1;
 
     /// <summary>The number of further messages that are leased and wait in this process, 0 to 1,024.</summary>
+    /// <remarks>If all handlers are busy and none returns for <see cref="Visibility"/>, they go back to the queue.</remarks>
     public int Prefetch { get; init; } = 8;
 
     /// <inheritdoc cref="ConsumeOptions.Visibility"/>
@@ -27,6 +28,12 @@ public sealed record HandlerOptions
     /// <summary>The limit of that delay, up to a year. If <see cref="RetryDelay"/> is longer, that is the delay of each attempt.</summary>
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>
+    /// How long a handler can take, from 10 ms to 30 days; null for no limit. Then its token is cancelled, and the attempt fails if it throws.
+    /// If it goes on for as long again, or for 5 s, the attempt fails without it, and the next handler starts beside it.
+    /// </summary>
+    public TimeSpan? Timeout { get; init; }
+
     /// <summary>How long running handlers can go on when the consumer stops, up to one day. Then their tokens are cancelled.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
@@ -39,6 +46,9 @@ public sealed record HandlerOptions
 
     /// <summary>Ends the drain before its timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }
+
+    /// <summary>Receives the pool when the consumer starts.</summary>
+    internal Action<HandlerPool>? Observe { get; init; }
 
     /// <summary>The delay after a failed attempt. The first is 1.</summary>
     internal TimeSpan DelayAfter(uint attempt)
@@ -58,6 +68,7 @@ public sealed record HandlerOptions
             : RetryDelay < TimeSpan.Zero || RetryDelay > year ? "RetryDelay must be between zero and one year"
             : RetryDelayMax < TimeSpan.Zero || RetryDelayMax > year ? "RetryDelayMax must be between zero and one year"
             : DrainTimeout < TimeSpan.Zero || DrainTimeout > day ? "DrainTimeout must be between zero and one day"
+            : Timeout is { TotalMilliseconds: < 10 } or { TotalDays: > 30 } ? "Timeout must be between 10 ms and 30 days, or null"
             : null;
         if (problem is not null)
         {

@@ -11,6 +11,9 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class HandlerPool : IDisposable
 {
+    /// <summary>Handlers that ignore their timeouts and have lost their places. Further ones keep theirs, so the consumer gets stuck.</summary>
+    private const int HungMax = 64;
+
     /// <summary>How long interrupted handlers and the last acks can take. Then their leases expire by themselves.</summary>
     private static readonly TimeSpan s_interruptMax = TimeSpan.FromSeconds(5);
 
@@ -24,8 +27,15 @@ internal sealed class HandlerPool : IDisposable
     private readonly CancellationTokenSource _stop;
     private readonly SessionOwner? _owner;
     private readonly CancellationToken _asked;
+    private readonly ITimer _sweeper;
     private ExceptionDispatchInfo? _fault;
     private int _running;
+    private int _hung;
+
+    /// <summary>The timestamp of the first sweep that found all handlers busy; null if one has returned since.</summary>
+    private long? _busySince;
+    private volatile bool _isStalled;
+    private volatile bool _hasLeased;
     private bool _isClosed;
 
     public HandlerPool(
@@ -39,6 +49,10 @@ internal sealed class HandlerPool : IDisposable
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);
         Stopping = _stop.Token;
         Guard.Unowned.Register(_changed.Set, Stopping);
+        var period = Math.Min(options.Visibility.Ticks / 4, (options.Timeout?.Ticks / 8) ?? long.MaxValue);
+        _sweeper = Guard.Unowned.CreateTimer(TimeProvider.System, Sweep);
+        _sweeper.Change(new(period), new(period));
+        options.Observe?.Invoke(this);
     }
 
     public Func<QueueMessage, CancellationToken, ValueTask> Handler { get; }
@@ -49,6 +63,19 @@ internal sealed class HandlerPool : IDisposable
     public CancellationToken Stopping { get; }
 
     public bool IsStopping => Stopping.IsCancellationRequested;
+
+    /// <summary>Whether the cluster has let the consumer ask for messages.</summary>
+    public bool HasLeased
+    {
+        get => _hasLeased;
+        set => _hasLeased = value;
+    }
+
+    /// <summary>Whether all handlers are busy, and none has returned for a visibility timeout. It then holds no further messages.</summary>
+    public bool IsStalled => _isStalled;
+
+    /// <summary>Whether all places are taken by handlers that ignore their timeouts.</summary>
+    public bool IsStuck => Volatile.Read(ref _hung) >= HungMax + Options.Concurrency;
 
     /// <summary>The number of messages that run or wait at most.</summary>
     public int Capacity => Options.Concurrency + Options.Prefetch;
@@ -75,7 +102,7 @@ internal sealed class HandlerPool : IDisposable
                 // As many can wait for their acks, unless the consumer takes one message after another.
                 var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
                 var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
-                return _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
+                return _isStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
             }
         }
     }
@@ -97,6 +124,7 @@ internal sealed class HandlerPool : IDisposable
         lock (_gate)
         {
             _isClosed = true;
+            _sweeper.Dispose();
             _stop.Dispose();
             while (_free.TryPop(out var slot))
             {
@@ -206,8 +234,21 @@ internal sealed class HandlerPool : IDisposable
     {
         lock (_gate)
         {
-            _running -= _waiting.TryDequeue(out var next) ? 0 : 1;
-            next?.Start();
+            PassPlace();
+        }
+
+        _changed.Set();
+    }
+
+    /// <summary>Called when a handler has returned whose attempt has failed without it.</summary>
+    public void OnHungReturned()
+    {
+        lock (_gate)
+        {
+            if (_hung-- > HungMax)
+            {
+                PassPlace();
+            }
         }
 
         _changed.Set();
@@ -223,6 +264,66 @@ internal sealed class HandlerPool : IDisposable
             _free.Push(slot);
             _changed.Set();
             return !_isClosed;
+        }
+    }
+
+    private void PassPlace()
+    {
+        _busySince = null;
+        _isStalled = false;
+        _running -= _waiting.TryDequeue(out var next) ? 0 : 1;
+        next?.Start();
+    }
+
+    private void Sweep()
+    {
+        List<HandlerSlot> hung = [];
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return;
+            }
+
+            if (Options.Timeout is { } timeout)
+            {
+                EndOverdue(timeout, hung);
+            }
+
+            if (_running >= Options.Concurrency)
+            {
+                _busySince ??= TimeProvider.System.GetTimestamp();
+                _isStalled = TimeProvider.System.GetElapsedTime(_busySince.Value) >= Options.Visibility;
+            }
+
+            while (_isStalled && _waiting.TryDequeue(out var slot))
+            {
+                slot.GiveBack();
+            }
+        }
+
+        foreach (var slot in hung)
+        {
+            _ = slot.FailHungAsync();
+        }
+
+        _changed.Set();
+    }
+
+    private void EndOverdue(TimeSpan timeout, List<HandlerSlot> hung)
+    {
+        var grace = timeout < s_interruptMax ? timeout : s_interruptMax;
+        for (var i = _all.Count - 1; i >= 0; i--)
+        {
+            if (_all[i].CheckTimeout(timeout, grace))
+            {
+                hung.Add(_all[i]);
+                _all.RemoveAt(i);
+                if (++_hung <= HungMax)
+                {
+                    PassPlace();
+                }
+            }
         }
     }
 

@@ -14,11 +14,24 @@ internal sealed class HandlerSlot
     private Lease? _reusable;
     private byte[] _buffer = [];
     private volatile int _version;
+    private bool _isGivenBack;
+
+    // Both are used only with a timeout. The exchanges of the phase decide between a handler that returns and the sweep that gives it up.
+    private volatile Phase _phase;
+    private long _startedAt;
 
     public HandlerSlot(HandlerPool pool)
     {
         _pool = pool;
         _ = RunAsync();
+    }
+
+    private enum Phase
+    {
+        Idle,
+        Running,
+        Overdue,
+        Hung,
     }
 
     /// <summary>The lease of its message; null while it is free.</summary>
@@ -57,6 +70,44 @@ internal sealed class HandlerSlot
     /// <summary>Handles its message. Without one, the slot ends.</summary>
     public void Start() => _started.Set();
 
+    /// <summary>Releases its message, which has no place among the running handlers.</summary>
+    public void GiveBack()
+    {
+        _isGivenBack = true;
+        Start();
+    }
+
+    /// <summary>Interrupts a handler at its timeout. Must be called under the pool's lock.</summary>
+    /// <returns>Whether it has gone on through the grace too. The slot is then not used again, and needs <see cref="FailHungAsync"/>.</returns>
+    public bool CheckTimeout(TimeSpan timeout, TimeSpan grace)
+    {
+        var phase = _phase;
+        var age = TimeProvider.System.GetElapsedTime(_startedAt);
+        if (phase == Phase.Running && age >= timeout && Interlocked.CompareExchange(ref _phase, Phase.Overdue, phase) == phase)
+        {
+            Lease!.Interrupt();
+        }
+
+        return phase == Phase.Overdue && age >= timeout + grace && Interlocked.CompareExchange(ref _phase, Phase.Hung, phase) == phase;
+    }
+
+    /// <summary>Fails the attempt of a handler that has not returned.</summary>
+    public async Task FailHungAsync()
+    {
+        _version++;
+        var lease = Lease!;
+        try
+        {
+            await TimeOutAsync(lease, failure: null).ConfigureAwait(false);
+        }
+        catch (Exception unsettled)
+        {
+            _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
+        }
+
+        lease.Abandon();
+    }
+
     private async Task RunAsync()
     {
         do
@@ -67,11 +118,18 @@ internal sealed class HandlerSlot
                 return;
             }
 
-            var isHandled = !_pool.IsStopping && !lease.IsLost;
+            var isHandled = !_isGivenBack && !_pool.IsStopping && !lease.IsLost;
+            var phase = Phase.Idle;
             Exception? failure = null;
             if (isHandled)
             {
                 var telemetry = new HandlerTelemetry(lease);
+                if (_pool.Options.Timeout is not null)
+                {
+                    _startedAt = TimeProvider.System.GetTimestamp();
+                    _phase = Phase.Running;
+                }
+
                 try
                 {
                     await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
@@ -81,15 +139,28 @@ internal sealed class HandlerSlot
                     failure = thrown;
                 }
 
+                phase = Interlocked.Exchange(ref _phase, Phase.Idle);
                 telemetry.End(failure);
+                if (phase == Phase.Hung)
+                {
+                    _pool.OnHungReturned();
+                    return;
+                }
+
                 _version++;
             }
 
-            _pool.OnHandled();
+            if (!_isGivenBack)
+            {
+                _pool.OnHandled();
+            }
+
+            _isGivenBack = false;
             try
             {
                 var ending =
                     !isHandled ? lease.ReleaseAsync()
+                    : failure is not null && phase == Phase.Overdue ? TimeOutAsync(lease, failure)
                     : failure is not null ? FailAsync(lease, failure)
                     : lease.IsSettled ? default
                     : lease.AckPooledAsync(CancellationToken.None);
@@ -103,6 +174,9 @@ internal sealed class HandlerSlot
             lease.Abandon();
         } while (_pool.Free(this));
     }
+
+    private ValueTask TimeOutAsync(Lease lease, Exception? failure) =>
+        NackAsync(lease, FailureReason.TimedOut, $"the handler has exceeded its timeout of {_pool.Options.Timeout}", failure);
 
     private ValueTask FailAsync(Lease lease, Exception failure)
     {
@@ -118,8 +192,12 @@ internal sealed class HandlerSlot
             return lease.ReleaseAsync();
         }
 
-        var error = ConsumerErrors.Describe(failure);
-        _pool.Report(new MessageException(lease, FailureReason.Failed, error, failure));
+        return NackAsync(lease, FailureReason.Failed, ConsumerErrors.Describe(failure), failure);
+    }
+
+    private ValueTask NackAsync(Lease lease, FailureReason reason, string error, Exception? failure)
+    {
+        _pool.Report(new MessageException(lease, reason, error, failure));
         return lease.IsSettled ? default : lease.FailAsync(error, _pool.Options.DelayAfter(lease.Attempts), CancellationToken.None);
     }
 }

@@ -20,13 +20,20 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     /// <summary>Extends the last leases.</summary>
     public LeaseRenewer Renewer { get; private set; } = null!;
 
+    /// <summary>What <see cref="FillAsync"/> has leased.</summary>
+    public PrefetchedLeases Waiting { get; } = new(options.Visibility);
+
     /// <summary>Leases that have not ended stay valid.</summary>
-    public void Dispose() => Renewer?.Complete();
+    public void Dispose()
+    {
+        Waiting.Dispose();
+        Renewer?.Complete();
+    }
 
     /// <summary>Ends a loop. Releases the leases that it has not handed out, and leaves the others to the program.</summary>
-    public async Task EndLoopAsync(IEnumerable<Lease> waiting)
+    public async Task EndLoopAsync()
     {
-        await Task.WhenAll(waiting.Select(static lease => lease.ReleaseAsync().AsTask())).ConfigureAwait(false);
+        await Waiting.ReleaseAsync().ConfigureAwait(false);
         if (Renewer?.Leave() == true)
         {
             // The caller continues in a new stack frame. A dead slot of its old one would keep a forgotten lease from the collector.
@@ -36,13 +43,13 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
 
     /// <summary>Leases the messages that are ready now, if there are some, and reports those that are damaged.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    public async ValueTask FillAsync(Queue<Lease> waiting, CancellationToken cancellationToken)
+    public async ValueTask FillAsync(CancellationToken cancellationToken)
     {
         var reply = await LeaseAsync(options.NextCount, options.Sharing, cancellationToken).ConfigureAwait(false);
         for (var i = 0; i < reply.Messages.Count; i++)
         {
             var message = reply.Messages[i];
-            waiting.Enqueue(
+            Waiting.Add(
                 new Lease(Binding, Renewer, message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() })
             );
         }

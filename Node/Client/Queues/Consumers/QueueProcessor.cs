@@ -112,6 +112,7 @@ internal static class QueueProcessor
                 : pool.Held == 0 || (blocked >= visibility && pool.CanStartAlone) ? LeaseSharing.Idle
                 : LeaseSharing.Busy;
             var reply = await source.LeaseAsync(room, sharing, late.Token).ConfigureAwait(false);
+            pool.HasLeased = true;
             Dispatch(source, reply, pool);
             if (reply.NeedsIdleConsumer)
             {
@@ -155,6 +156,13 @@ internal static class QueueProcessor
             OnError = pool.Report,
             Sharing = count == 1 ? LeaseSharing.Batch : LeaseSharing.Idle,
         };
+        while (pool.IsStalled && !pool.IsStopping)
+        {
+            await pool.ChangedAsync().ConfigureAwait(false);
+        }
+
+        // A consumer without a share never asks for messages.
+        pool.HasLeased = true;
         await foreach (var lease in queue.ConsumeAsync(options, pool.Stopping).ConfigureAwait(false))
         {
             if (lease.IsAlone)
@@ -170,6 +178,12 @@ internal static class QueueProcessor
 
             while (pool.Room == 0 && !pool.IsStopping)
             {
+                if (pool.IsStalled)
+                {
+                    // The other consumers take its partitions until a handler returns.
+                    return;
+                }
+
                 await pool.ChangedAsync().ConfigureAwait(false);
             }
 

@@ -10,7 +10,6 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _rest = CancellationTokenSource.CreateLinkedTokenSource(stop);
-    private readonly Queue<Lease> _leased = new();
     private readonly Retry _retry = new(Patience);
     private readonly LeaseSource _source = new(partition, options);
 
@@ -21,8 +20,8 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     public WetwareException? Outage { get; private set; }
 
     /// <summary>Leases the messages that are ready.</summary>
-    /// <returns>The leases. Those that the caller does not take out are given back in the end.</returns>
-    public async Task<Queue<Lease>> NextBatchAsync()
+    /// <returns>The leases; null if there are none yet. Those that the caller does not take out are given back in the end.</returns>
+    public async Task<PrefetchedLeases?> NextBatchAsync()
     {
         try
         {
@@ -37,22 +36,22 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
             )
         {
             (Outage, Due) = (failure, LeaseAsync(after: _retry.DelayAsync(_rest.Token)));
-            return [];
+            return null;
         }
 
         Outage = null;
-        if (_leased.Count == 0)
+        if (_source.Waiting.Count == 0)
         {
             Due = LeaseAsync(after: Task.CompletedTask);
             await Due.WaitAsync(Patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!Due.IsCompletedSuccessfully)
             {
-                return [];
+                return null;
             }
         }
 
-        Due = _leased.Count > 0 ? Task.CompletedTask : partition.RestAsync(_rest.Token).AsTask();
-        return _leased;
+        Due = _source.Waiting.Count > 0 ? Task.CompletedTask : partition.RestAsync(_rest.Token).AsTask();
+        return _source.Waiting;
     }
 
     /// <summary>It cancels no lease, because that would cost an attempt. A late one is given back when it arrives.</summary>
@@ -68,7 +67,7 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     {
         await after.ConfigureAwait(false);
         _rest.Token.ThrowIfCancellationRequested();
-        await _source.FillAsync(_leased, stop).ConfigureAwait(false);
+        await _source.FillAsync(stop).ConfigureAwait(false);
     }
 
     private async Task ReleaseAsync()
@@ -76,9 +75,6 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
         await Due.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _rest.Dispose();
         _source.Dispose();
-        foreach (var lease in _leased)
-        {
-            await lease.ReleaseAsync().ConfigureAwait(false);
-        }
+        await _source.Waiting.ReleaseAsync().ConfigureAwait(false);
     }
 }

@@ -106,12 +106,9 @@ public sealed class PartitionedQueue : IMessageQueue
                         throw feed.Outage!;
                     }
 
-                    while (waiting.TryDequeue(out var lease))
+                    while (waiting is not null && waiting.TryTake(out var lease))
                     {
-                        if (!lease.IsLost)
-                        {
-                            yield return lease;
-                        }
+                        yield return lease;
                     }
                 }
             }

@@ -24,11 +24,10 @@ internal sealed class ProgramLeases : IAsyncDisposable
 
         using var source = new LeaseSource(queue, s_options);
         using var patience = stop.WithTimeout(wait);
-        var leased = new Queue<Lease>();
         do
         {
-            await source.FillAsync(leased, stop).ConfigureAwait(false);
-            if (leased.TryDequeue(out var lease))
+            await source.FillAsync(stop).ConfigureAwait(false);
+            if (source.Waiting.TryTake(out var lease))
             {
                 _held.Add(++_last, lease);
                 return (_last, lease);

@@ -32,12 +32,9 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
     public static PublishedMessage[] Next(MachineCore core)
     {
         var bytes = 0;
-        return
-        [
-            .. core
-                .Unpublished.Take(MessagesMax)
-                .TakeWhile(message => (bytes += message.Payload.Length) - message.Payload.Length < BytesEnough),
-        ];
+        return [.. core.Unpublished.Take(MessagesMax).TakeWhile(message => (bytes += BytesOf(message)) - BytesOf(message) < BytesEnough)];
+
+        static int BytesOf(in PublishedMessage message) => message.Payload.Length + message.Options.Length;
     }
 
     /// <summary>Moves those of some messages that have not moved yet, and lets the machine forget them.</summary>
@@ -48,14 +45,13 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
         var next = BinaryPrimitives.TryReadUInt64LittleEndian(cursor.Value.Span, out var stored) ? stored : 0;
         var queues = new Dictionary<string, QueueInfo>(StringComparer.Ordinal);
         List<QueueOperation> operations = [QueueOperation.Expect(Cursor, cursor.Revision).In(group)];
-        foreach (var (number, name, payload) in messages.Where(message => message.Number >= next))
+        foreach (var message in messages.Where(message => message.Number >= next))
         {
+            var (number, name, payload) = message;
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
             // A machine that takes the name of a removed one counts from 0 again, in another group.
-            var message = queue.Options.Dedupe
-                ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{group}/{number}"), payload)
-                : QueueOperation.Enqueue(queue.Id, payload);
-            operations.Add(message with { IsRequired = true });
+            var key = queue.Options.Dedupe ? Encoding.UTF8.GetBytes($"{machine}/{group}/{number}") : null;
+            operations.Add(MessageOptions.Decode(message.Options).Enqueue(queue.Id, key, payload) with { IsRequired = true });
         }
 
         if (operations.Count > 1)

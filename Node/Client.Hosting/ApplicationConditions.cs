@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>The conditions of a host's consumers, singletons and declared queues. Safe for concurrent use.</summary>
+/// <remarks>
+/// A fault stops a rollout only if that part has never worked on this copy, and the copy is new. Suppose that a database fails after a
+/// week, and the singleton throws on each copy in turn. The build is not the cause, and without a ready copy, nobody would get traffic.
+/// </remarks>
+internal sealed class ApplicationConditions
+{
+    /// <summary>How long a copy counts as new.</summary>
+    private static readonly TimeSpan s_newMax = TimeSpan.FromMinutes(10);
+
+    private readonly long _createdAt = TimeProvider.System.GetTimestamp();
+    private ImmutableArray<Func<HealthCondition?>> _sources = [];
+
+    public bool IsNew => TimeProvider.System.GetElapsedTime(_createdAt) < s_newMax;
+
+    public static void AddTo(IServiceCollection services) => services.TryAddSingleton(static _ => new ApplicationConditions());
+
+    /// <summary>The condition of a part that is not known to work yet.</summary>
+    public static HealthCondition Starting(string name, string part) =>
+        new(ConditionKind.NotRunning, new(default, name), $"{part} is starting")
+        {
+            Severity = ConditionSeverity.Error,
+            StopsRollout = true,
+        };
+
+    /// <summary>Adds a source, which must not wait.</summary>
+    public void Add(Func<HealthCondition?> source) => ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
+
+    public IEnumerable<HealthCondition> Read() => _sources.Select(static source => source()).OfType<HealthCondition>();
+}

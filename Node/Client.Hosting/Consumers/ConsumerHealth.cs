@@ -1,0 +1,69 @@
+using Wetware.Protocol.Health;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>The condition of a hosted consumer. Safe for concurrent use.</summary>
+internal sealed class ConsumerHealth(string queue, ApplicationConditions application)
+{
+    private volatile HealthCondition? _handler;
+    private volatile HealthCondition? _consumption = ApplicationConditions.Starting(queue, $"the consumer of queue '{queue}'");
+    private volatile HandlerPool? _pool;
+    private volatile bool _hasCreatedHandler;
+
+    public bool HasHandlerFailed => _handler is not null;
+
+    public HealthCondition? Read() =>
+        _handler
+        ?? _pool switch
+        {
+            { IsStuck: true } => Failing("its handlers do not return after their timeout", stopsRollout: false),
+            { HasLeased: true } => null,
+            _ => _consumption,
+        };
+
+    public void Observe(HandlerPool pool) => _pool = pool;
+
+    public void OnHandlerCreated()
+    {
+        // All handlers share the field, so each write would take its cache line from the others.
+        if (!_hasCreatedHandler)
+        {
+            _hasCreatedHandler = true;
+        }
+    }
+
+    public void OnHandlerFailed(Exception failure) =>
+        _handler = Failing(
+            $"its handler cannot be created: {ConsumerErrors.Describe(failure)}",
+            _handler?.StopsRollout ?? (!_hasCreatedHandler && application.IsNew)
+        );
+
+    public void OnHandlerRecovered() => _handler = null;
+
+    /// <param name="reason">Why it cannot consume.</param>
+    /// <param name="isAwaited">Whether it was told to wait for a queue that it has not found yet.</param>
+    public void OnFailed(string reason, bool isAwaited)
+    {
+        var hasNeverWorked = _pool?.HasLeased != true && _consumption?.StopsRollout == true;
+        _consumption = isAwaited
+            ? Failing(reason, stopsRollout: false) with
+            {
+                Severity = ConditionSeverity.Warning,
+            }
+            : Failing(reason, hasNeverWorked);
+        _pool = null;
+    }
+
+    /// <summary>Called when a run has ended without a failure.</summary>
+    public void OnDrained()
+    {
+        _consumption = _pool?.HasLeased == true ? null : _consumption;
+        _pool = null;
+    }
+
+    private HealthCondition Failing(string reason, bool stopsRollout) =>
+        new(ConditionKind.ConsumerFailing, new(default, queue), $"the consumer of queue '{queue}' does not work: {reason}")
+        {
+            StopsRollout = stopsRollout,
+        };
+}

@@ -1,0 +1,28 @@
+namespace Wetware.Client.Hosting;
+
+/// <summary>What a <see cref="HostedConsumer"/> runs.</summary>
+/// <param name="Queue">The name of its queue.</param>
+/// <param name="Options">How.</param>
+/// <param name="Handler">The service that handles the messages.</param>
+/// <param name="Handle">Gives a message to an instance of that service.</param>
+internal sealed record ConsumerPlan(
+    string Queue,
+    QueueConsumerOptions Options,
+    Type Handler,
+    Func<object, QueueMessage, CancellationToken, ValueTask> Handle
+)
+{
+    /// <summary>
+    /// Whether it comes from a <see cref="QueueBuilder{T}"/>. It then creates a handler at the start, and waits for the declared queues.
+    /// </summary>
+    public bool IsDeclared { get; init; }
+
+    /// <summary>Whether one instance of the handler takes all messages.</summary>
+    public bool IsShared { get; init; }
+
+    public static ConsumerPlan Of<T, THandler>(string queue, QueueConsumerOptions options, IPayloadSerializer<T> serializer)
+        where THandler : class, IQueueHandler<T> =>
+        new(queue, options, typeof(THandler), (handler, message, stop) =>
+            ((THandler)handler).HandleAsync(new(message, serializer.Deserialize(message.Payload.Span)), stop)
+        );
+}

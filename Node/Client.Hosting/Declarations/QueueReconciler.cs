@@ -1,0 +1,201 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Opens a declared queue, and keeps comparing it with its declaration while the host runs. Safe for concurrent use.</summary>
+[SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and the loop can use its token after the disposal.")]
+internal sealed partial class QueueReconciler : IHostedService, IDisposable
+{
+    /// <summary>The time between two comparisons. They write nothing unless builds disagree.</summary>
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
+
+    /// <summary>Conflicts in a row that count as races with other copies. Further ones are a condition.</summary>
+    private const int RacesMax = 8;
+
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly string _name;
+    private readonly QueueClient _queues;
+    private readonly QueueDeclaration? _declaration;
+    private readonly ILogger _logger;
+    private readonly Lazy<Task> _run;
+    private volatile PartitionedQueue? _queue;
+    private volatile HealthCondition? _condition;
+    private volatile WetwareException? _failure;
+
+    /// <exception cref="InvalidOperationException">The host has no session.</exception>
+    public QueueReconciler(string name, QueueOptions? options, IServiceProvider services)
+    {
+        var session = ServiceGraph.SessionOf(services, $"queue '{name}'");
+        _name = name;
+        _queues = services.GetService<QueueClient>() ?? session.Queues;
+        _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Queues");
+        _declaration = options is { } declared ? new(name, declared, _queues, session.Keys, _logger) : null;
+        _condition = ApplicationConditions.Starting(name, $"queue '{name}'");
+        _run = new(() => Task.Run(RunAsync));
+        services.GetRequiredService<ApplicationConditions>().Add(() => _condition);
+    }
+
+    /// <summary>Null until it is open.</summary>
+    public PartitionedQueue? Queue => _queue;
+
+    /// <summary>Completes when it is open. A service that the host starts earlier can need it, so this begins the work too.</summary>
+    public Task Opened
+    {
+        get
+        {
+            _ = _run.Value;
+            return _opened.Task;
+        }
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _ = _run.Value;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>It goes on until its disposal, because a service that the host stops later can still publish.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _ = _stop.CancelAsync();
+
+    /// <summary>Waits for the queue as long as a command waits for a quorum.</summary>
+    /// <exception cref="WetwareException">It is not open by then, or the cluster has refused it.</exception>
+    public async Task<PartitionedQueue> OpenAsync(CancellationToken cancellationToken)
+    {
+        if (_queue is null && (_failure is not { } failure || QueueProcessor.IsOutage(failure)))
+        {
+            Task changed = Task.WhenAny(Opened, _run.Value);
+            var patience = _queues.Commands.Current.Session.OutageMax;
+            await changed.WaitAsync(patience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return _queue ?? throw NotOpen();
+    }
+
+    private WetwareException NotOpen() =>
+        _failure is { } failure && !QueueProcessor.IsOutage(failure)
+            ? new(failure.Reason, $"queue '{_name}' is not open: {failure.Message}", failure)
+            : new(FailureReason.Unavailable, $"queue '{_name}' is not open yet, because the cluster has not answered", _failure);
+
+    private async Task RunAsync()
+    {
+        // The rounds do not belong to the trace of the first caller.
+        Activity.Current = null;
+        var stop = _stop.Token;
+        var retry = QueueProcessor.OutageRetry();
+        try
+        {
+            for (var races = 0; ; )
+            {
+                PartitionedQueue? found = null;
+                try
+                {
+                    found = await FindAsync(stop).ConfigureAwait(false);
+                    if (_declaration is not null && await _declaration.ReconcileAsync(found, stop).ConfigureAwait(false))
+                    {
+                        found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
+                    }
+
+                    _condition = null;
+                    Open(found);
+                    races = 0;
+                    retry.Reset();
+                    await Task.Delay(s_interval, stop).ConfigureAwait(false);
+                }
+                catch (WetwareException failure)
+                {
+                    if (QueueProcessor.IsOutage(failure))
+                    {
+                        _failure = failure;
+                    }
+                    else if (failure.Reason != FailureReason.Conflict || ++races > RacesMax)
+                    {
+                        Fail(failure, found);
+                    }
+
+                    await retry.DelayAsync(stop).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (Exception failure) when (failure is ObjectDisposedException || stop.IsCancellationRequested)
+        {
+            // The host has stopped.
+        }
+        catch (Exception failure)
+        {
+            Fail(new(FailureReason.Failed, ConsumerErrors.Describe(failure), failure), found: null);
+        }
+    }
+
+    /// <summary>Creates the queue only at first. One that an operator has deleted stays deleted until a copy starts.</summary>
+    private async Task<PartitionedQueue> FindAsync(CancellationToken stop)
+    {
+        try
+        {
+            if (_queue is { Partitions: [var first, ..] } known)
+            {
+                var now = await _queues.DescribeAsync(first.Name, stop).ConfigureAwait(false);
+                if (now.Id == first.Id && now.Options == first.Options && !first.Binding.Commands.Session.HasEnded)
+                {
+                    return known;
+                }
+            }
+        }
+        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound)
+        {
+            // It may have another number of partitions now.
+        }
+
+        try
+        {
+            return await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound && _queue is null)
+        {
+            await (_declaration?.CreateAsync(stop) ?? _queues.OpenPartitionedAsync(_name, 1, default, stop)).ConfigureAwait(false);
+            return await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
+        }
+    }
+
+    private void Open(PartitionedQueue queue)
+    {
+        _queue = queue;
+        _opened.TrySetResult();
+    }
+
+    /// <summary>A queue that exists is used as it is.</summary>
+    private void Fail(WetwareException failure, PartitionedQueue? found)
+    {
+        var message = $"queue '{_name}' is not as declared: {failure.Message}";
+        if (message != _condition?.Message)
+        {
+            NotAsDeclared(_logger, message);
+        }
+
+        // The level can be raised only after the rollout.
+        var awaitsLevel = found is not null && failure.Reason == FailureReason.Unsupported;
+        _condition = new(ConditionKind.QueueNotAsDeclared, new(default, _name), message)
+        {
+            Severity = awaitsLevel ? ConditionSeverity.Warning : ConditionSeverity.Error,
+            StopsRollout = !awaitsLevel && _condition?.StopsRollout == true,
+        };
+        _failure = failure;
+        if (found is not null)
+        {
+            Open(found);
+        }
+    }
+
+    [LoggerMessage(3132, LogLevel.Error, "{Reason}")]
+    private static partial void NotAsDeclared(ILogger logger, string reason);
+}

@@ -1,0 +1,126 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Wetware.Client.Hosting;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Declares the queues, handlers, singletons and state machines of an application. Wrong wiring fails the start of its host.</summary>
+/// <param name="services">The host's services. They need a node or a client, which can be added before or after.</param>
+public sealed class WetwareBuilder(IServiceCollection services)
+{
+    /// <summary>The section of the configuration with the options of the node or client.</summary>
+    internal const string Section = "Wetware";
+
+    /// <summary>The host's services.</summary>
+    public IServiceCollection Services { get; } = services ?? throw new ArgumentNullException(nameof(services));
+
+    /// <summary>Takes the JSON of all queues and machines from a generated context instead of reflection, as Native AOT requires.</summary>
+    /// <remarks>As by default, names are read in any case, fields are included, and a missing or null value that is required is an error.</remarks>
+    public WetwareBuilder UseJson(JsonSerializerContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        Services.AddSingleton(PayloadJson.Of(context));
+        return this;
+    }
+
+    /// <summary>Sets all options of the JSON of queues and machines.</summary>
+    public WetwareBuilder UseJson(JsonSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        Services.AddSingleton(new PayloadJson(options));
+        return this;
+    }
+
+    /// <summary>
+    /// Declares a queue, and adds its <see cref="IMessageQueue{T}"/> to the services, also with its name as the key. After the start, the
+    /// queue and that for its dead letters are created or updated. The host is ready only then, and calls of the handle wait for that.
+    /// </summary>
+    /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
+    /// <param name="options">
+    /// Its options; null to use it as it is, if another application owns them. If two builds disagree, those that are newer to the cluster
+    /// hold, until no copy has declared them for a minute.
+    /// </param>
+    /// <param name="serializer">Converts its values; JSON if null.</param>
+    /// <exception cref="WetwareOptionsException">An option is invalid, or the queue is declared already.</exception>
+    public QueueBuilder<T> AddQueue<T>(string name, QueueOptions? options = null, IPayloadSerializer<T>? serializer = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        QueueFailures.RequireName(name);
+        if (FindProblem(name, options ?? default) is { } problem)
+        {
+            throw new WetwareOptionsException($"cannot declare queue '{name}': {problem}");
+        }
+
+        ApplicationConditions.AddTo(Services);
+        Services.AddSingleton(new Declared(name, typeof(T)));
+        Services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
+        Services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
+        Services.AddKeyedSingleton(name, (provider, _) =>
+            new DeclaredQueue<T>(
+                provider.GetRequiredKeyedService<QueueReconciler>(name),
+                serializer ?? new JsonPayloadSerializer<T>(JsonOf(provider).TypeOf<T>())
+            )
+        );
+        Services.TryAddKeyedSingleton<IMessageQueue<T>>(name, (provider, _) => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name));
+        Services.TryAddSingleton(static provider => provider.GetRequiredKeyedService<IMessageQueue<T>>(OnlyName(provider, typeof(T))));
+
+        // Through the handle, so that a type without JSON fails the start.
+        Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
+        return new(Services, name);
+    }
+
+    /// <summary>
+    /// Runs a hosted service on the one copy that holds its lock. It moves when that copy stops, dies or loses the cluster, and when it
+    /// throws. Each run gets a new scope, and can take the <see cref="ILockHandle"/>. Unless it does, each copy also creates it once at the
+    /// start, without running it.
+    /// </summary>
+    /// <param name="name">The name of the lock; by default, the full name of the type.</param>
+    /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
+    /// <exception cref="WetwareException">The name or an option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
+    public WetwareBuilder AddSingletonService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        string? name = null,
+        LockOptions? options = null
+    )
+        where TService : class, IHostedService
+    {
+        Services.AddSingletonRunner<TService>(name, options, hasTrial: true);
+        return this;
+    }
+
+    /// <summary>Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a machine that other hosts run, and that speaks JSON.</summary>
+    public WetwareBuilder AddMachineClient<TCommand, TQuery, TReply>(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Services.AddClientsOf(name, provider => JsonOf(provider).ContractOf<TCommand, TQuery, TReply>(name));
+        StartCheck.Add(Services, provider => provider.GetRequiredKeyedService<RemoteMachine<TCommand, TQuery, TReply>>(name));
+        return this;
+    }
+
+    internal static PayloadJson JsonOf(IServiceProvider provider) => provider.GetService<PayloadJson>() ?? PayloadJson.Default;
+
+    private static string OnlyName(IServiceProvider provider, Type type)
+    {
+        string[] names = [.. provider.GetServices<Declared>().Where(one => one.Type == type).Select(static one => one.Name)];
+        return names is [var only]
+            ? only
+            : throw new InvalidOperationException(
+                $"the queues '{string.Join("', '", names)}' have the same type; choose one with [FromKeyedServices(\"{names[0]}\")]"
+            );
+    }
+
+    private string? FindProblem(string name, QueueOptions options) =>
+        Services.Any(one => one.ServiceType == typeof(Declared) && ((Declared)one.ImplementationInstance!).Name == name)
+            ? "it is declared already; keep the result of AddQueue to add to it"
+        : options.DeadLetters == name ? "the dead-letter queue must be another one"
+        : options is { DeadLetters.Length: > 0, AttemptsMax: 0 } ? "without AttemptsMax, no message becomes a dead letter"
+        : QueueUpdate.Problem(options, options);
+
+    private sealed record Declared(string Name, Type Type);
+}

@@ -1,0 +1,86 @@
+using Wetware.Core;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>The condition of a singleton service on this copy. Safe for concurrent use.</summary>
+/// <remarks>A copy cannot try again while another has the lock, so a failure counts only for a while.</remarks>
+internal sealed class SingletonHealth(string name, ApplicationConditions application)
+{
+    /// <summary>How long a service must run to count as working.</summary>
+    public static readonly TimeSpan WorksAfter = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan s_firstFailureLasts = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_repeatedFailureLasts = TimeSpan.FromMinutes(2);
+
+    private readonly Lock _gate = new();
+    private HealthCondition? _obstacle;
+    private HealthCondition? _crash;
+    private int _crashes;
+    private long _crashedAt;
+    private long? _runsSince;
+    private bool _hasWorked;
+
+    private bool Works => _runsSince is { } since && TimeProvider.System.GetElapsedTime(since) >= WorksAfter;
+
+    public HealthCondition? Read()
+    {
+        lock (_gate)
+        {
+            var lasts = _crashes > 1 ? s_repeatedFailureLasts : s_firstFailureLasts;
+            var counts = (_crashes > 1 || _crash?.StopsRollout == true) && TimeProvider.System.GetElapsedTime(_crashedAt) < lasts;
+            return _obstacle ?? (counts && !Works ? _crash : null);
+        }
+    }
+
+    /// <summary>Notes why it cannot be created or take its lock; null if that has ended.</summary>
+    public void SetObstacle(string? reason)
+    {
+        lock (_gate)
+        {
+            _obstacle = reason is null ? null : Failing(reason, _obstacle);
+        }
+    }
+
+    public void OnStarted()
+    {
+        lock (_gate)
+        {
+            _obstacle = null;
+            _runsSince = TimeProvider.System.GetTimestamp();
+        }
+    }
+
+    /// <param name="failure">What it has thrown; null for nothing.</param>
+    public void OnEnded(Exception? failure)
+    {
+        lock (_gate)
+        {
+            if (Works)
+            {
+                _hasWorked = true;
+                _crash = null;
+                _crashes = 0;
+            }
+
+            _runsSince = null;
+
+            // An outage of the cluster has conditions of its own, and a conflict is how a holder learns that it has lost its lock.
+            if (
+                failure is not null
+                && !(failure is WetwareException known && (QueueProcessor.IsOutage(known) || known.Reason == FailureReason.Conflict))
+            )
+            {
+                _crashes++;
+                _crashedAt = TimeProvider.System.GetTimestamp();
+                _crash = Failing(ConsumerErrors.Describe(failure), _crash);
+            }
+        }
+    }
+
+    private HealthCondition Failing(string reason, HealthCondition? before) =>
+        new(ConditionKind.SingletonFailing, new(default, name), $"singleton '{name}' does not work: {reason}")
+        {
+            StopsRollout = before?.StopsRollout ?? (!_hasWorked && application.IsNew),
+        };
+}

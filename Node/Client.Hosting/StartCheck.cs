@@ -1,0 +1,20 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>A hosted service that does nothing. A host creates all of those before it starts one, so a factory can check the wiring.</summary>
+internal sealed class StartCheck : IHostedService
+{
+    /// <summary>Lets the start of a host fail with what a check throws.</summary>
+    public static void Add(IServiceCollection services, Action<IServiceProvider> check) =>
+        services.AddSingleton<IHostedService>(provider =>
+        {
+            check(provider);
+            return new StartCheck();
+        });
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}

@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Wetware.Client;
+
+/// <summary>Hashes a value by its JSON. Snapshots store the result, so it must never change.</summary>
+/// <remarks>
+/// Order does not count, because that of a set or a dictionary differs between a replica that has loaded it and one that has not. Nor does
+/// a property with a default value, so that a build which adds one gives an older state its former hash.
+/// </remarks>
+internal static class JsonDigest
+{
+    public static ulong Of<T>(T value, JsonTypeInfo<T> type)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        JsonWriterSlot.Serialize(value, type, json);
+        var reader = new Utf8JsonReader(json.WrittenSpan, new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
+        reader.Read();
+        return Read(ref reader);
+    }
+
+    /// <returns>Zero for a default value.</returns>
+    private static ulong Read(ref Utf8JsonReader reader)
+    {
+        var sum = 0UL;
+        switch (reader.TokenType)
+        {
+            case JsonTokenType.StartObject:
+                while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+                {
+                    var name = Hash(Text(ref reader));
+                    reader.Read();
+                    sum += Read(ref reader) is not 0 and var value ? Mix(name + Mix(value)) : 0;
+                }
+
+                return sum;
+            case JsonTokenType.StartArray:
+                while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+                {
+                    sum += Mix(Read(ref reader) + 1);
+                }
+
+                return sum;
+            case JsonTokenType.Null or JsonTokenType.False:
+                return 0;
+            default:
+                var text = Text(ref reader);
+                return IsZero(text) ? 0 : Hash(text);
+        }
+    }
+
+    /// <summary>Whether it is the default of a number, a string, a date, a time or a <see cref="Guid"/>.</summary>
+    private static bool IsZero(ReadOnlySpan<byte> text) => text[(text.StartsWith("0001-01-01"u8) ? 10 : 0)..].Trim("0-:+T"u8).IsEmpty;
+
+    /// <summary>Which characters are escaped can differ between releases of .NET.</summary>
+    private static ReadOnlySpan<byte> Text(scoped ref Utf8JsonReader reader)
+    {
+        if (!reader.ValueIsEscaped)
+        {
+            return reader.ValueSpan;
+        }
+
+        var text = new byte[reader.ValueSpan.Length];
+        return text.AsSpan(0, reader.CopyString(text));
+    }
+
+    /// <summary>FNV-1a.</summary>
+    private static ulong Hash(ReadOnlySpan<byte> bytes)
+    {
+        var hash = 0xcbf29ce484222325;
+        foreach (var next in bytes)
+        {
+            hash = (hash ^ next) * 0x100000001b3;
+        }
+
+        return hash;
+    }
+
+    /// <summary>The finalizer of SplitMix64.</summary>
+    private static ulong Mix(ulong value)
+    {
+        value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9;
+        value = (value ^ (value >> 27)) * 0x94d049bb133111eb;
+        return value ^ (value >> 31);
+    }
+}

@@ -1,0 +1,153 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The base class of a state machine whose state is one object. That object, the commands, the queries and the replies are JSON, so the
+/// machine has no code for snapshots. See <see cref="IReplicatedMachine"/> for the rules.
+/// </summary>
+[SuppressMessage("Design", "CA1033", Justification = "The node calls these. A derived class has the typed methods.")]
+public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
+    : IReplicatedMachine,
+        ICommandValidator,
+        IJsonMachine,
+        ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>
+    where TState : new()
+{
+    private Codec? _codec;
+    private MachineContext? _context;
+
+    /// <summary>All of the machine's state. What JSON leaves out, such as a private field, is lost with a snapshot.</summary>
+    public TState State { get; protected set; } = new();
+
+    /// <summary>The time, the timers and the version of the current entry.</summary>
+    /// <exception cref="InvalidOperationException">No entry is being applied, as in a query.</exception>
+    protected MachineContext Context => _context ?? throw new InvalidOperationException("only Apply, OnTimer and OnVersion have a context");
+
+    string? ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>.ContractName => null;
+
+    private Codec Json => _codec ??= new(this, PayloadJson.Default);
+
+    /// <summary>Applies a command in a context, such as that of a test.</summary>
+    public TReply Apply(MachineContext context, TCommand command)
+    {
+        using var entry = new Entry(this, context);
+        return Apply(command);
+    }
+
+    /// <summary>Answers a query without changing the state. An exception fails only the query.</summary>
+    public abstract TReply Query(TQuery query);
+
+    /// <summary>
+    /// Hashes the JSON of the state, without its order and its default values. That takes as long as a snapshot, so a machine with a
+    /// large state should keep a hash of its own, or return null.
+    /// </summary>
+    public virtual ulong? Digest() => JsonDigest.Of(State, Json.State) - Json.InitialDigest;
+
+    void IReplicatedMachine.Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        Json.Apply(context, command, reply);
+
+    void IReplicatedMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Json.Query(query, answer);
+
+    void IReplicatedMachine.Save(Stream output, int version) => Json.Save(output, version);
+
+    void IReplicatedMachine.Load(Stream input, int version) => Json.Load(input, version);
+
+    void IReplicatedMachine.OnTimer(MachineContext context, string timer)
+    {
+        using var entry = new Entry(this, context);
+        OnTimer(timer);
+    }
+
+    void IReplicatedMachine.OnVersion(MachineContext context, int former)
+    {
+        using var entry = new Entry(this, context);
+        OnVersion(former);
+    }
+
+    int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => VersionOf(Json.Contract.Read(command, version));
+
+    void IJsonMachine.Use(PayloadJson json) => _codec = new(this, json);
+
+    RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
+        RemoteMachine<TCommand, TQuery, TReply>,
+        IRemoteMachine<TCommand, TQuery, TReply>
+    >.ClientOf(RemoteMachine machine) => new(machine, Json.Contract);
+
+    /// <summary>Applies a committed command, and returns its reply. It must be deterministic.</summary>
+    protected abstract TReply Apply(TCommand command);
+
+    /// <summary>Called through the log, once the time of a timer has come.</summary>
+    protected virtual void OnTimer(string timer) { }
+
+    /// <summary>Called through the log when the group switches from a version, which is 0 at first, to that of the context.</summary>
+    protected virtual void OnVersion(int former) { }
+
+    /// <summary>
+    /// The first version of the machine that understands a command, which is refused until the group has it. Must not use the state.
+    /// </summary>
+    protected virtual int VersionOf(TCommand command) => 1;
+
+    /// <summary>Publishes a value as JSON, exactly once.</summary>
+    /// <inheritdoc cref="MachinePublishing.Publish{T}" path="/exception"/>
+    protected void Publish<T>(string queue, T value, PublishOptions options = default) =>
+        Context.Publish(queue, value, new JsonPayloadSerializer<T>(Json.Types.TypeOf<T>()), options);
+
+    /// <summary>Gives the machine a context until its disposal.</summary>
+    private readonly ref struct Entry
+    {
+        private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;
+
+        public Entry(JsonMachine<TState, TCommand, TQuery, TReply> machine, MachineContext context)
+        {
+            _machine = machine;
+            machine._context = context;
+        }
+
+        public void Dispose() => _machine._context = null;
+    }
+
+    /// <summary>Converts between the bytes of the node and the values of the machine.</summary>
+    private sealed class Codec : ReplicatedMachine<TCommand, TQuery, TReply>
+    {
+        private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;
+
+        public Codec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types)
+            : this(machine, types, types.ContractOf<TCommand, TQuery, TReply>(name: "")) { }
+
+        private Codec(
+            JsonMachine<TState, TCommand, TQuery, TReply> machine,
+            PayloadJson types,
+            MachineContract<TCommand, TQuery, TReply> contract
+        )
+            : base(contract)
+        {
+            _machine = machine;
+            Types = types;
+            Contract = contract;
+            State = types.TypeOf<TState>();
+            InitialDigest = JsonDigest.Of(new TState(), State);
+        }
+
+        public PayloadJson Types { get; }
+
+        public MachineContract<TCommand, TQuery, TReply> Contract { get; }
+
+        public JsonTypeInfo<TState> State { get; }
+
+        /// <summary>It is subtracted, so that a new property of the state with an initial value does not change the digest.</summary>
+        public ulong InitialDigest { get; }
+
+        public override TReply Apply(MachineContext context, TCommand command) => _machine.Apply(context, command);
+
+        public override TReply Query(TQuery query) => _machine.Query(query);
+
+        public override void Save(Stream output, int version) => JsonSerializer.Serialize(output, _machine.State, State);
+
+        public override void Load(Stream input, int version) => _machine.State = JsonSerializer.Deserialize(input, State)!;
+    }
+}

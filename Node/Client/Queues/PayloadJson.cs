@@ -1,0 +1,91 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Wetware.Client;
+
+/// <summary>The JSON of an application's declared queues and machines. Safe for concurrent use.</summary>
+internal sealed class PayloadJson
+{
+    private const string Reflects = "It is used only if the application has left reflection on.";
+
+    private readonly JsonSerializerOptions _options;
+
+    /// <summary>Takes the application's options as they are.</summary>
+    public PayloadJson(JsonSerializerOptions options)
+    {
+        _options = new(options);
+        _options.TypeInfoResolver ??= DefaultTypes();
+        _options.MakeReadOnly();
+    }
+
+    /// <summary>Finds types by reflection, unless that is off.</summary>
+    public static PayloadJson Default { get; } = Strict(new(), DefaultTypes());
+
+    /// <summary>Reads and writes like <see cref="Default"/>, but with the types and the further settings of a context.</summary>
+    public static PayloadJson Of(JsonSerializerContext context) => Strict(new(context.Options), context);
+
+    /// <exception cref="InvalidOperationException">The type is unknown.</exception>
+    public JsonTypeInfo<T> TypeOf<T>() =>
+        _options.TryGetTypeInfo(typeof(T), out var type)
+            ? (JsonTypeInfo<T>)type
+            : throw new InvalidOperationException(
+                $"there is no JSON for {typeof(T)}; list it with [JsonSerializable] in a JsonSerializerContext, and pass that to UseJson"
+            );
+
+    /// <inheritdoc cref="TypeOf" path="/exception"/>
+    public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name) =>
+        new(
+            name,
+            new JsonPayloadSerializer<TCommand>(TypeOf<TCommand>()),
+            new JsonPayloadSerializer<TQuery>(TypeOf<TQuery>()),
+            new JsonPayloadSerializer<TReply>(TypeOf<TReply>()) { AllowsNull = true }
+        );
+
+    /// <summary>With the defaults of System.Text.Json, each of these cases would give a value with nulls or without data.</summary>
+    private static PayloadJson Strict(JsonSerializerOptions options, IJsonTypeInfoResolver types)
+    {
+        options.PropertyNameCaseInsensitive = true;
+        options.RespectNullableAnnotations = true;
+        options.RespectRequiredConstructorParameters = true;
+        options.IncludeFields = true;
+        options.TypeInfoResolver = types.WithAddedModifier(FillCollections);
+        return new(options);
+    }
+
+    /// <summary>Reads a property like <c>Items { get; } = []</c>. A computed one gives a new object each time, and stays unread.</summary>
+    private static void FillCollections(JsonTypeInfo type)
+    {
+        object? sample = null;
+        foreach (var property in type.Kind == JsonTypeInfoKind.Object && type.CreateObject is not null ? type.Properties : [])
+        {
+            if (
+                property is { Get: { } get, Set: null, ObjectCreationHandling: null, CustomConverter: null }
+                && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
+                && IsStored(get, sample ??= type.CreateObject!())
+            )
+            {
+                property.ObjectCreationHandling = JsonObjectCreationHandling.Populate;
+            }
+        }
+    }
+
+    private static bool IsStored(Func<object, object?> get, object sample)
+    {
+        try
+        {
+            return get(sample) is { } value && ReferenceEquals(value, get(sample));
+        }
+        catch (Exception)
+        {
+            // It is computed from what the sample lacks.
+            return false;
+        }
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Reflects)]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = Reflects)]
+    private static IJsonTypeInfoResolver DefaultTypes() =>
+        JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : JsonTypeInfoResolver.Combine();
+}

@@ -1,0 +1,48 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Hosting;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Hosting;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>Adds the lean node and state machines to an application.</summary>
+public static class WetwareRuntimeExtensions
+{
+    /// <summary>
+    /// Runs the lean node together with the host, with the options in the section <c>Wetware</c> of its configuration. Adds the node, its
+    /// session and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must wait for "ready".
+    /// </summary>
+    /// <param name="builder">The application.</param>
+    /// <param name="configure">Changes the options from the section.</param>
+    /// <exception cref="InvalidOperationException">The host already has a node or a client.</exception>
+    public static WetwareBuilder AddWetwareRuntime(
+        this IHostApplicationBuilder builder,
+        Func<RuntimeOptions, RuntimeOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return new(builder.Services.AddWetwareRuntime(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
+    }
+
+    /// <summary>
+    /// Lets the node host a replicated state machine, and adds its <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> to the services,
+    /// also with its name as the key. The start fails without a node, if the machine takes a missing or scoped service, or if its contract
+    /// has another name.
+    /// </summary>
+    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <param name="builder">The declarations.</param>
+    /// <param name="name">Its name in the cluster and in policies.</param>
+    /// <param name="configure">Changes the registration, such as <c>machine =&gt; machine with { Version = 2 }</c>.</param>
+    /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>
+    public static WetwareBuilder AddMachine<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
+    >(this WetwareBuilder builder, string name, Func<MachineRegistration, MachineRegistration>? configure = null)
+        where TMachine : class, IReplicatedMachine
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddMachine<TMachine>(name, configure ?? (static machine => machine), hasTrial: true);
+        return builder;
+    }
+}

@@ -1,0 +1,182 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+using static Wetware.Host.Tests.Declarations.Copies;
+
+namespace Wetware.Host.Tests.Declarations;
+
+/// <summary>The options of a queue have one owner.</summary>
+[Simulated]
+public sealed class DeclaredQueueTests : IAsyncDisposable
+{
+    private readonly Copies _copies = new();
+
+    public ValueTask DisposeAsync() => _copies.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_poison_message_has_its_declared_attempts_whoever_starts_first(bool isProducerFirst)
+    {
+        var attempts = 0;
+        await _copies.StartAsync();
+        var producer = isProducerFirst ? await ProduceAsync() : null;
+        await _copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton<Func<QueueMessage<Parcel>, ValueTask>>(
+                (QueueMessage<Parcel> _) => throw new IOException($"{++attempts}")
+            );
+            wetware
+                .AddQueue<Parcel>("parcels", new() { AttemptsMax = 2, DeadLetters = "lost" })
+                .AddHandler<ParcelHandler>(new() { RetryDelay = TimeSpan.Zero });
+        });
+        producer ??= await ProduceAsync();
+
+        await Eventually.TrueAsync(async () => (await _copies.Queues.DescribeAsync("lost", Stop)).Stats.Ready == 1);
+        Assert.Equal(2, attempts);
+        await producer.PublishAsync(new("more"), default, Stop);
+
+        async Task<IMessageQueue<Parcel>> ProduceAsync()
+        {
+            var host = await _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels"));
+            var queue = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
+            await queue.PublishAsync(new("poison"), default, Stop);
+            return queue;
+        }
+    }
+
+    [Fact]
+    public async Task Two_builds_neither_fail_nor_undo_each_other_and_a_rollback_restores_the_options()
+    {
+        await _copies.StartAsync();
+        var old = await StartAsync(attempts: 5);
+        await _copies.Queues.UpdateAsync("parcels", static options => options with { MessagesMax = 99 }, Stop);
+        var later = await StartAsync(attempts: 2);
+        Assert.Equal(new(AttemptsMax: 2, MessagesMax: 99), await OptionsAsync());
+
+        await _copies.StopAsync(old);
+        old = await StartAsync(attempts: 5);
+        for (var i = 0; i < 30; i++)
+        {
+            await old.Services.GetRequiredService<IMessageQueue<Parcel>>().PublishAsync(new("tea"), default, Stop);
+            Assert.Equal(2U, (await OptionsAsync()).AttemptsMax);
+            await Task.Delay(TimeSpan.FromSeconds(5), Stop);
+        }
+
+        await _copies.StopAsync(later);
+        await Eventually.TrueAsync(async () => await OptionsAsync() == new QueueOptions(AttemptsMax: 5, MessagesMax: 99));
+
+        // A restart of the same build leaves what an operator has set.
+        await _copies.Queues.UpdateAsync("parcels", static options => options with { AttemptsMax = 7 }, Stop);
+        await StartAsync(attempts: 5);
+        Assert.Equal(7U, (await OptionsAsync()).AttemptsMax);
+
+        Task<Microsoft.Extensions.Hosting.IHost> StartAsync(uint attempts) =>
+            _copies.StartReadyAsync(wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = attempts }));
+    }
+
+    [Fact]
+    public async Task A_queue_that_is_created_again_gets_its_options_and_the_handle_follows()
+    {
+        var host = await _copies.StartReadyAsync(static wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 3 }));
+        await _copies.Queues.DeleteAsync("parcels", Stop);
+        await UntilAsync(host, HealthStatus.Degraded, "there is no queue 'parcels'");
+
+        await _copies.Queues.OpenPartitionedAsync("parcels", 2, default, Stop);
+        await UntilAsync(host, HealthStatus.Healthy);
+        Assert.Equal(3U, (await _copies.Queues.DescribeAsync("parcels#2of2", Stop)).Options.AttemptsMax);
+        var parcels = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
+        await host.Services.GetRequiredService<IQueueClient>().Transaction().Publish(parcels, new("tea")).CommitAsync(Stop);
+        await using var lease = await parcels.ConsumeAsync(null, Stop).FirstAsync(Stop);
+        Assert.Equal(new("tea"), lease.Value);
+    }
+
+    [Fact]
+    public async Task A_transaction_waits_for_a_queue_that_is_not_open()
+    {
+        var host = await _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 3 }));
+        var transaction = host.Services.GetRequiredService<IQueueClient>().Transaction();
+        var parcels = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
+        Assert.Null(((IQueueHandle<Parcel>)parcels).Queue);
+        var results = await transaction.Publish(parcels, new("a")).Put("key", default).Publish(parcels, new("b")).CommitAsync(Stop);
+        Assert.Equal([0UL, 1UL], results.Select(static one => one.Offset));
+    }
+
+    [Fact]
+    public async Task Options_that_a_queue_cannot_get_stop_the_rollout_and_leave_the_running_build_alone()
+    {
+        var running = await _copies.StartReadyAsync(static wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 3 }));
+        var next = await _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels", new() { Dedupe = true }));
+        await UntilAsync(next, HealthStatus.Unhealthy, "deduplication cannot be switched");
+        Assert.Equal(HealthStatus.Healthy, (await CheckAsync(running)).Status);
+        Assert.Equal(new(AttemptsMax: 3), await OptionsAsync());
+    }
+
+    [Fact]
+    public async Task Json_reads_any_case_and_refuses_a_value_without_its_parts()
+    {
+        var handled = new ConcurrentQueue<Parcel>();
+        await _copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton<Func<QueueMessage<Parcel>, ValueTask>>(message =>
+            {
+                handled.Enqueue(message.Value);
+                return default;
+            });
+            wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 1 }).AddHandler<ParcelHandler>();
+        });
+        var raw = await _copies.Queues.FindAsync("parcels", Stop);
+        foreach (var json in (string[])["{}", """{"Item":null}""", """{"item":"tea"}"""])
+        {
+            await raw.PublishAsync(Encoding.UTF8.GetBytes(json), default, Stop);
+        }
+
+        await Eventually.TrueAsync(async () => await raw.StatsAsync(Stop) is { Acked: 1, Dead: 2 });
+        Assert.Equal([new("tea")], handled);
+    }
+
+    [Fact]
+    public async Task Only_a_handler_without_state_is_shared()
+    {
+        var seen = new ConcurrentQueue<object>();
+        var host = await _copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton(seen);
+            wetware.AddQueue<int>("stateless").AddHandler<Stateless>();
+            wetware.AddQueue<int>("stateful").AddHandler<Stateful>();
+        });
+        foreach (var name in (string[])["stateless", "stateful"])
+        {
+            await host.Services.GetRequiredKeyedService<IMessageQueue<int>>(name).PublishBatchAsync([1, 2, 3], default, default, Stop);
+        }
+
+        await Eventually.TrueAsync(() => seen.Count == 6);
+        Assert.Equal((1, 3), (seen.OfType<Stateless>().Distinct().Count(), seen.OfType<Stateful>().Distinct().Count()));
+    }
+
+    private async Task<QueueOptions> OptionsAsync() => (await _copies.Queues.DescribeAsync("parcels", Stop)).Options;
+
+    private sealed class Stateless(ConcurrentQueue<object> seen) : IMessageHandler<int>
+    {
+        public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken)
+        {
+            seen.Enqueue(this);
+            return default;
+        }
+    }
+
+    private sealed class Stateful(ConcurrentQueue<object> seen) : IMessageHandler<int>
+    {
+        private readonly List<int> _values = [];
+
+        public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken)
+        {
+            _values.Add(message.Value);
+            seen.Enqueue(this);
+            return default;
+        }
+    }
+}
