@@ -59,6 +59,9 @@ public sealed class WetwareSession
     /// <summary>Locks, semaphores and leader elections.</summary>
     public LockClient Locks => field ?? Keep(ref field, new(new SessionLockKeys(Queues.Commands), TimeProvider.System));
 
+    /// <summary>Messages that the cluster publishes on a schedule.</summary>
+    public RecurringClient Recurring => field ?? Keep(ref field, new(_source, Queues));
+
     /// <summary>The distributed crawler.</summary>
     public CrawlClient Crawls => field ?? Keep(ref field, new(_source));
 

@@ -14,7 +14,8 @@ internal sealed class ClusterEntry(
     AccessLayer access,
     MembershipLayer membership,
     ConsensusLayer consensus,
-    AdmissionCopy copy
+    AdmissionCopy copy,
+    ClusterBootstrap bootstrap
 )
 {
     private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder, env.Logger)
@@ -37,8 +38,11 @@ internal sealed class ClusterEntry(
             consensus.Self,
             access.Dialer,
             LearnAsync,
-            condition => consensus.Conditions.Joining = condition,
-            () => consensus.Conditions.Cluster is not null || group.Refusal is not null || consensus.Certificates.KeepsOut,
+            condition => consensus.Conditions.Joining = bootstrap.Condition ?? condition,
+            () =>
+                (consensus.Conditions.Cluster ?? bootstrap.Condition) is not null
+                || group.Refusal is not null
+                || consensus.Certificates.KeepsOut,
             env.Logger,
             env.Time
         );
@@ -47,7 +51,7 @@ internal sealed class ClusterEntry(
         var founds = isFirstStart && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
         // Other nodes may be waiting for this one to found the cluster.
         membership.Advertise();
-        if (isFirstStart && !JoinsInBackground && membership.Told.Any())
+        if (isFirstStart && !JoinsInBackground && !bootstrap.IsNeeded && membership.Told.Any())
         {
             // At the first start, the user must learn that the address is wrong. Later, the node waits for its peers.
             await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);
@@ -82,6 +86,7 @@ internal sealed class ClusterEntry(
         );
         env.Run("the lineage of the cluster", stop => _watch.RunAsync(membership.Say, stop));
         env.Run("a single voter", stop => lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop));
+        env.Run("the search for the cluster", stop => bootstrap.IsNeeded ? bootstrap.RunAsync(stop) : Task.CompletedTask);
         env.Run("the membership", EnterAsync);
         env.Run("the history of the data folder", MarkMemberAsync);
         env.Run("the copy of the policy", FollowAdmissionAsync);
@@ -95,7 +100,14 @@ internal sealed class ClusterEntry(
                 await new Founder(consensus, _watch, env.Logger).RunAsync(membership.WaitBeforeFounding, stop).ConfigureAwait(false);
             }
 
-            await joiner.RunAsync(() => membership.Known, AddressesOf, consensus.Loop.Ended, stop).ConfigureAwait(false);
+            if (bootstrap.IsNeeded)
+            {
+                await bootstrap.Found.WaitAsync(stop).ConfigureAwait(false);
+            }
+
+            await joiner
+                .RunAsync(() => bootstrap.Members.Concat(membership.Known), AddressesOf, consensus.Loop.Ended, stop)
+                .ConfigureAwait(false);
         }
     }
 

@@ -185,7 +185,10 @@ internal sealed class NodeRun : IAsyncDisposable
     private async Task EnterAsync(CancellationToken cancellationToken)
     {
         var membership = Layers.Membership;
-        var entry = new ClusterEntry(Env, Layers.Access, membership, Consensus, Services.Copy) { JoinsInBackground = _isHosted };
+        var entry = new ClusterEntry(Env, Layers.Access, membership, Consensus, Services.Copy, Services.Bootstrap)
+        {
+            JoinsInBackground = _isHosted,
+        };
         await entry.StartAsync(cancellationToken).ConfigureAwait(false);
         Env.Run("addresses", membership.FollowAsync);
         _hasEntered = true;

@@ -48,6 +48,9 @@ public record RuntimeOptions
     /// <summary>Whether a few hundred messages make a state that is stored like a large one. For simulations.</summary>
     internal bool HasSmallChunks { get; init; }
 
+    /// <summary>The configuration from which the options were read; null if they come from code. Set only while they are read.</summary>
+    internal Microsoft.Extensions.Configuration.IConfiguration? Section { get; set; }
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";
@@ -83,6 +86,19 @@ public record RuntimeOptions
         Value = "multiaddr"
     )]
     public IReadOnlyList<string> Join { get; init; } = [];
+
+    /// <summary>
+    /// The number of nodes that found the cluster together, so that all can have the same options. A node with an empty data folder asks
+    /// all addresses of <see cref="Join"/>, which can include its own, and all addresses of each name. It joins the cluster that one of them
+    /// has. Otherwise, the nodes elect a founder once this many are there, and more than half of those listed. Zero turns that off.
+    /// </summary>
+    [Setting(
+        "Number of nodes that found the cluster together. All can then have the same --join: the addresses of all, or one DNS name for "
+            + "them. With 0, a node that has --join never founds a cluster.",
+        Min = "0",
+        Max = "64"
+    )]
+    public int ExpectedNodes { get; init; }
 
     /// <summary>
     /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: <c>lan</c>, a multicast group to survey
@@ -399,6 +415,12 @@ public record RuntimeOptions
             nameof(Open),
             nameof(Authority),
             nameof(Allow)
+        );
+        Require(
+            ExpectedNodes <= 1 || Join.Count > 0,
+            $"ExpectedNodes is {ExpectedNodes}, but Join is empty; list the addresses of the nodes there, or one DNS name for all",
+            nameof(ExpectedNodes),
+            nameof(Join)
         );
         Require(
             ElectionTicks > HeartbeatTicks,

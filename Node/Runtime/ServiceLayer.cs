@@ -11,6 +11,7 @@ using Wetware.Host.Services.Certificates;
 using Wetware.Host.Services.Machines;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Recurring;
 using Wetware.Host.Services.Relays;
 using Wetware.Host.Services.View;
 using Wetware.Host.Sessions;
@@ -32,6 +33,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     private readonly PeerHandlers _peerHandlers;
     private readonly PeerEndpoint _peerEndpoint;
     private readonly ClientGuide _guide;
+    private readonly RecurringStore _recurring;
     private readonly NodeServices _services;
     private readonly HeldSession _own;
     private readonly RightsLife _ownLife;
@@ -61,6 +63,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool);
         Blobs = env.Own(new BlobService(env, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf("pins"), hosts));
         _backups = env.Own(new ClusterBackups(consensus.Backups, replication.Directory, replication.Peers, Router, Blobs));
+        Bootstrap = new(env, access, membership, consensus);
         _peerHandlers = new(
             new JoinHandler(consensus.Loop, consensus.Self.Node, groups.Members, _admission, env.Logger),
             groups.Members,
@@ -68,11 +71,13 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             groups.Upgrade,
             groups.Digests,
             Copy,
-            new KnownSenders(consensus.Loop, env.Time)
+            new KnownSenders(consensus.Loop, env.Time),
+            Bootstrap.Answer
         );
         _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip);
         _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
 
+        _recurring = new(replication.KeysOf(RecurringStore.Service), Router, consensus.Loop, consensus.Group);
         Modules = env.Own(new ModuleSet(env.Jobs));
         foreach (var module in env.Options.BundledModules.Concat(env.Options.Modules))
         {
@@ -89,9 +94,12 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         using var own = _services.Open(rights);
         _own = env.Own(HeldSession.Make(own.Write));
         _ownLife = rights.Life;
+        StartRecurring(rights);
     }
 
     public ModuleSet Modules { get; }
+
+    public ClusterBootstrap Bootstrap { get; }
 
     public BlobService Blobs { get; }
 
@@ -194,6 +202,26 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         return rights;
     }
 
+    private void StartRecurring(SessionRights rights)
+    {
+        var (env, _, _, consensus, replication, _) = _node;
+        var publisher = new RecurringPublisher(_recurring, consensus.Group, Open, env.Jobs, env.Logger);
+        var watch = new KeyWatch(
+            Router.First.Replica,
+            consensus.Machine,
+            replication.KeysOf(RecurringStore.Service).Key(RecurringStore.Count)
+        );
+        consensus.Health.Add(() => publisher.Conditions);
+        env.Run("the changes of recurring publishes", stop => watch.RunAsync(publisher.Wake, stop));
+        env.Run(RecurringPublisher.Name, publisher.RunAsync);
+
+        HeldSession Open()
+        {
+            using var session = _services.OpenQueues(rights, RecurringStore.Prefix);
+            return HeldSession.Make(session.Write);
+        }
+    }
+
     /// <summary>The services of the runtime, the modules and the application, in the order in which a session opens them.</summary>
     private List<ISessionService> ListServices()
     {
@@ -251,7 +279,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                         HasTextPeerIds = session.HasTextPeerIds,
                     }
             ),
-            new QueuesService(Router, groups.Homes, groups.ListAsync, groups.Admission, env.Logger)
+            new QueuesService(Router, groups.Homes, groups.ListAsync, groups.Admission, _recurring, env.Logger)
             {
                 SharesIdempotencyKeys = SharesIdempotencyKeys,
             },

@@ -54,6 +54,7 @@ internal static class ConditionDefaults
             ConditionKind.ProgramFolderFull => (ConditionSeverity.Warning, "raise its size with 'ww program update --folder'"),
             ConditionKind.CertificateExpiring => (ConditionSeverity.Warning, "run 'ww auth renew' where the authority's key is"),
             ConditionKind.CertificateExpired => (ConditionSeverity.Error, "run 'ww auth renew' where the authority's key is"),
+            ConditionKind.RecurringBlocked => (ConditionSeverity.Warning, "create or consume its queue, or run 'ww recurring pause'"),
             ConditionKind.ClockGap => (ConditionSeverity.Warning, "if the date is wrong, correct it now; see docs/operate/clocks.md"),
             ConditionKind.ClockAhead => (ConditionSeverity.Info, "nothing, if the date is right; see docs/operate/clocks.md"),
             ConditionKind.ClockSkew => (ConditionSeverity.Warning, "synchronize the clocks; see docs/operate/clocks.md"),

@@ -132,6 +132,9 @@ public enum ConditionKind
     /// <summary>Committed messages wait for a queue of another placement group.</summary>
     OutboxBlocked = 42,
 
+    /// <summary>A recurring publish cannot publish an occurrence that is due.</summary>
+    RecurringBlocked = 45,
+
     /// <summary>A detached program keeps ending soon after its start.</summary>
     ProgramCrashLoop = 50,
 

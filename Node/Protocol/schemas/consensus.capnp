@@ -89,6 +89,11 @@ interface Consensus {
   # Begins this replica's part of a backup of all groups. The replica stores no other snapshot until the capability is released, or until
   # `ready` has not been called for 12 seconds. Releases up to 0.6.3 lack it.
 
+  founding @21 () -> (hasCluster :Bool, expectedNodes :UInt16, ballot :UInt64, vote :UInt64);
+  # The callee's part in the election of a founder. It has a cluster if it is or was a member of one, or knows a member. `expectedNodes` is
+  # zero if it takes no part. `ballot` is a random number for each time that it is a candidate, and `vote` the ballot that it votes for.
+  # Zero stands for none. Releases up to 0.6.3 lack it.
+
   interface Cut {
     # The caller takes each step in all groups before it takes the next in any.
 

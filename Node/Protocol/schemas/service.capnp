@@ -33,6 +33,12 @@ interface QueueService {
   moves @7 (group :UInt64) -> (homes :List(Home));
   # The queues that splits have taken from a group, with their next groups. They keep their numbers.
 
+  listRecurring @8 (name :Text, after :Text) -> (statuses :List(Data));
+  # The recurring publish with a name, or without one the next few whose names follow `after`. Each is a `Status` of recurring.capnp.
+
+  changeRecurring @9 (change :Data) -> (status :Data);
+  # Carries out a `Change` of recurring.capnp. Returns the status after it, or before a removal; empty if there is none.
+
   struct Home {
     name @0 :Text;
     group @1 :UInt64;

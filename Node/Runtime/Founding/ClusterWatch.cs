@@ -34,7 +34,7 @@ internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, Da
     public bool IsToldToJoin { get; init; }
 
     /// <summary>Whether another node has the data of a cluster with this name. Safe for concurrent use.</summary>
-    private bool KnowsCluster => !table.IsAlone && Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
+    public bool KnowsCluster => !table.IsAlone && Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
 
     private Lineage Own
     {

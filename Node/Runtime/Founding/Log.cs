@@ -21,6 +21,17 @@ internal static partial class Log
     [LoggerMessage(222, LogLevel.Warning, "there is already a cluster with this name: the node joins it, and does not found another one")]
     public static partial void Belongs(ILogger logger);
 
+    [LoggerMessage(6642, LogLevel.Warning, "not a member of a cluster yet: {Awaited}")]
+    public static partial void NoClusterYet(ILogger logger, string awaited);
+
+    [LoggerMessage(
+        6643,
+        LogLevel.Warning,
+        "{Doubt}: with an empty data folder, this node founds a cluster of its own. "
+            + "Give all copies the same Join and ExpectedNodes; for a single node, set ExpectedNodes to 1"
+    )]
+    public static partial void FoundsAlone(ILogger logger, string doubt);
+
     [LoggerMessage(223, LogLevel.Information, "founded a new cluster")]
     public static partial void Founded(ILogger logger);
 

@@ -53,7 +53,7 @@ internal sealed class HostedNode : HostedConnection
     {
         Register(services, isNode: true, "wetware", provider => new HostedNode(
             create,
-            () => options(provider).WithMachinesOf(provider),
+            () => SectionCheck.Run(options(provider), provider).WithMachinesOf(provider),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
             provider.GetRequiredService<IHostApplicationLifetime>(),
             provider.GetRequiredService<ApplicationConditions>()

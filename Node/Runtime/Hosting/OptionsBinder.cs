@@ -17,6 +17,7 @@ internal static class OptionsBinder
             Bind(options, child, child.Key);
         }
 
+        options.Section = section;
         return options;
     }
 

@@ -37,6 +37,10 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService
             IdempotencyKeys.Of(rights)
         );
 
+    /// <summary>Opens a session for the node's own work, with only the queues, and the reserved keys that have a prefix.</summary>
+    public NodeSession OpenQueues(SessionRights rights, string reservedKeys) =>
+        Open(rights, node, static service => service.Name is ServiceNames.Queues, reservedKeys);
+
     private NodeSession Open(SessionRights rights, LocalNode local, Func<ISessionService, bool> includes, string? reservedKeys)
     {
         var session = new NodeSession(local, rights, services.Select(static service => service.Name));

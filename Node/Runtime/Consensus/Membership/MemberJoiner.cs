@@ -49,7 +49,7 @@ internal sealed class MemberJoiner(
     private const int UnledRoundsMax = 5;
 
     private const string Unfounded =
-        "the nodes that answer have no leader. If there is no cluster yet, one of them must start without --join, or all with --discover";
+        "the nodes that answer have no leader. If there is no cluster yet, start all with --expected-nodes, or one without --join";
 
     /// <summary>How long a member is without a leader before it asks others: longer than elections take.</summary>
     private static readonly TimeSpan s_leaderless = TimeSpan.FromSeconds(5);

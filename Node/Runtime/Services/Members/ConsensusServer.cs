@@ -150,6 +150,12 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ConsensusLayer 
     public ValueTask JoinAsync(CallContext<Wire.Consensus.JoinParams.Reader, Wire.Consensus.JoinResults.Builder> call) =>
         handlers.Joins.JoinAsync(peer, call);
 
+    public ValueTask FoundingAsync(CallContext<Wire.Consensus.FoundingParams.Reader, Wire.Consensus.FoundingResults.Builder> call)
+    {
+        handlers.AnswerFounding(call.Results);
+        return ValueTask.CompletedTask;
+    }
+
     public ValueTask ReachAsync(CallContext<Wire.Consensus.ReachParams.Reader, Wire.Consensus.ReachResults.Builder> call) =>
         handlers.Joins.ReachAsync(peer, call);
 

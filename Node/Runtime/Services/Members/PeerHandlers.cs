@@ -12,5 +12,6 @@ internal sealed record PeerHandlers(
     ClusterUpgrade Upgrade,
     DigestExchange Digests,
     AdmissionCopy Admission,
-    KnownSenders Senders
+    KnownSenders Senders,
+    Action<Protocol.Wire.Consensus.FoundingResults.Builder> AnswerFounding
 );

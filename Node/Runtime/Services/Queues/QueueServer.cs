@@ -6,6 +6,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Services.Queues.Recurring;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
@@ -27,6 +28,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="gate">Decides which queues can be used.</param>
 /// <param name="idempotent">Answers repeats.</param>
 /// <param name="limiter">Limits the commands in flight.</param>
+/// <param name="recurring">Answers the calls about recurring publishes.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class QueueServer(
     IGroupRouter queues,
@@ -37,6 +39,7 @@ internal sealed class QueueServer(
     QueueGate gate,
     IdempotentProposals idempotent,
     CommandLimiter limiter,
+    RecurringHandler recurring,
     SessionRights rights
 ) : QueueService.IServer, ILocalQueues
 {
@@ -203,6 +206,14 @@ internal sealed class QueueServer(
         var answer = await FinishAsync(request with { WaitMilliseconds = 0 }).ConfigureAwait(false);
         call.Results.SetReply(answer.Reply.Span);
     }
+
+    public ValueTask ListRecurringAsync(
+        CallContext<QueueService.ListRecurringParams.Reader, QueueService.ListRecurringResults.Builder> call
+    ) => recurring.ListAsync(call);
+
+    public ValueTask ChangeRecurringAsync(
+        CallContext<QueueService.ChangeRecurringParams.Reader, QueueService.ChangeRecurringResults.Builder> call
+    ) => recurring.ChangeAsync(call);
 
     private static GroupId GroupOf(ulong number) =>
         number <= GroupInfo.GroupsMax

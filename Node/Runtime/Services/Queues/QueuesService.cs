@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Quotas;
+using Wetware.Host.Services.Queues.Recurring;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
@@ -17,6 +18,7 @@ internal sealed class QueuesService(
     QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
     CommandAdmission admission,
+    RecurringStore recurring,
     ILogger logger
 ) : ISessionService
 {
@@ -57,6 +59,7 @@ internal sealed class QueuesService(
             gate,
             new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
             admission.NewLimiter(),
+            new RecurringHandler(recurring, session.Rights),
             session.Rights
         );
         return new(server);

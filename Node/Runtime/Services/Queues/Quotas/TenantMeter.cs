@@ -80,7 +80,7 @@ internal sealed class TenantMeter(
         return (queued + shares.Sum(BytesBeside), shares.Sum(static share => share.KeyBytes));
     }
 
-    private static long BytesOf(in QueueStats stats) =>
+    public static long BytesOf(in QueueStats stats) =>
         (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
 
     /// <summary>The bytes beside the queues.</summary>

@@ -1,0 +1,14 @@
+namespace Wetware.Client;
+
+/// <summary>What becomes of the occurrences of a <see cref="RecurringPublish"/> that are over a minute late, as after an outage.</summary>
+public enum MissedRuns
+{
+    /// <summary>Only the latest is published, and not even that if a further occurrence is on time.</summary>
+    Latest,
+
+    /// <summary>None is published.</summary>
+    Skip,
+
+    /// <summary>All are published, in their order.</summary>
+    All,
+}

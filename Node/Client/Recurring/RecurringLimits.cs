@@ -1,0 +1,20 @@
+namespace Wetware.Client;
+
+/// <summary>The limits of recurring publishes.</summary>
+internal static class RecurringLimits
+{
+    /// <summary>Recurring publishes in a cluster. The leader has a timer for each, and refuses further ones.</summary>
+    public const int RecurringPublishesMax = 4_096;
+
+    /// <summary>The payload with the headers. Each occurrence stores them again, with the cursor.</summary>
+    public const int RecurringMessageBytesMax = 16 << 10;
+
+    /// <summary>Each of the name, the cron expression, the time zone and the message group.</summary>
+    public const int RecurringTextBytesMax = 255;
+
+    /// <summary>Each occurrence is a commit, and cron expressions have no finer unit.</summary>
+    public static TimeSpan IntervalMin => TimeSpan.FromSeconds(1);
+
+    /// <summary>The longest delay of a message.</summary>
+    public static TimeSpan IntervalMax => TimeSpan.FromDays(36_500);
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Text;
+
+namespace Wetware.Client;
+
+/// <summary>Makes the messages of a recurring publish.</summary>
+internal static class RecurringMessages
+{
+    /// <summary>Adds the message of an occurrence to a transaction.</summary>
+    public static void AddOccurrence(QueueTransaction transaction, PartitionedQueue queue, RecurringPublish definition, DateTimeOffset due)
+    {
+        var time = due.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+        var headers = HeadersOf(definition);
+        headers[RecurringPublish.OccurrenceHeader] = time;
+        Add(transaction, queue, definition, time, headers);
+    }
+
+    /// <summary>Adds a message outside the schedule.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="queue">The queue of the definition.</param>
+    /// <param name="definition">The recurring publish.</param>
+    /// <param name="idempotencyKey">That of the request, whose repeats must make the same message; null for none.</param>
+    public static void AddTrigger(QueueTransaction transaction, PartitionedQueue queue, RecurringPublish definition, string? idempotencyKey)
+    {
+        var id = idempotencyKey is null ? Guid.NewGuid().ToByteArray() : RequestHash.OfKey(idempotencyKey);
+        Add(transaction, queue, definition, Convert.ToHexString(id.Span), HeadersOf(definition));
+    }
+
+    /// <summary>The key chooses the partition, and a queue with deduplication needs it.</summary>
+    private static void Add(
+        QueueTransaction transaction,
+        PartitionedQueue queue,
+        RecurringPublish definition,
+        string id,
+        Dictionary<string, string> headers
+    )
+    {
+        var options = new PublishOptions
+        {
+            Key = Encoding.UTF8.GetBytes($"{definition.Name}@{id}"),
+            Group = definition.Group,
+            Headers = headers,
+        };
+        var partition = queue.Choose(options);
+        transaction.Publish(partition, definition.Payload, partition.Options.Dedupe ? options : options with { Key = null });
+    }
+
+    private static Dictionary<string, string> HeadersOf(RecurringPublish definition) =>
+        new(definition.Headers ?? Enumerable.Empty<KeyValuePair<string, string>>(), StringComparer.Ordinal)
+        {
+            [RecurringPublish.NameHeader] = definition.Name,
+        };
+}

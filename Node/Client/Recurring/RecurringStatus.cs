@@ -1,0 +1,29 @@
+namespace Wetware.Client;
+
+/// <summary>A recurring publish, and how far it is.</summary>
+public sealed record RecurringStatus
+{
+    /// <summary>What is published, and when.</summary>
+    public required RecurringPublish Definition { get; init; }
+
+    /// <summary>Whether it is paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>The next occurrence, which is in the past while it is late; null if there is none, as during a pause.</summary>
+    public DateTimeOffset? Next { get; init; }
+
+    /// <summary>The last occurrence that was published; null before the first.</summary>
+    public DateTimeOffset? Last { get; init; }
+
+    /// <summary>The number of published occurrences. Triggered messages do not count.</summary>
+    public long Published { get; init; }
+
+    /// <summary>Why it cannot publish, for people; null if nothing is known to hinder it.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>Every occurrence up to this time has been published or skipped.</summary>
+    internal DateTimeOffset Cursor { get; init; }
+
+    /// <summary>The quota of the account that has set it, in bytes; null for none.</summary>
+    internal long? Quota { get; init; }
+}

@@ -1,0 +1,189 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Loops;
+
+namespace Wetware.Host.Services.Queues.Recurring;
+
+/// <summary>Publishes the occurrences of one recurring publish until it is disposed. So a full queue delays no other one.</summary>
+/// <remarks>
+/// One transaction expects the revision of the key, publishes, and advances the cursor. Say that leader A reads revision 7 and freezes, and
+/// B is elected, reads revision 7 and publishes 12:00. When A goes on, the key has revision 8, so its transaction publishes nothing.
+/// </remarks>
+internal sealed class RecurringJob : IAsyncDisposable
+{
+    /// <summary>Occurrences in one transaction, which has less than a megabyte with them.</summary>
+    private const int BatchMax = 32;
+
+    /// <summary>The longest sleep. The date of the cluster can be corrected meanwhile.</summary>
+    private static readonly TimeSpan s_sleepMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>The wait that becomes a problem. An election takes less.</summary>
+    private static readonly TimeSpan s_blockedAfter = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a round can wait for a group without a quorum.</summary>
+    private static readonly TimeSpan s_roundMax = TimeSpan.FromSeconds(15);
+
+    private readonly string _name;
+    private readonly RecurringStore _store;
+    private readonly QueueClient _queues;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly ChangeSignal _changed = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _running;
+    private PartitionedQueue? _queue;
+    private volatile string? _problem;
+
+    /// <summary>One after a failure, because the queue may have room for no more. It doubles with each success.</summary>
+    private int _batch = BatchMax;
+
+    public RecurringJob(string name, RecurringStore store, QueueClient queues, JobSupervisor jobs, ILogger logger)
+    {
+        _name = name;
+        _store = store;
+        _queues = queues;
+        _time = jobs.Time;
+        _logger = logger;
+        _running = jobs.WatchAsync($"recurring publish '{name}'", RunAsync(_stop.Token), _stop.Token);
+    }
+
+    /// <summary>Why it has not been able to publish for a while; otherwise null. Safe for concurrent use.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>Makes it read its key again.</summary>
+    public void Wake() => _changed.Raise();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        var retry = new Retry(TimeSpan.FromMilliseconds(50), _time) { DelayMax = TimeSpan.FromSeconds(5) };
+        while (true)
+        {
+            var changed = _changed.Next;
+            TimeSpan pause;
+            try
+            {
+                using var limit = stop.WithTimeout(s_roundMax, _time);
+                pause = await StepAsync(limit.Token).ConfigureAwait(false);
+                _problem = null;
+                _batch = Math.Min(2 * _batch, BatchMax);
+            }
+            catch (Exception failure) when (failure is WetwareException or OperationCanceledException && !stop.IsCancellationRequested)
+            {
+                // The queue may have been created anew.
+                _queue = null;
+                _batch = 1;
+                if (retry.Elapsed > s_blockedAfter)
+                {
+                    await ReportAsync(failure is WetwareException ? failure.Message : "its queue does not answer", stop)
+                        .ConfigureAwait(false);
+                }
+
+                await retry.DelayAsync(stop).ConfigureAwait(false);
+                continue;
+            }
+
+            using var sleep = stop.WithTimeout(pause < s_sleepMax ? pause : s_sleepMax, _time);
+            await changed.WaitAsync(sleep.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
+            retry.Reset();
+        }
+    }
+
+    /// <summary>Publishes what is due, and returns the time until the next step.</summary>
+    private async Task<TimeSpan> StepAsync(CancellationToken limit)
+    {
+        var (status, revision) = await _store.GetAsync(_name, limit).ConfigureAwait(false);
+        if (status is not { IsPaused: false, Definition: var definition })
+        {
+            return s_sleepMax;
+        }
+
+        var schedule = new Schedule(definition);
+        var now = await _store.ReadDateAsync().ConfigureAwait(false);
+        var (due, cursor, skips) = schedule.Plan(status.Cursor, now, _batch);
+        if (cursor != status.Cursor || status.Problem is not null)
+        {
+            // A problem lasts at least as long as the queue is missing, also if its occurrences are skipped.
+            if (_queue?.Name != definition.Queue)
+            {
+                _queue = await _queues.FindPartitionedAsync(definition.Queue, limit).ConfigureAwait(false);
+            }
+
+            await RequireQuotaAsync(_queue, due.Count > 0 ? status.Quota : null, limit).ConfigureAwait(false);
+            var transaction = Replace(
+                revision,
+                status with
+                {
+                    Cursor = cursor,
+                    Last = due.Count > 0 ? due[^1] : status.Last,
+                    Published = status.Published + due.Count,
+                    Problem = null,
+                }
+            );
+            due.ForEach(occurrence => RecurringMessages.AddOccurrence(transaction, _queue, definition, occurrence));
+            await transaction.CommitAsync(limit).ConfigureAwait(false);
+            now = await _store.ReadDateAsync().ConfigureAwait(false);
+        }
+
+        if (skips)
+        {
+            Log.Skipped(_logger, _name, schedule.After(status.Cursor));
+        }
+
+        return schedule.After(cursor) is not { } next ? s_sleepMax
+            : next > now ? next - now
+            : TimeSpan.Zero;
+    }
+
+    /// <summary>The other queues of the account are not known without its session, so only this one counts.</summary>
+    private async Task RequireQuotaAsync(PartitionedQueue queue, long? quota, CancellationToken limit)
+    {
+        var bytes = 0L;
+        foreach (var partition in quota is null ? [] : queue.Partitions)
+        {
+            bytes += Quotas.TenantMeter.BytesOf((await _queues.DescribeAsync(partition.Name, limit).ConfigureAwait(false)).Stats);
+        }
+
+        if (bytes >= quota)
+        {
+            throw new WetwareException(FailureReason.Exhausted, $"queue '{queue.Name}' fills the quota of the account that has set it");
+        }
+    }
+
+    /// <summary>Also stores the problem if it can, so that every node shows it.</summary>
+    private async Task ReportAsync(string problem, CancellationToken stop)
+    {
+        if (_problem is null)
+        {
+            Log.Blocked(_logger, _name, problem);
+        }
+
+        _problem = problem;
+        using var limit = stop.WithTimeout(s_blockedAfter, _time);
+        await StoreAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task StoreAsync()
+        {
+            var (status, revision) = await _store.GetAsync(_name, limit.Token).ConfigureAwait(false);
+            if (status is { IsPaused: false } && status.Problem != problem)
+            {
+                await Replace(revision, status with { Problem = problem }).CommitAsync(limit.Token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private QueueTransaction Replace(ulong revision, RecurringStatus status) =>
+        _queues
+            .Transaction()
+            .Expect(RecurringStore.Prefix + _name, revision)
+            .Put(RecurringStore.Prefix + _name, RecurringCodec.Encode(status));
+}

@@ -1,0 +1,96 @@
+using System.Buffers.Binary;
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Replication;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Recurring;
+
+/// <summary>
+/// The recurring publishes in the first group: a reserved key for each, with its definition and its cursor. Safe for concurrent use.
+/// </summary>
+/// <param name="keys">The keys of the <see cref="Service"/>.</param>
+/// <param name="queues">The groups.</param>
+/// <param name="loop">The loop of the first group.</param>
+/// <param name="first">The first group.</param>
+internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, RaftLoop loop, RaftGroup first)
+{
+    public const string Service = "recurring";
+
+    /// <summary>The start of the keys. The name follows.</summary>
+    public const string Prefix = GrantText.Reserved + Service + "/named/";
+
+    /// <summary>The key with their number. Each change by a client writes it, and no occurrence does.</summary>
+    public const string Count = "count";
+
+    /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong machine cannot move it.</summary>
+    public Task<DateTimeOffset> ReadDateAsync() => loop.CallAsync(first.Id, () =>
+        {
+            var time = first.ReadClock(loop.Now);
+            return DateTimeOffset.FromUnixTimeMilliseconds((long)(first.Clocks?.State.DateOf(time) ?? time));
+        });
+
+    /// <summary>Returns a recurring publish with the revision of its key; null and 0 if there is none.</summary>
+    public async Task<(RecurringStatus? Status, ulong Revision)> GetAsync(string name, CancellationToken stop) =>
+        await AskAsync(QueueQuery.Get(KeyOf(name)), stop).ConfigureAwait(false) is [var key]
+            ? (RecurringCodec.Decode(key.Value), key.Revision)
+            : default;
+
+    /// <summary>Returns the next few whose names follow a name; none at the end.</summary>
+    public async Task<List<RecurringStatus>> ListAsync(string after, CancellationToken stop)
+    {
+        var page = await AskAsync(QueueQuery.List(KeyOf(""), after.Length > 0 ? KeyOf(after) : [], 0, isReserved: true), stop)
+            .ConfigureAwait(false);
+        return [.. page.Select(static key => RecurringCodec.Decode(key.Value))];
+    }
+
+    /// <summary>Stores or removes a recurring publish. Returns false if it must be read again, because a key has changed.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="revision">The revision that was read; 0 if it is new.</param>
+    /// <param name="status">What it becomes; null to remove it.</param>
+    /// <param name="stop">Stops waiting.</param>
+    /// <exception cref="WetwareException">There are too many, the cluster's level is too low, or no quorum answered.</exception>
+    public async Task<bool> TryStoreAsync(string name, ulong revision, RecurringStatus? status, CancellationToken stop)
+    {
+        var counted = await keys.GetAsync(Count).ConfigureAwait(false);
+        if (queues.LevelOf(first.Id) < ClusterLevel.Eighth)
+        {
+            // A leader of an earlier release would publish nothing.
+            throw new WetwareException(FailureReason.Unsupported, "recurring publishes need cluster level 8; see 'ww upgrade finalize'");
+        }
+
+        var count = counted is null ? 0 : BinaryPrimitives.ReadInt32LittleEndian(counted.Value.Span);
+        count += (status is null ? 0 : 1) - (revision == 0 ? 0 : 1);
+        if (count > RecurringLimits.RecurringPublishesMax)
+        {
+            throw new WetwareException(FailureReason.Exhausted, $"the cluster has {count - 1} recurring publishes, which is the maximum")
+            {
+                Limit = ExceededLimit.Of(RecurringLimits.RecurringPublishesMax),
+            };
+        }
+
+        var value = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(value, count);
+        QueueOperation[] operations =
+        [
+            QueueOperation.Expect(KeyOf(name), revision),
+            QueueOperation.Expect(keys.Key(Count), counted?.Revision ?? 0),
+            status is null ? QueueOperation.Delete(KeyOf(name)) : QueueOperation.Put(KeyOf(name), RecurringCodec.Encode(status)),
+            QueueOperation.Put(keys.Key(Count), value),
+        ];
+        return await keys.CommitAsync(operations, stop).ConfigureAwait(false);
+    }
+
+    private static byte[] KeyOf(string name) => Encoding.UTF8.GetBytes(Prefix + name);
+
+    private async Task<IReadOnlyList<KeyValue>> AskAsync(QueueQuery query, CancellationToken stop)
+    {
+        var answer = await queues.AskAsync(query, stop).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Service);
+        return answer.Keys;
+    }
+}

@@ -1,0 +1,113 @@
+using Cronos;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Host.Services.Queues.Recurring;
+
+/// <summary>The times of a recurring publish. Only their results are replicated, so nodes may have different rules for time zones.</summary>
+internal sealed class Schedule
+{
+    /// <summary>An occurrence that is later than this has been missed. A failover takes less.</summary>
+    private static readonly TimeSpan s_lateMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>A clock that is set back further was wrong, and is believed at once. Vixie cron has the same limit.</summary>
+    private static readonly TimeSpan s_setBackMax = TimeSpan.FromHours(3);
+
+    private readonly RecurringPublish _definition;
+    private readonly CronExpression? _cron;
+
+    /// <exception cref="WetwareException">The cron expression is invalid, or this machine does not know the time zone.</exception>
+    public Schedule(RecurringPublish definition)
+    {
+        _definition = definition;
+        _cron = definition.Cron is { } text ? CronText.Parse(text) : null;
+        Zone = FindZone(definition.TimeZone);
+        if (_cron is null && !Zone.HasSameRules(TimeZoneInfo.Utc))
+        {
+            throw new WetwareException(FailureReason.Invalid, "an interval has no time zone; for a time of day, use a cron expression");
+        }
+    }
+
+    public TimeZoneInfo Zone { get; }
+
+    /// <summary>The first occurrence after a time, in UTC; null if there is none.</summary>
+    public DateTimeOffset? After(DateTimeOffset time)
+    {
+        if (_cron is not null)
+        {
+            return _cron.GetNextOccurrence(time, Zone)?.ToUniversalTime();
+        }
+
+        var interval = (long)_definition.Interval!.Value.TotalMilliseconds;
+        return DateTimeOffset.FromUnixTimeMilliseconds(((time.ToUnixTimeMilliseconds() / interval) + 1) * interval);
+    }
+
+    /// <summary>Returns the occurrences to publish now, and the cursor after them. With nothing to do, that is the given cursor.</summary>
+    /// <param name="cursor">Every occurrence up to this time has been published or skipped.</param>
+    /// <param name="now">The date of the cluster.</param>
+    /// <param name="countMax">The most occurrences.</param>
+    /// <returns>Also whether missed occurrences are left out.</returns>
+    public (List<DateTimeOffset> Due, DateTimeOffset Cursor, bool Skips) Plan(DateTimeOffset cursor, DateTimeOffset now, int countMax)
+    {
+        if (cursor - now > s_setBackMax)
+        {
+            return ([], now, false);
+        }
+
+        var from = cursor;
+        var missedUpTo = now - s_lateMax;
+        if (_definition.Missed != MissedRuns.All && After(cursor) <= missedUpTo)
+        {
+            var keepsLatest = _definition.Missed == MissedRuns.Latest && !(After(missedUpTo) <= now);
+            from = keepsLatest ? BeforeLatest(cursor, missedUpTo) : missedUpTo;
+        }
+
+        var due = new List<DateTimeOffset>();
+        var end = from;
+        while (due.Count < countMax && After(end) is { } next && next <= now)
+        {
+            Invariant.Check(next > end);
+            due.Add(next);
+            end = next;
+        }
+
+        return (due, end, After(cursor) <= from);
+    }
+
+    /// <summary>The name "localtime" is a file among the zones of Linux, which differs from machine to machine.</summary>
+    private static TimeZoneInfo FindZone(string name) =>
+        (
+            name.Equals("UTC", StringComparison.OrdinalIgnoreCase) ? TimeZoneInfo.Utc
+            : name.Equals("localtime", StringComparison.OrdinalIgnoreCase) ? null
+            : TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone
+            : TimeZoneInfo
+                .GetSystemTimeZones(skipSorting: true)
+                .FirstOrDefault(one => one.Id.Equals(name, StringComparison.OrdinalIgnoreCase))
+        )
+        ?? throw new WetwareException(
+            FailureReason.Invalid,
+            $"the node knows no time zone '{name}'; use a name such as Europe/Berlin, and install tzdata on all nodes"
+        );
+
+    /// <summary>
+    /// Returns a time after which exactly one occurrence follows up to an end. It bisects, because an outage of a year can have missed 31
+    /// million. Invariant: an occurrence up to the end follows the low time, and none follows the high one.
+    /// </summary>
+    private DateTimeOffset BeforeLatest(DateTimeOffset low, DateTimeOffset end)
+    {
+        for (var high = end; After(After(low)!.Value) <= end; )
+        {
+            var middle = low + ((high - low) / 2);
+            if (After(middle) <= end)
+            {
+                low = middle;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return low;
+    }
+}
