@@ -1,4 +1,5 @@
 """A fault and its remedy for each alert. A scenario yields its cluster three times: while it is sound, after the fault, and after the remedy."""
+import contextlib
 import signal
 import subprocess
 import threading
@@ -80,9 +81,10 @@ def filling_disk(trio: Cluster, _: Prometheus) -> Steps:
 def full_disk(trio: Cluster, _: Prometheus) -> Steps:
     yield trio
     trio.nodes[2].leave_free(1 << 20)
-    # It takes writes while its log has room.
-    for _turn in range(4):
-        trio.call("PUT", "/v1/keys/load", bytes(256 << 10))
+    # It takes writes while its log has room. If it leads, it then refuses some.
+    for _turn in range(12):
+        with contextlib.suppress(Failure):
+            trio.call("PUT", "/v1/keys/load", bytes(256 << 10))
     yield trio
     trio.nodes[2].leave_free(DISK_BYTES)
     yield trio
