@@ -41,6 +41,7 @@ internal static class PackageVersions
             "Wetware.Testing",
             "Wetware.Wasm",
             "Wetware.Wasmtime",
+            "Wetware.Wolverine",
         ];
 
     /// <exception cref="WetwareException">The versions differ. The message names the packages to update.</exception>

@@ -23,6 +23,7 @@ Area[] areas =
     new(Wetware.Bench.Embedding.EmbedBench.Command(), "--smoke"),
     new(Wetware.Bench.Embedding.LockBench.Command(), "--smoke"),
     new(Wetware.Bench.Grains.GrainBench.Command(), Wetware.Bench.Brokers.Servers.IsInstalled("redis-server") ? ["--smoke"] : []),
+    new(Wetware.Bench.Buses.WolverineBench.Command()),
     new(Wetware.Bench.Groups.GroupBench.Command(), "placement --smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },

@@ -10,8 +10,9 @@ namespace Wetware.Bench.Brokers;
 /// <summary>Three servers of RabbitMQ with a quorum queue, without TLS. AMQP cannot ask them whether they sync.</summary>
 internal sealed class RabbitBroker : IBroker
 {
+    public const string Queue = "bench";
+
     private const int Nodes = 3;
-    private const string Queue = "bench";
     private const string DebianFolder = "/usr/lib/rabbitmq/lib";
     private readonly Servers _servers = new();
     private readonly List<string> _folders = [];
@@ -74,6 +75,9 @@ internal sealed class RabbitBroker : IBroker
     public string Name { get; private set; } = "RabbitMQ";
 
     public Servers Servers => _servers;
+
+    /// <summary>The server that has declared the queue, and so leads it.</summary>
+    public string LeaderAddress => $"amqp://127.0.0.1:{_ports[0]}";
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, int messageBytes, CancellationToken cancellationToken)
     {

@@ -1,0 +1,74 @@
+using Wetware.Client;
+using Wolverine;
+
+namespace Wetware.Wolverine;
+
+/// <summary>
+/// The envelope of a leased message. The first of Wolverine's calls ends the lease, and the handler of the client's consumer waits for
+/// that. Safe for concurrent use.
+/// </summary>
+internal sealed class Delivery : Envelope
+{
+    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly QueueMessage _leased;
+    private readonly int _attemptsAtReceipt;
+    private Stage _stage;
+
+    /// <exception cref="FormatException">A header is malformed.</exception>
+    public Delivery(QueueMessage leased, HeaderMapper mapper)
+    {
+        _leased = leased;
+        mapper.Read(leased, this);
+        _attemptsAtReceipt = Attempts;
+    }
+
+    private enum Stage
+    {
+        Leased,
+
+        /// <summary>The consumer acks it when its handler returns. So the next message does not wait for the ack.</summary>
+        Completed,
+
+        /// <summary>A call has taken the lease, to end it in another way.</summary>
+        Taken,
+    }
+
+    /// <summary>Fails if the lease could not be ended. The consumer then nacks it with backoff.</summary>
+    internal Task Settled => _settled.Task;
+
+    /// <summary>Whether no handler has run since the delivery.</summary>
+    internal bool IsUntried => Attempts == _attemptsAtReceipt;
+
+    /// <summary>Whether the message was acked. Buffered and durable listeners ack before their handlers run.</summary>
+    internal bool IsCompleted => _stage == Stage.Completed;
+
+    public void Complete()
+    {
+        if (TryLeave(Stage.Completed))
+        {
+            _settled.SetResult();
+        }
+    }
+
+    /// <summary>Ends the lease, unless another call has.</summary>
+    /// <remarks>It does not throw, because Wolverine would then complete the envelope.</remarks>
+    public async Task SettleAsync(Func<QueueMessage, ValueTask> end)
+    {
+        if (!TryLeave(Stage.Taken))
+        {
+            return;
+        }
+
+        try
+        {
+            await end(_leased).ConfigureAwait(false);
+            _settled.SetResult();
+        }
+        catch (Exception failure)
+        {
+            _settled.SetException(failure);
+        }
+    }
+
+    private bool TryLeave(Stage next) => Interlocked.CompareExchange(ref _stage, next, Stage.Leased) == Stage.Leased;
+}

@@ -1,0 +1,45 @@
+using Wetware.Core;
+using Wolverine;
+using Wolverine.Transports.Sending;
+
+namespace Wetware.Wolverine;
+
+/// <summary>Publishes each envelope at once. The client joins concurrent ones to batches, so none waits for a timer.</summary>
+internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLetters) : ISender
+{
+    public bool SupportsNativeScheduledSend => true;
+
+    public Uri Destination => endpoint.Uri;
+
+    public async Task<bool> PingAsync()
+    {
+        try
+        {
+            await endpoint.ResolveAsync().ConfigureAwait(false);
+            return true;
+        }
+        catch (WetwareException)
+        {
+            return false;
+        }
+    }
+
+    /// <exception cref="SendRejectedException">
+    /// The client has given up, after its own retries. With any other exception, an inline send would report success to its caller, retry
+    /// from memory, and at last discard the message.
+    /// </exception>
+    public async ValueTask SendAsync(Envelope envelope)
+    {
+        // A serializer can be asynchronous, and can add headers.
+        await envelope.GetDataAsync().ConfigureAwait(false);
+        try
+        {
+            var message = isForDeadLetters ? endpoint.Mapper.WriteDeadLetter(envelope) : endpoint.Mapper.Write(envelope);
+            await endpoint.PublishAsync(message).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+        {
+            throw new SendRejectedException($"{Destination}: {failure.Message}", failure);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using Wetware.Client;
+using Wolverine;
+using Wolverine.Configuration;
+using Wolverine.Transports;
+
+namespace Wetware.Wolverine;
+
+/// <summary>The payload of a message is the serialized body of its envelope. All else is in headers with Wolverine's names.</summary>
+internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, string>, Dictionary<string, string>>
+{
+    /// <summary>Room for the headers that Wolverine writes for most messages.</summary>
+    private const int UsualHeaders = 17;
+
+    private readonly Endpoint _endpoint;
+
+    public HeaderMapper(Endpoint endpoint)
+        : base(endpoint)
+    {
+        _endpoint = endpoint;
+        MapPropertyToHeader(static envelope => envelope.GroupId!, EnvelopeConstants.GroupIdKey);
+        MapPropertyToHeader(static envelope => envelope.DeduplicationId!, EnvelopeConstants.DeduplicationIdKey);
+    }
+
+    /// <remarks>The cluster delays no message of a group. So a scheduled one waits outside its group, and joins it when it is due.</remarks>
+    public OutgoingMessage Write(Envelope envelope)
+    {
+        var payload = envelope.Data;
+        var headers = new Dictionary<string, string>(UsualHeaders, StringComparer.Ordinal);
+        MapEnvelopeToOutgoing(envelope, headers);
+        var group = envelope.ScheduledTime is null && !string.IsNullOrEmpty(envelope.GroupId) ? envelope.GroupId : null;
+        return new(
+            payload,
+            new()
+            {
+                Headers = headers,
+                At = envelope.ScheduledTime,
+                Group = group,
+            }
+        );
+    }
+
+    /// <summary>A dead letter waits neither for a time nor for other messages.</summary>
+    public OutgoingMessage WriteDeadLetter(Envelope envelope)
+    {
+        var message = Write(envelope);
+        return message with
+        {
+            Options = new() { Headers = message.Options.Headers },
+            IsRepeat = true,
+        };
+    }
+
+    /// <summary>The dead letter of a message that has no envelope. It keeps the headers as they are.</summary>
+    public static OutgoingMessage WriteMalformed(in QueueMessage message, Uri source, Exception failure)
+    {
+        var reason = new Envelope { Destination = source };
+        DeadLetterQueueConstants.StampFailureMetadata(reason, failure);
+        var headers = new Dictionary<string, string>(message.Headers, StringComparer.Ordinal);
+        foreach (var (key, value) in reason.Headers)
+        {
+            headers[key] = value ?? "";
+        }
+
+        return new(message.Payload, new() { Headers = headers }) { IsRepeat = true };
+    }
+
+    /// <summary>A message from outside Wolverine gets an id, and the listener's default content type.</summary>
+    /// <exception cref="FormatException">A header is malformed.</exception>
+    public void Read(in QueueMessage message, Envelope envelope)
+    {
+        envelope.Data = message.Payload.ToArray();
+        MapIncomingToEnvelope(envelope, message.Headers);
+        envelope.ContentType ??= _endpoint.DefaultSerializer?.ContentType;
+        envelope.Id = envelope.Id == Guid.Empty ? Guid.CreateVersion7() : envelope.Id;
+        envelope.SentAt = envelope.SentAt == default ? DateTimeOffset.UtcNow : envelope.SentAt;
+
+        // Wolverine counts the present attempt when it runs the handler.
+        envelope.Attempts += (int)message.Attempts - 1;
+    }
+
+    protected override void writeOutgoingHeader(Dictionary<string, string> outgoing, string key, string value)
+    {
+        if (value is not null)
+        {
+            outgoing[key] = value;
+        }
+    }
+
+    protected override bool tryReadIncomingHeader(IReadOnlyDictionary<string, string> incoming, string key, out string? value) =>
+        incoming.TryGetValue(key, out value);
+
+    protected override void writeIncomingHeaders(IReadOnlyDictionary<string, string> incoming, Envelope envelope)
+    {
+        envelope.Headers.EnsureCapacity(incoming.Count);
+        foreach (var (key, value) in incoming)
+        {
+            envelope.Headers[key] = value;
+        }
+    }
+}

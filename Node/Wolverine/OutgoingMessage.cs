@@ -1,0 +1,29 @@
+using Wetware.Client;
+using Wolverine;
+
+namespace Wetware.Wolverine;
+
+/// <summary>A message in the terms of the cluster, for any queue.</summary>
+internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, PublishOptions Options)
+{
+    /// <summary>Whether it must pass deduplication although its id is known: a retry, a dead letter, or a scheduled message that is due.</summary>
+    public bool IsRepeat { get; init; }
+
+    /// <summary>The partition for the message, and its options there. A queue with deduplication needs a key, and others refuse one.</summary>
+    public (MessageQueue Partition, PublishOptions Options) For(PartitionedQueue queue)
+    {
+        var options = queue.Partitions[0].Options.Dedupe ? Options with { Key = PublishOptions.Keyed(DedupeKey()).Key } : Options;
+        return (queue.Choose(options), options);
+    }
+
+    public QueueTransaction AddTo(QueueTransaction transaction, PartitionedQueue queue)
+    {
+        var (partition, options) = For(queue);
+        return transaction.Publish(partition, Payload, options);
+    }
+
+    private string DedupeKey() =>
+        IsRepeat
+            ? Guid.NewGuid().ToString()
+            : Options.Headers!.GetValueOrDefault(EnvelopeConstants.DeduplicationIdKey) ?? Options.Headers![EnvelopeConstants.IdKey];
+}

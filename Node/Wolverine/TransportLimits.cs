@@ -1,0 +1,35 @@
+namespace Wetware.Wolverine;
+
+/// <summary>The limits and periods of the transport.</summary>
+internal static class TransportLimits
+{
+    /// <summary>The client's limit of a consumer's handlers, and of its prefetched messages.</summary>
+    public const int LeasesMax = 1_024;
+
+    /// <summary>The default of Wolverine's RabbitMQ transport.</summary>
+    public const int PrefetchDefault = 100;
+
+    /// <summary>The cluster's limit of a queue's name. Topics have the same one.</summary>
+    public const int NameBytesMax = 255;
+
+    /// <summary>The cluster's range of a lease.</summary>
+    public static readonly TimeSpan VisibilityMin = TimeSpan.FromMilliseconds(100);
+
+    /// <inheritdoc cref="VisibilityMin"/>
+    public static readonly TimeSpan VisibilityMax = TimeSpan.FromDays(1);
+
+    /// <summary>How long a listener's start waits for a quorum. Then the host starts, and the listener keeps trying.</summary>
+    public static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>The pause before a listener that has failed starts again.</summary>
+    public static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a reply queue outlives a process that has died, and how long it keeps a reply.</summary>
+    public static readonly TimeSpan ReplyQueueLifetime = TimeSpan.FromMinutes(5);
+
+    /// <summary>How often a process renews its reply queue. Four renewals can fail before it expires.</summary>
+    public static readonly TimeSpan ReplyQueueRenewal = ReplyQueueLifetime / 5;
+
+    /// <summary>How long a stop tries to delete the reply queue. Otherwise it expires.</summary>
+    public static readonly TimeSpan ReplyQueueDeletionMax = TimeSpan.FromSeconds(3);
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Wetware.Bench.Buses.App;
+using Wetware.Bench.Measurements;
+using Wetware.Client.Hosting;
+using Wetware.Wolverine;
+using Wolverine;
+using Wolverine.RabbitMQ;
+
+// Arguments: the queue, and the addresses of Wetware or one of RabbitMQ. Each line of input asks for a round: callers and milliseconds.
+const ushort Prefetch = 1_000;
+var (queue, addresses) = (args[0], args[1..]);
+var pending = new PendingOrders();
+using var host = new HostBuilder()
+    .UseWolverine(options =>
+    {
+        options.Services.AddSingleton(pending);
+        if (addresses[0].StartsWith("amqp:", StringComparison.Ordinal))
+        {
+            options
+                .UseRabbitMq(new Uri(addresses[0]))
+                .DisableDeadLetterQueueing()
+                .ConfigureChannelCreation(static channel =>
+                {
+                    channel.PublisherConfirmationsEnabled = true;
+                    channel.PublisherConfirmationTrackingEnabled = true;
+                });
+            options.PublishMessage<Order>().ToRabbitQueue(queue).SendInline();
+            options.ListenToRabbitQueue(queue).ProcessInline().PreFetchCount(Prefetch);
+        }
+        else
+        {
+            options.Services.AddWetwareClient(addresses);
+            options.PublishMessage<Order>().ToWetwareQueue(queue).SendInline();
+            options.ListenToWetwareQueue(queue).ProcessInline().PreFetchCount(Prefetch);
+        }
+    })
+    .Build();
+await host.StartAsync();
+
+var text = new string('x', 100);
+while (await Console.In.ReadLineAsync() is { } line)
+{
+    var (callers, time) = (int.Parse(line.Split(' ')[0]), TimeSpan.FromMilliseconds(int.Parse(line.Split(' ')[1])));
+    var round = await ClosedLoop.RunAsync(Enumerable.Repeat(OrderAsync, callers), time, CancellationToken.None);
+    Console.WriteLine(JsonSerializer.Serialize(round));
+}
+
+await host.StopAsync();
+
+// An operation ends when the send is confirmed and the handler has run. So a lost message fails the round.
+async ValueTask OrderAsync()
+{
+    var (number, handled) = pending.Add();
+    await host.MessageBus().SendAsync(new Order(number, text));
+    await handled;
+}

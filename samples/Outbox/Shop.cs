@@ -1,0 +1,18 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Wetware.Samples.Outbox;
+
+public sealed class Shop(DbContextOptions<Shop> options) : DbContext(options)
+{
+    public DbSet<Order> Orders => Set<Order>();
+}
+
+public sealed class Order
+{
+    public Guid Id { get; init; }
+
+    public required string Item { get; init; }
+
+    /// <summary>How often it was shipped: once, in the end.</summary>
+    public int Shipments { get; set; }
+}
