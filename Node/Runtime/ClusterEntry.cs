@@ -42,7 +42,7 @@ internal sealed class ClusterEntry(
             () =>
                 (consensus.Conditions.Cluster ?? bootstrap.Condition) is not null
                 || group.Refusal is not null
-                || consensus.Certificates.KeepsOut,
+                || consensus.Certificates.ExplainsOutage(),
             env.Logger,
             env.Time
         );

@@ -24,9 +24,11 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
         get
         {
             var oldest = Now - CertificateLimits.Retention;
-            return admission.Certificates.Where(one => one.End >= oldest && HasAccount(one) && !(IsOfNode(one) && isMember(one.Peer)));
+            return admission.Certificates.Where(one => one.End >= oldest && HasAccount(one) && !(IsOfNode(one) && IsMember(one.Peer)));
         }
     }
+
+    public bool IsMember(PeerId peer) => peer == own.Peer || isMember(peer);
 
     /// <summary>Notes that this node acts for an account that is not connected.</summary>
     public void NoteAccount(MembershipCertificate? certificate)

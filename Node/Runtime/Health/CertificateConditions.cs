@@ -12,6 +12,11 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
 {
     private static readonly ConditionSubject s_clients = new(default, "clients");
 
+    /// <summary>How long members may take after a renewal to connect again, and to elect a leader.</summary>
+    private static readonly TimeSpan s_reconnection = TimeSpan.FromSeconds(20);
+
+    private DateTimeOffset _keptOut;
+
     /// <summary>
     /// Corrects the advice of other conditions while a member's certificate has expired. That member looks as if it were gone, and an
     /// operator who removed it, or recovered the cluster without it, would lose data that a renewal brings back.
@@ -43,8 +48,17 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
             one.Kind is ConditionKind.NoLeader or ConditionKind.GroupUnavailable && (stopsVotes || one.Subject.Group != GroupInfo.First);
     }
 
-    /// <summary>Whether an expired certificate keeps this node, or a voter, out of the cluster.</summary>
-    public bool KeepsOut => Read().Any(static one => IsOfExpiredMember(one) && one.Severity >= ConditionSeverity.Error);
+    /// <summary>Whether an expired certificate keeps this node or a voter out of the cluster, or did so a moment ago. One caller.</summary>
+    public bool ExplainsOutage()
+    {
+        var now = census.Now;
+        if (Read().Any(static one => IsOfExpiredMember(one) && one.Severity >= ConditionSeverity.Error))
+        {
+            _keptOut = now;
+        }
+
+        return (now - _keptOut).Duration() < s_reconnection;
+    }
 
     public IEnumerable<HealthCondition> Read()
     {

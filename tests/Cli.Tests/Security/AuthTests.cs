@@ -38,6 +38,38 @@ public sealed class AuthTests : IDisposable
     }
 
     [Fact]
+    public async Task One_command_renews_a_running_node_and_signs_for_no_peer_that_the_authority_does_not_know()
+    {
+        var (key, next, admin) = (_folder.File("authority.pem"), _folder.File("next.pem"), _folder.File("admin.pem"));
+        var authority = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines);
+        using var node = new WwNode("a", _folder.FullPath);
+        var identity = Path.Combine(node.Data, "identity.pem");
+        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--days", "1")).Succeeded();
+        var operatorId = await IssueAsync(key, admin, "admin");
+
+        // A copy of the key has another record of what it has signed.
+        File.Copy(key, _folder.File("copy.pem"));
+        var unrecorded = await IssueAsync(_folder.File("copy.pem"), _folder.File("other.pem"), "admin");
+        await node.StartAsync(null, "--authority", authority);
+        string[] join = ["--join", node.Address, "--timeout", "30"];
+        var status = (await Ww.RunAsync(["status", .. join, "--identity", _folder.File("other.pem")])).Succeeded().OutputLines;
+        Assert.Contains(status, static line => line.Contains("run 'ww auth renew'", StringComparison.Ordinal));
+
+        var before = IdentityFile.ReadCertificate(identity);
+        Assert.Matches(
+            "  renewed  .*  node$",
+            Assert.Single((await Ww.RunAsync(["auth", "renew", "--key", key, .. join])).Succeeded().OutputLines)
+        );
+        Assert.NotEqual(before, IdentityFile.ReadCertificate(identity));
+
+        (await Ww.RunAsync(["auth", "rotate", next, "--key", key, "--identity", admin, .. join])).Succeeded();
+        var renewed = await Ww.RunAsync(["auth", "renew", "--clients", "--key", next, .. join]);
+        Assert.Equal(1, renewed.Code);
+        Assert.Contains(renewed.OutputLines, line => line.StartsWith($"{operatorId}  renewed", StringComparison.Ordinal));
+        Assert.Contains(renewed.OutputLines, line => line.StartsWith($"{unrecorded}  failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_certificate_of_another_namespace_is_named_as_such()
     {
         var key = _folder.File("authority.pem");

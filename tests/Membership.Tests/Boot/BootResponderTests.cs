@@ -38,6 +38,18 @@ public sealed class BootResponderTests : IDisposable
     }
 
     [Fact]
+    public void An_answer_has_the_current_certificate()
+    {
+        for (byte renewal = 1; renewal <= 2; renewal++)
+        {
+            _ours.Certificate = new[] { renewal };
+            _here.Receive(_there.Ask(BootPacketKind.Request, "ww", 0), 1, out _, out var answer);
+            _there.Receive(answer!, 2, out var packet, out _);
+            Assert.Equal([renewal], packet!.Certificate.ToArray());
+        }
+    }
+
+    [Fact]
     public void A_request_is_answered_to_its_sender() =>
         Assert.Equal(BootSend.ToSender, _here.Receive(_there.Ask(BootPacketKind.Request, "ww", 0), 1, out _, out _));
 

@@ -128,6 +128,8 @@ internal sealed class CertificateBook(
             _ when certificate.Issuer != authorities.Newest =>
                 $"key {certificate.Issuer} was replaced; sign with its successor {authorities.Newest}",
             _ when authorities.IsRevoked(certificate.Peer) => $"peer {certificate.Peer} is revoked, so no certificate lets it in",
+            _ when census.IsMember(certificate.Peer) && !certificate.Roles.Contains(MembershipCertificate.NodeRole) =>
+                $"peer {certificate.Peer} is a member, so its certificate needs the role '{MembershipCertificate.NodeRole}'",
             _ when certificate.End < time.GetUtcNow() => $"a certificate has expired at {certificate.End:u}; check the clocks",
             _ => null,
         };
@@ -136,7 +138,7 @@ internal sealed class CertificateBook(
 
     /// <summary>Verifies a signature only once.</summary>
     private MembershipCertificate? Open(KeyEntry entry, Content known) =>
-        !PeerId.TryParse(entry.Key[Peers.Length..], out var peer) ? null
+        !PeerId.TryParse(entry.Key.AsSpan(Peers.Length), out var peer) ? null
         : known.Certificates.TryGetValue(peer, out var same) && same.Bytes.Span.SequenceEqual(entry.Value.Span) ? same
         : MembershipCertificate.TryRead(entry.Value.Span, ns, out var certificate) && certificate.Peer == peer ? certificate
         : null;
