@@ -9,6 +9,11 @@ internal static class DefaultMix
 {
     private static readonly Func<Drill, Task>[] s_drills =
     [
+        CertificateDrills.ExpiringCertificatesAsync,
+        CertificateDrills.ExpiredClusterAsync,
+        CertificateDrills.ExpiredMemberAsync,
+        CertificateDrills.FormerOwnerAsync,
+        CertificateDrills.RenewalsAsync,
         ClientDrills.LostLeaderAsync,
         ClientDrills.LostFollowerAsync,
         ClientDrills.FrozenNodeAsync,

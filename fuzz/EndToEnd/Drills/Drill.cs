@@ -20,10 +20,9 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    private const string KeyFile = $"{DrillNode.Folder}/identity.pem";
+    public const string KeyFile = $"{DrillNode.Folder}/identity.pem";
 
     private Prng _random = new(cluster.Seed);
-    private PeerKey? _authority;
 
     public SimulatedCluster Cluster => cluster;
 
@@ -38,6 +37,12 @@ internal sealed class Drill(SimulatedCluster cluster)
             Insecure = true,
             Release = Release.Current with { Commit = "" },
         };
+
+    /// <summary>The key that signs the next certificates; null in an open cluster.</summary>
+    public PeerKey? Authority { get; set; }
+
+    /// <summary>How long these are valid.</summary>
+    public TimeSpan Validity { get; set; } = TimeSpan.FromDays(365);
 
     /// <summary>The nodes that are to be the members when the cluster has settled.</summary>
     public List<DrillNode> Nodes { get; } = [];
@@ -83,23 +88,23 @@ internal sealed class Drill(SimulatedCluster cluster)
     public void Close(PeerKey authority)
     {
         Options = Options with { Open = false, Insecure = false, Authority = authority.Peer.ToString() };
-        _authority = authority;
+        Authority = authority;
         Certify("admin");
     }
 
     /// <summary>Gives the key of the calling host a role.</summary>
-    public void Certify(string role)
+    public void Certify(string role, string file = KeyFile)
     {
         Directory.CreateDirectory(DrillNode.Folder);
-        using var key = IdentityFile.LoadOrCreate(KeyFile, KeyKind.Ecdsa);
-        var certificate = MembershipCertificate.Issue(_authority!, Options.Namespace, key.Peer, DateTimeOffset.UtcNow.AddYears(1), [role]);
-        File.WriteAllText(IdentityFile.CertificateOf(KeyFile), Convert.ToBase64String(certificate));
+        using var key = IdentityFile.LoadOrCreate(file, KeyKind.Ecdsa);
+        var certificate = MembershipCertificate.Issue(Authority!, Options.Namespace, key.Peer, DateTimeOffset.UtcNow + Validity, [role]);
+        File.WriteAllText(IdentityFile.CertificateOf(file), Convert.ToBase64String(certificate));
     }
 
     public void AddMachine() => Options = Options with { Machines = [new(Tally.Name, static () => new Tally(new(0, default, false)))] };
 
     /// <summary>Founds the cluster, with a queue in each group.</summary>
-    public async Task StartAsync(int nodes, int groups = 1)
+    public async Task StartAsync(int nodes, int groups = 1, bool isSettled = true)
     {
         Options = Options with { SnapshotEntries = Pick(20UL, 100_000UL) };
         while (Nodes.Count < nodes)
@@ -110,7 +115,7 @@ internal sealed class Drill(SimulatedCluster cluster)
         Client = await ConnectAsync(Pick(Nodes));
         await Expect.WithinAsync(10, Session.Groups.GrowAsync(groups + Options.Machines.Count, Replicas, Timeout));
         await Traffic.OpenAsync(Session);
-        await SettleAsync();
+        await (isSettled ? SettleAsync() : Expect.UntilAsync(10, () => Nodes.TrueForAll(static node => node.Votes)));
     }
 
     /// <summary>Starts a node that joins through one member.</summary>
@@ -124,7 +129,7 @@ internal sealed class Drill(SimulatedCluster cluster)
             }
         )
         {
-            BeforeStart = _authority is null ? null : () => Certify(MembershipCertificate.NodeRole),
+            BeforeStart = Authority is null ? null : () => Certify(MembershipCertificate.NodeRole),
         };
 
     public async Task<DrillNode> AddAsync(WetwareOptions? options = null)
@@ -142,7 +147,7 @@ internal sealed class Drill(SimulatedCluster cluster)
             new()
             {
                 Insecure = Options.Insecure,
-                IdentityFile = _authority is null ? null : KeyFile,
+                IdentityFile = Authority is null ? null : KeyFile,
                 OutageMax = TimeSpan.FromSeconds(outageSeconds),
             }
         );
@@ -163,6 +168,10 @@ internal sealed class Drill(SimulatedCluster cluster)
             File.WriteAllBytes("backup", backup);
             Expect.Same([], Verifier.Verify("backup").Problems);
             Restorer.Restore("backup", Options);
+            if (Authority is not null)
+            {
+                Certify(MembershipCertificate.NodeRole);
+            }
         };
         Nodes[0].Host.Start();
         await Expect.UntilAsync(10, Nodes[0].IsReadyAsync);
