@@ -1,5 +1,4 @@
 using Wetware.Client.Net;
-using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Founding;

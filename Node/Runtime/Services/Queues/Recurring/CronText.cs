@@ -81,7 +81,7 @@ internal static class CronText
     private static List<(int Start, string Text)> Split(string text)
     {
         var fields = new List<(int, string)>();
-        foreach (var range in text.AsSpan().SplitAny(ReadOnlySpan<char>.Empty))
+        foreach (var range in text.AsSpan().SplitAny([]))
         {
             if (text[range] is [_, ..] field)
             {
