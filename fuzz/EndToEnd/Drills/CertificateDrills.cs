@@ -231,7 +231,9 @@ internal static class CertificateDrills
 
             await (missesIt ? Task.CompletedTask : StopAsync(victim));
             victim.Host.Start();
-            await Expect.UntilAsync(10, victim.IsReadyAsync);
+
+            // After a failed dial, a node refuses calls for that peer's anchors for up to three seconds.
+            await Task.WhenAll(Expect.UntilAsync(10, victim.IsReadyAsync), Task.Delay(3_100));
         }
 
         Task StopAsync(DrillNode node)
