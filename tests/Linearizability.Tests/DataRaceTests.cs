@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json;
 using Wetware.Linearizability.Tests.Races;
 using static Wetware.Linearizability.Tests.Scenarios;
 
@@ -87,6 +89,70 @@ public sealed class DataRaceTests
     {
         Assert.StartsWith("the scenario threw TrueException", Fails(() => CopyAsync(way, checksVersion: false)), StringComparison.Ordinal);
         Passes(() => CopyAsync(way, checksVersion: true));
+    }
+
+    [Fact]
+    public void A_nullable_struct_tears_when_it_is_cleared() =>
+        Assert.Contains(
+            "next part of the struct",
+            Fails(static () =>
+            {
+                long? deadline = 5;
+                return InParallelAsync(() => deadline = null, () => Check(deadline));
+
+                static void Check(long? seen) => Assert.True(seen is null or 5);
+            }),
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public void Threads_switch_after_a_setting_of_a_safe_type_has_changed()
+    {
+        Assert.StartsWith("the scenario threw EqualException", Fails(() => FormatAsync(isShared: true)), StringComparison.Ordinal);
+        Passes(() => FormatAsync(isShared: false));
+
+        static Task FormatAsync(bool isShared)
+        {
+            var one = new NumberFormatInfo();
+            var other = isShared ? one : new();
+            return InParallelAsync(() => Format(one, "$"), () => Format(other, "E"));
+        }
+
+        static void Format(NumberFormatInfo format, string symbol)
+        {
+            format.CurrencySymbol = symbol;
+            Assert.Equal($"{symbol}1.00", 1m.ToString("C", format));
+        }
+    }
+
+    [Fact]
+    public void Threads_switch_before_a_struct_uses_an_object_that_it_has_taken_out_of_a_lock()
+    {
+        Assert.Contains(nameof(ObjectDisposedException), Fails(() => ReloadAsync(isCloned: false)), StringComparison.Ordinal);
+        Passes(() => ReloadAsync(isCloned: true));
+
+        static Task ReloadAsync(bool isCloned)
+        {
+            var (document, gate) = (JsonDocument.Parse("1"), new object());
+            return InParallelAsync(Reload, () => Assert.True(Read().GetInt32() > 0));
+
+            void Reload()
+            {
+                lock (gate)
+                {
+                    document.Dispose();
+                    document = JsonDocument.Parse("2");
+                }
+            }
+
+            JsonElement Read()
+            {
+                lock (gate)
+                {
+                    return isCloned ? document.RootElement.Clone() : document.RootElement;
+                }
+            }
+        }
     }
 
     [Fact]

@@ -24,13 +24,17 @@ internal static class TornWrites
         }
 
         var parts = Math.Min(words, PartsMax);
-        for (var part = 0; part < parts; part++)
+
+        // A load is one step here. A real one can take the old first word and the new second one, which is what the reverse order leaves.
+        var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1;
+        for (var stored = 0; stored < parts; stored++)
         {
-            if (part > 0)
+            if (stored > 0)
             {
                 thread.Scheduler.Point(thread, new(site));
             }
 
+            var part = isReversed ? parts - 1 - stored : stored;
             var start = words * part / parts * IntPtr.Size;
             Copy(ref value, ref target, start, Math.Min(words * (part + 1) / parts * IntPtr.Size, Unsafe.SizeOf<T>()) - start);
         }

@@ -33,6 +33,20 @@ internal static class CallOperands
         }
     }
 
+    /// <summary>
+    /// Whether another thread may be able to change what a call sees, although the race detector does not watch its receiver. A type that is
+    /// safe to use can still be disposed of or configured, as a NumberFormatInfo is. A struct can refer to an object, as a JsonElement does.
+    /// The excluded namespaces have values, or types that are watched or controlled in any case.
+    /// </summary>
+    public static bool MayShareState(MethodReference callee) =>
+        callee is { HasThis: true, Name: not ".ctor" }
+        && HookTable.NamespaceOf(callee.DeclaringType).Split('.')
+            is not (
+                ["System"]
+                or ["System", "Text"]
+                or ["System", "Collections" or "Linq" or "Numerics" or "Reflection" or "Runtime" or "Threading", ..]
+            );
+
     private static string? MemberFor(MethodReference callee, ParameterDefinition parameter)
     {
         var (type, owner) = (parameter.ParameterType, callee.DeclaringType.Name);

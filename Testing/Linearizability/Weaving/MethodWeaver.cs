@@ -217,6 +217,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return [.. address, Create(OpCodes.Ldloc, value), site, hooks.Call(hook, type)];
     }
 
+    private bool IsOfBaseLibrary(MethodReference callee) =>
+        callee.DeclaringType is { IsArray: false, Scope: AssemblyNameReference scope } && hooks.IsBaseLibrary(scope);
+
     private bool IsOwnStruct(Instruction instruction) =>
         method is { IsConstructor: true, DeclaringType.IsValueType: true }
         && (instruction.Operand as FieldReference)?.DeclaringType.GetElementType() == method.DeclaringType;
@@ -258,6 +261,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
         var named = access ?? new(Accesses.ActionOf(callee), false, MetadataType.Void);
         var isWatched = EmitOperands(group[^1].OpCode.Code, callee, constraint);
+        var isOpaque = !IsInLibrary && access is null && IsOfBaseLibrary(callee) && CallOperands.MayShareState(callee);
         MemoryOperands? memory = null;
         if (!IsInLibrary)
         {
@@ -268,11 +272,12 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
         if (isWatched)
         {
-            _code.AddRange([LoadSite(named, isAwait: false), Create(OpCodes.Ldc_I4, access is null ? 0 : 1), hooks.Call(Probes.Call)]);
+            var isPoint = access is not null || isOpaque;
+            _code.AddRange([LoadSite(named, isAwait: false), Create(OpCodes.Ldc_I4, isPoint ? 1 : 0), hooks.Call(Probes.Call)]);
         }
-        else if (access is not null)
+        else if (access is not null || isOpaque)
         {
-            Probe(Probes.Point, access);
+            Probe(Probes.Point, named);
         }
         else if (callee.Name is "AwaitUnsafeOnCompleted" or "AwaitOnCompleted")
         {
@@ -291,9 +296,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.EndCapture)] : []);
         _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
-        if (memory is { IsWriting: true } && group[0].OpCode != OpCodes.Tail)
+        var hasChanged = memory is { IsWriting: true } || (isOpaque && callee.Name.StartsWith("set_", StringComparison.Ordinal));
+        if (hasChanged && group[0].OpCode != OpCodes.Tail)
         {
-            // What reads the buffer next may be no point, such as the formatting of a string.
+            // What reads the buffer or the setting next may be no point, such as the formatting of a string.
             Probe(Probes.Point, named with { Action = $"continue after {named.Action}" });
         }
     }
@@ -353,11 +359,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     /// <summary>Shows the race detector the arrays and spans that a call of the base library uses. Returns null for none.</summary>
     private MemoryOperands? EmitMemory(MethodReference callee)
     {
-        if (
-            callee.DeclaringType is not { IsArray: false, Scope: AssemblyNameReference scope }
-            || !hooks.IsBaseLibrary(scope)
-            || new MemoryOperands(callee, hooks) is not { Positions.Length: > 0 } operands
-        )
+        if (!IsOfBaseLibrary(callee) || new MemoryOperands(callee, hooks) is not { Positions.Length: > 0 } operands)
         {
             return null;
         }
@@ -371,7 +373,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private bool EmitOperands(Code code, MethodReference callee, TypeReference? constraint)
     {
         var owner = callee.DeclaringType;
-        if (owner.IsArray || owner.Scope is not AssemblyNameReference scope || !hooks.IsBaseLibrary(scope))
+        if (!IsOfBaseLibrary(callee))
         {
             return false;
         }
