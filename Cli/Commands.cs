@@ -198,6 +198,7 @@ internal static class Commands
             new(Observe, "health", HealthCommand.Create),
             new(Observe, "cluster", ClusterCommand.Create),
             new(Data, "queue", QueuesCommand.Create),
+            new(Data, "recurring", RecurringCommand.Create),
             new(Data, "kv", KeyCommand.Create),
             new(Data, "blob", BlobCommand.Create),
             new(Data, "pub", PublishCommand.Create),

@@ -4,6 +4,8 @@ name: wetware
 x-environment: &environment
   # Every container of this network can join. Ports are published on loopback only.
   WW_OPEN: "true"
+  WW_JOIN: /dns4/node1/tcp/8822,/dns4/node2/tcp/8822,/dns4/node3/tcp/8822
+  WW_EXPECTED_NODES: "3"
   WW_STOP_TIMEOUT: 30s
   WW_HTTP_HOST: node1,node2,node3
   OTEL_EXPORTER_OTLP_ENDPOINT: ${TRACES:+http://jaeger:4318}
@@ -28,17 +30,13 @@ services:
   node2:
     <<: *node
     hostname: node2
-    depends_on: [node1]
     environment: { <<: *environment, WW_ADVERTISE: /dns4/node2/tcp/8822, WW_META: zone=b }
-    command: [start, --join, /dns4/node1/tcp/8822]
     ports: ["127.0.0.1:8824:8823"]
     volumes: ["node2:/data"]
   node3:
     <<: *node
     hostname: node3
-    depends_on: [node1]
     environment: { <<: *environment, WW_ADVERTISE: /dns4/node3/tcp/8822, WW_META: zone=c }
-    command: [start, --join, /dns4/node1/tcp/8822]
     ports: ["127.0.0.1:8825:8823"]
     volumes: ["node3:/data"]
   scheduler:

@@ -39,20 +39,17 @@ internal sealed class PublishSettings
         "--group"
     );
 
-    private readonly Option<string[]> _headers = new("--header")
-    {
-        Description = "What consumers should know about the message. Repeat it for several.",
-        HelpName = "name=value",
-    };
+    private readonly Option<string[]> _headers;
 
     /// <summary>Adds the options to a command.</summary>
     public PublishSettings(Command command)
     {
-        foreach (var option in new Option[] { _key, _delay, _at, _timeToLive, _priority, _group, _headers })
+        foreach (var option in new Option[] { _key, _delay, _at, _timeToLive, _priority, _group })
         {
             command.Add(option);
         }
 
+        _headers = AddHeaders(command);
         Conflicts.Refuse(command, _delay, _at);
         command.Validators.Add(result =>
         {
@@ -60,18 +57,32 @@ internal sealed class PublishSettings
             {
                 result.AddError($"--priority must be between 0 and {QueueLimits.PriorityMax}.");
             }
+        });
+    }
 
-            if (result.GetValue(_headers)!.FirstOrDefault(header => header.IndexOf('=', StringComparison.Ordinal) < 1) is { } wrong)
+    /// <summary>Adds the option for headers to a command.</summary>
+    public static Option<string[]> AddHeaders(Command command)
+    {
+        var headers = new Option<string[]>("--header")
+        {
+            Description = "What consumers should know about the message. Repeat it for several.",
+            HelpName = "name=value",
+        };
+        command.Add(headers);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(headers)!.FirstOrDefault(header => header.IndexOf('=', StringComparison.Ordinal) < 1) is { } wrong)
             {
                 result.AddError($"--header must be name=value, not '{wrong}'.");
             }
 
-            var names = result.GetValue(_headers)!.Distinct(StringComparer.Ordinal).Select(static header => header.Split('=')[0]);
+            var names = result.GetValue(headers)!.Distinct(StringComparer.Ordinal).Select(static header => header.Split('=')[0]);
             if (names.CountBy(static name => name, StringComparer.Ordinal).FirstOrDefault(static one => one.Value > 1).Key is { } twice)
             {
                 result.AddError($"--header gives '{twice}' two values.");
             }
         });
+        return headers;
     }
 
     /// <summary>The options that a user has entered.</summary>

@@ -75,6 +75,7 @@ public static class WetwareEndpoints
             NodeRoutes.Map(dashboard, recent);
             ClusterRoutes.Map(dashboard);
             QueueRoutes.Map(dashboard);
+            RecurringRoutes.Map(dashboard);
             CrawlRoutes.Map(dashboard);
             ProgramRoutes.Map(dashboard);
             RegistryRoutes.Map(dashboard);

@@ -1,4 +1,16 @@
-# Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods. docs/operate/deploy.md has the first start.
+# Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods.
+apiVersion: v1
+kind: Service
+metadata: { name: ww-peers }
+spec:
+  clusterIP: None
+  # A node becomes ready only after it has found the others.
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: ww }
+  ports:
+    - { name: rpc, port: 8822, protocol: TCP }
+    - { name: gossip, port: 8822, protocol: UDP }
+---
 apiVersion: v1
 kind: Service
 metadata: { name: ww }
@@ -32,6 +44,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ww }
 spec:
+  replicas: 3
   minReadySeconds: 15
   strategy:
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
@@ -62,8 +75,8 @@ spec:
           image: wetware:0.7.0
           args: [start, --json]
           env:
-            # The first pod starts before this map exists, and founds the cluster.
-            - { name: WW_JOIN, valueFrom: { configMapKeyRef: { name: ww-join, key: address, optional: true } } }
+            - { name: WW_JOIN, value: /dns4/ww-peers/tcp/8822 }
+            - { name: WW_EXPECTED_NODES, value: "3" }
             - { name: WW_OPEN, value: "true" }
             - { name: WW_LEAVE_ON_STOP, value: "true" }
             - { name: WW_STOP_TIMEOUT, value: 5m }

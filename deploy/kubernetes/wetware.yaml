@@ -72,16 +72,14 @@ spec:
               # A node refuses a key that its group can read. The link lets it see a renewed certificate.
               install -m 600 "/keys/$POD.pem" /tmp/identity.pem
               ln -sf "/keys/$POD.cert" /tmp/identity.cert
-              # A pod joins through any ready node. Only ww-0 founds a cluster, and only if none answers (exit code 3).
-              if [ "$POD" != ww-0 ] || ww health http://ww:8823 --timeout 3 || [ $? != 3 ]; then
-                export WW_JOIN=/dns4/ww/tcp/8822
-              fi
               exec ww start --json
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: WW_AUTHORITY, valueFrom: { secretKeyRef: { name: ww-keys, key: authority } } }
             - { name: WW_ADVERTISE, value: "/dns4/$(POD).ww-peers.$(NAMESPACE).svc/tcp/8822" }
+            - { name: WW_JOIN, value: "/dns4/ww-peers.$(NAMESPACE).svc/tcp/8822" }
+            - { name: WW_EXPECTED_NODES, value: "3" }
             - { name: WW_STOP_TIMEOUT, value: 30s }
             - { name: WW_DATA_FOLDER, value: /data/ww }
             - { name: WW_IDENTITY_FILE, value: /tmp/identity.pem }

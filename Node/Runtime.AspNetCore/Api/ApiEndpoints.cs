@@ -18,6 +18,7 @@ internal static class ApiEndpoints
             .. ConsumeApi.Operations,
             .. ReadApi.Operations,
             .. DeadLetterApi.Operations,
+            .. RecurringApi.Operations,
             .. KeyApi.Operations,
             .. WatchApi.Operations,
             .. TransactionApi.Operations,

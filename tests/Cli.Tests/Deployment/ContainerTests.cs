@@ -60,7 +60,6 @@ public sealed class ContainerTests : IDisposable
         var heap = long.Parse(variables["DOTNET_GCHeapHardLimit"][2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         var programs = SizeText.Parse<long>(variables["WW_PROCESSES_TOTAL_MEMORY_BYTES_MAX"]);
         Assert.InRange(heap + programs + RuntimeBytes, 0, SizeText.Parse<long>((string)Find(container, "resources", "limits", "memory")));
-        variables.Remove("WW_JOIN");
         variables.Remove("WW_IDENTITY_FILE");
         await CheckAsync(variables.Select(static pair => (pair.Key, pair.Value)), []);
     }

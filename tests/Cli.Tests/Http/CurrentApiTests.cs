@@ -22,6 +22,27 @@ public sealed class CurrentApiTests(ApiCluster cluster) : ApiTests(cluster), ICl
         await B.ExpectAsync(201, "POST /queues/capped/messages b", "Idempotency-Key: capped");
     }
 
+    [Fact]
+    public async Task A_recurring_publish_is_set_paused_and_triggered_once()
+    {
+        var queue = await Session.Queues.OpenAsync("yearly");
+        var refusal = await A.ExpectAsync(400, """PUT /recurring/a%2Fb {"queue":"yearly","cron":"0 0 1 13 *","text":"x"}""");
+        Assert.Contains("position 7", (string?)refusal["detail"], StringComparison.Ordinal);
+        const string Set = """PUT /recurring/a%2Fb {"queue":"yearly","cron":"@yearly","missed":"skip","text":"x"}""";
+        Assert.EndsWith("-01-01T00:00:00.000Z", (string?)(await A.ExpectAsync(200, Set))["next"], StringComparison.Ordinal);
+        await B.ExpectAsync(200, "POST /recurring/a%2Fb/pause", "Idempotency-Key: pause");
+        Assert.True((bool)(await A.ExpectAsync(200, "GET /recurring"))["recurring"][0]!["paused"]!);
+        await A.ExpectAsync(200, "POST /recurring/a%2Fb/resume");
+        await A.ExpectAsync(200, "POST /recurring/a%2Fb/pause", "Idempotency-Key: pause");
+        Assert.False((bool)(await B.ExpectAsync(200, "GET /recurring/a%2Fb"))["paused"]);
+
+        await A.ExpectAsync(200, "POST /recurring/a%2Fb/trigger", "Idempotency-Key: trigger");
+        await B.ExpectAsync(200, "POST /recurring/a%2Fb/trigger", "Idempotency-Key: trigger");
+        Assert.Equal(1UL, (await queue.StatsAsync()).Ready);
+        await A.ExpectAsync(204, "DELETE /recurring/a%2Fb");
+        await B.ExpectAsync(404, "POST /recurring/a%2Fb/trigger");
+    }
+
     [Theory]
     [InlineData("stay", "")]
     [InlineData("move", ",\"deadLetters\":\"letters\"")]

@@ -32,6 +32,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
             await page.Locator($"main:has(h1:text-is('{section}')) .card").First.WaitForAsync();
         }
 
+        await PausesRecurringAsync(page);
         var queue = await served.Session.Queues.OpenAsync(Hostile, new QueueOptions { AttemptsMax = 1 });
         await queue.PublishAsync(Encoding.UTF8.GetBytes(Hostile));
         await foreach (var lease in queue.ConsumeAsync().Take(1))
@@ -59,6 +60,25 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         served.Node.Kill();
         await page.GetByText("The node does not answer.").WaitForAsync();
         Assert.Empty(errors);
+    }
+
+    private async Task PausesRecurringAsync(IPage page)
+    {
+        await served.Session.Queues.OpenAsync("reports");
+        await served.Session.Recurring.SetAsync(
+            new()
+            {
+                Name = Hostile,
+                Queue = "reports",
+                Cron = "@yearly",
+            }
+        );
+        await page.GetByRole(AriaRole.Link, new() { Name = "Recurring" }).PressAsync("Enter");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Pause" }).PressAsync("Enter");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Resume" }).WaitForAsync();
+        Assert.True((await served.Session.Recurring.GetAsync(Hostile))!.IsPaused);
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+        await page.GetByRole(AriaRole.Link, new() { Name = "Queues" }).PressAsync("Enter");
     }
 
     private async Task SeesOutputAsync(IPage page)

@@ -60,7 +60,7 @@ public sealed class HttpLoginTests
         using var alice = PeerKey.Create();
         await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--allow", $"{alice.Peer}", $"--http-anonymous-dashboard={isOpened}");
         await Patience.Until(() => SendAsync(node, "GET /readyz"), static answer => answer.IsSuccessStatusCode, "readiness");
-        foreach (var route in (string[])["keys", "queues", "machines", "crawls", "programs", "detached", "registry", "logs"])
+        foreach (var route in (string[])["keys", "queues", "recurring", "machines", "crawls", "programs", "detached", "registry", "logs"])
         {
             var body = await ExpectAsync(isOpened ? 200 : 401, node, "GET /api/" + route);
             Assert.True(isOpened || body.Contains("--http-anonymous-dashboard", StringComparison.Ordinal), body);

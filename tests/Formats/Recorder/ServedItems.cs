@@ -52,6 +52,13 @@ internal static class ServedItems
             items.Add(Line($"blob {blob.Cid} replicas {blob.Replicas} {Show(content.ToArray())}"));
         }
 
+        foreach (var status in await session.Recurring.ListAsync(limit))
+        {
+            var one = status.Definition;
+            items.Add(Line($"recurring {one.Name} to {one.Queue} at {one.Cron} {one.TimeZone} {one.Missed} paused {status.IsPaused}"));
+            items.Add(Line($"recurring {one.Name} of {one.Payload.Length} bytes in {one.Group} {string.Join(' ', one.Headers!)}"));
+        }
+
         foreach (var (spec, owner, _, instances) in await session.Programs.ListAsync(limit))
         {
             items.Add(Line($"program {spec.Name} of {owner} {spec.Module} {string.Join(' ', spec.Arguments.Concat(spec.Grants))}"));

@@ -39,6 +39,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
         await session.Blobs.PinAsync(blob, 1, limit);
         await WriteProgramAsync();
+        await WriteRecurringAsync();
         await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
     }
 
@@ -52,6 +53,24 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         }
 
         return bytes;
+    }
+
+    /// <summary>Paused, so that it publishes nothing when the fixture is opened.</summary>
+    private async Task WriteRecurringAsync()
+    {
+        var definition = new RecurringPublish
+        {
+            Name = $"{prefix}/report",
+            Queue = (await OpenAsync("reports")).Name,
+            Cron = "0 3 29 2 *",
+            TimeZone = "Europe/Berlin",
+            Missed = MissedRuns.All,
+            Payload = Bytes(100),
+            Headers = new Dictionary<string, string>(StringComparer.Ordinal) { ["type"] = "report" },
+            Group = "reports",
+        };
+        await session.Recurring.SetAsync(definition, limit);
+        await session.Recurring.PauseAsync(definition.Name, limit);
     }
 
     /// <summary>A detached program whose <c>_start</c> returns at once. It has completed, so it changes nothing when the fixture is opened.</summary>

@@ -157,6 +157,41 @@ export const keys = {
     }),
 };
 
+function recurringActions({ name, paused, mayManage, mayPublish }) {
+  const query = new URLSearchParams({ name });
+  return actions(
+    mayManage && !paused && action("Pause", name, `recurring/pause?${query}`),
+    mayManage && mayPublish && paused && action("Resume", name, `recurring/resume?${query}`),
+    mayPublish && action("Trigger", name, `recurring/trigger?${query}`, `Publish the message of ${name} now?`),
+  );
+}
+
+const recurringTones = { active: "good", blocked: "warn" };
+
+export const recurring = {
+  title: () => "Recurring publishes",
+  route: () => "recurring",
+  fields: () => [field("Name starts with", "prefix")],
+  render: (rows) =>
+    table({
+      title: "By name",
+      rows,
+      key: (row) => row.name,
+      empty: ["There is no recurring publish. Create one with ", code("ww recurring set"), "."],
+      more: [code("ww recurring ls"), " prints all."],
+      columns: [
+        ["Name", (row) => code(row.name), "long"],
+        ["Queue", (row) => link(row.queue, "queue", { name: row.queue }), "long"],
+        ["Schedule", (row) => code(row.schedule)],
+        ["State", ({ state, problem }) => [badge(state, recurringTones[state]), problem && small(problem)], "rest"],
+        ["Next", (row) => (row.next ? time(row.next) : "–")],
+        ["Last", (row) => (row.last ? time(row.last) : "–")],
+        count("Published", (row) => row.published),
+        ["Actions", recurringActions],
+      ],
+    }),
+};
+
 export const machines = {
   title: () => "State machines",
   route: () => "machines",

@@ -27,6 +27,9 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// <summary>The key with their number. Each change by a client writes it, and no occurrence does.</summary>
     public const string Count = "count";
 
+    /// <summary>Completes when the last change through this node has ended. Concurrent ones would conflict over the count.</summary>
+    private Task _last = Task.CompletedTask;
+
     /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong machine cannot move it.</summary>
     public Task<DateTimeOffset> ReadDateAsync() => loop.CallAsync(first.Id, () =>
         {
@@ -55,6 +58,20 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// <param name="stop">Stops waiting.</param>
     /// <exception cref="WetwareException">There are too many, the cluster's level is too low, or no quorum answered.</exception>
     public async Task<bool> TryStoreAsync(string name, ulong revision, RecurringStatus? status, CancellationToken stop)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            await Interlocked.Exchange(ref _last, turn.Task).WaitAsync(stop).ConfigureAwait(false);
+            return await TryCommitAsync(name, revision, status, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+    }
+
+    private async Task<bool> TryCommitAsync(string name, ulong revision, RecurringStatus? status, CancellationToken stop)
     {
         var counted = await keys.GetAsync(Count).ConfigureAwait(false);
         if (queues.LevelOf(first.Id) < ClusterLevel.Eighth)
