@@ -34,6 +34,7 @@ internal static class PublishBench
         "singleton --kills 4",
         "scrape --whole",
         "grains --rounds 2",
+        "wolverine --rounds 2",
     ];
 
     private static readonly TimeSpan s_areaTimeout = TimeSpan.FromHours(2);

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Hosting;
-using Wetware.Host.Hosting;
+using Wetware.Client;
 using Wolverine;
 
 namespace Wetware.Wolverine.Tests;
@@ -9,7 +9,7 @@ internal static class GuideSnippets
 {
     public static void Setup(HostApplicationBuilder builder)
     {
-        builder.Services.AddWetwareRuntime(builder.Configuration.GetSection("Wetware"));
+        builder.AddWetware();
         builder.UseWolverine(options =>
         {
             options.PublishMessage<OrderPlaced>().ToWetwareQueue("orders");

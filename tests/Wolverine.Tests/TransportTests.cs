@@ -153,6 +153,18 @@ public sealed class TransportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_expired_message_is_not_handled()
+    {
+        await using var app = await StartAsync(_journal, static options => options.ListenToWetwareQueue("work"));
+
+        await app.SendAsync(s_work, new("expired"), new() { DeliverBy = DateTimeOffset.UtcNow.AddMinutes(-1) });
+        await app.SendAsync(s_work, new("next"));
+
+        await _journal.ReachesAsync(1);
+        Assert.Equal(["next#1"], _journal.Attempts);
+    }
+
+    [Fact]
     public async Task A_queue_with_deduplication_drops_a_second_send_but_no_retry()
     {
         await Queues.OpenAsync("work", new QueueOptions(Dedupe: true));

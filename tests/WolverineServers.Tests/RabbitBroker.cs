@@ -57,9 +57,12 @@ internal sealed class RabbitBroker : IBroker, IDisposable
 
     public void ListenBuffered(WolverineOptions options, string queue) => options.ListenToRabbitQueue(queue).BufferedInMemory();
 
-    /// <remarks>RabbitMQ has no groups, so Wolverine orders them within the process.</remarks>
-    public void ListenInGroups(WolverineOptions options, string queue) =>
+    /// <remarks>This transport carries no group. So Wolverine takes it from the message, and keeps the order within the process.</remarks>
+    public void ListenInGroups(WolverineOptions options, string queue)
+    {
+        options.MessagePartitioning.ByMessage<Note>(static note => note.Text[..1]);
         options.ListenToRabbitQueue(queue).ProcessInParallelWithNativeAcks().PartitionProcessingByGroupId(PartitionSlots.Seven);
+    }
 
     public void Dispose()
     {
