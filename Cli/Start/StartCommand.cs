@@ -67,6 +67,11 @@ internal static class StartCommand
             Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
         }
 
+        if (options is { Join: [], Discover: [], ExpectedNodes: 0 } && Environment.GetEnvironmentVariable("WW_JOIN") is not null)
+        {
+            Host.Founding.Log.FoundsAlone(logs.CreateLogger("Wetware"), "WW_JOIN is empty");
+        }
+
         for (long? repaired = null; ; repaired = TimeProvider.System.GetTimestamp())
         {
             try

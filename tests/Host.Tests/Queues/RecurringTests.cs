@@ -41,9 +41,10 @@ public sealed class RecurringTests : IDisposable
         Assert.Equal(3, TimeZoneInfo.ConvertTimeBySystemTimeZoneId(status.Next!.Value, "Europe/Berlin").Hour);
 
         await session.Recurring.PauseAsync("report", Limit);
-        var applied = node.Groups[0].Applied;
+        var keys = node.Running!.Layers.Replication.KeysOf("recurring");
+        var revision = (await keys.GetAsync("named/report"))!.Revision;
         Assert.True(await session.Recurring.SetAsync(status.Definition, Limit) is { IsPaused: true, Next: null });
-        Assert.Equal(applied, node.Groups[0].Applied);
+        Assert.Equal(revision, (await keys.GetAsync("named/report"))!.Revision);
 
         await session.Recurring.TriggerAsync("report", Limit);
         var lease = await (await session.Queues.FindAsync("reports", Limit)).ConsumeAsync(cancellationToken: Limit).FirstAsync(Limit);
@@ -125,6 +126,7 @@ public sealed class RecurringTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Concurrent_ones_are_all_listed_over_several_pages()
     {
         await using var node = await StartAsync();
