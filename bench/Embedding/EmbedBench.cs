@@ -13,7 +13,7 @@ namespace Wetware.Bench.Embedding;
 internal static class EmbedBench
 {
     private static readonly int[] s_rates = [500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000];
-    private static readonly string[] s_parts = ["bytes", "calls", "latency", "client", "host", "suite"];
+    private static readonly string[] s_parts = ["bytes", "calls", "declared", "latency", "client", "host", "suite"];
     private static readonly string[] s_roles = ["single node", "leader of three", "follower of three"];
 
     public static Command Command()
@@ -38,6 +38,7 @@ internal static class EmbedBench
                 var parts = parsed.GetValue(chosen) is [_, ..] some ? some : Array.FindAll(s_parts, part => !isSmoke || part != "suite");
                 var isRight = !parts.ContainsAny("bytes", "latency") || await RunAsync(parts, isSmoke, stop);
                 isRight &= !parts.Contains("calls") || await CallBench.RunAsync(isSmoke, stop);
+                isRight &= !parts.Contains("declared") || await DeclaredBench.RunAsync(isSmoke, stop);
                 foreach (var part in parts.Intersect(["client", "host"]))
                 {
                     await RequestBench.RunAsync(isWebHost: part == "host", builds.Read(parsed), schedule.Read(parsed), stop);

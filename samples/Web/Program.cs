@@ -7,7 +7,8 @@ var builder = WebApplication.CreateBuilder(args);
 builder
     .AddWetware()
     .AddQueue<Order>("orders", new() { AttemptsMax = 5, DeadLetters = "failed-orders" })
-    .AddHandler<OrderWorker>(new() { Concurrency = 16, RetryDelay = TimeSpan.FromSeconds(2) });
+    .AddHandler<OrderWorker>(new() { Concurrency = 16, RetryDelay = TimeSpan.FromSeconds(2) })
+    .AddRecurring("morning-tea", "0 8 * * MON-FRI", new("tea"));
 
 var app = builder.Build();
 app.MapHealthChecks("/ready");

@@ -22,7 +22,7 @@ public class PackageTests
     {
         var libraries = Packed
             .Select(static project => XDocument.Load(project))
-            .Where(static project => !project.Descendants("PackAsTool").Any())
+            .Where(static project => !project.Descendants("PackAsTool").Any() && !project.Descendants("PackageType").Any())
             .Select(static project => project.Descendants("AssemblyName").Single().Value);
         var known = typeof(Core.PeerId).Assembly.GetType("Wetware.Core.PackageVersions")!.GetProperty("Names")!.GetValue(null);
         Assert.Equal(libraries.Order(StringComparer.Ordinal), (IEnumerable<string>)known!, StringComparer.Ordinal);

@@ -4,13 +4,13 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Which declaration of a queue holds. It is stored as JSON, in the key <see cref="KeyOf"/>.</summary>
+/// <summary>Which declaration of a queue or a recurring publish holds. It is stored as JSON, in a key.</summary>
 /// <remarks>
 /// Build A declares 5 attempts, and build B 2. The first copy of B is new to the record, so it takes over. A copy of A that restarts
 /// during the rollout finds itself among the former ones, and must not set 5 again. But after a rollback it must. So it marks the record as
 /// claimed, and each copy of B removes that mark. If the mark stays for a minute, no copy of B runs, and A takes over.
 /// </remarks>
-/// <param name="Queue">The group and number of the queue. One that is created again has none of the declared options.</param>
+/// <param name="Queue">Identifies the queue. One that is created again has none of the declared options.</param>
 /// <param name="Current">The options that hold; null before the first declaration.</param>
 /// <param name="Former">Those that held before, the latest first.</param>
 /// <param name="Pending">The names of the options that the queue may not have yet. The others keep what an operator has set.</param>
@@ -26,8 +26,6 @@ internal sealed partial record DeclarationRecord(
     /// <summary>Former declarations that are remembered. An older one counts as new.</summary>
     private const int FormerMax = 16;
 
-    public static string KeyOf(string queue) => $"queue-declarations/{queue}";
-
     /// <exception cref="WetwareException">The key has another value, which must not be overwritten.</exception>
     public static DeclarationRecord Read(KeyEntry? entry)
     {
@@ -39,7 +37,7 @@ internal sealed partial record DeclarationRecord(
         }
         catch (JsonException failure)
         {
-            throw new WetwareException(FailureReason.Invalid, $"key '{entry!.Key}' is no declaration of a queue; delete it", failure);
+            throw new WetwareException(FailureReason.Invalid, $"key '{entry!.Key}' is no record of declarations; delete it", failure);
         }
     }
 

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Wetware.Client.Hosting;
@@ -11,12 +13,14 @@ public sealed class QueueBuilder<T>
 {
     private readonly IServiceCollection _services;
     private readonly string _name;
+    private readonly Func<IServiceProvider, IPayloadSerializer<T>> _serializer;
     private bool _hasHandler;
 
-    internal QueueBuilder(IServiceCollection services, string name)
+    internal QueueBuilder(IServiceCollection services, string name, Func<IServiceProvider, IPayloadSerializer<T>> serializer)
     {
         _services = services;
         _name = name;
+        _serializer = serializer;
     }
 
     /// <summary>
@@ -48,12 +52,79 @@ public sealed class QueueBuilder<T>
         _hasHandler = true;
         _services.TryAddScoped<THandler>();
         _services.AddConsumer(provider =>
-            ConsumerPlan.Of<T, THandler>(_name, consumer, provider.GetRequiredKeyedService<DeclaredQueue<T>>(_name).Serializer) with
+            ConsumerPlan.Of<T, THandler>(_name, consumer, _serializer(provider)) with
             {
                 IsDeclared = true,
                 IsShared = provider.GetRequiredService<ServiceGraph>().IsShareable(typeof(THandler)),
             }
         );
+        return this;
+    }
+
+    /// <summary>
+    /// Lets the cluster publish a value on a schedule, each occurrence exactly once. Builds that disagree are reconciled as for the options
+    /// of the queue. It stays in the cluster until it is removed there. Needs cluster level 8.
+    /// </summary>
+    /// <param name="name">Its name in the cluster.</param>
+    /// <param name="cron">A cron expression; see <see cref="RecurringPublish.Cron"/>. On a host with a node, an invalid one fails the start.</param>
+    /// <param name="value">The value of each message.</param>
+    /// <param name="configure">Changes the definition, such as <c>job =&gt; job with { TimeZone = "Europe/Berlin" }</c>.</param>
+    /// <exception cref="WetwareException">The definition is invalid, or its name is declared already.</exception>
+    public QueueBuilder<T> AddRecurring(string name, string cron, T value, Func<RecurringPublish, RecurringPublish>? configure = null) =>
+        Add(
+            new()
+            {
+                Name = name,
+                Queue = _name,
+                Cron = cron,
+            },
+            value,
+            configure
+        );
+
+    /// <inheritdoc cref="AddRecurring(string, string, T, Func{RecurringPublish, RecurringPublish})" path="/summary|/exception"/>
+    /// <param name="name">Its name in the cluster.</param>
+    /// <param name="interval">The time between occurrences; see <see cref="RecurringPublish.Interval"/>.</param>
+    /// <param name="value">The value of each message.</param>
+    /// <param name="configure">Changes the definition, such as its rule for missed runs.</param>
+    [OverloadResolutionPriority(-1)]
+    public QueueBuilder<T> AddRecurring(
+        string name,
+        TimeSpan interval,
+        T value,
+        Func<RecurringPublish, RecurringPublish>? configure = null
+    ) =>
+        Add(
+            new()
+            {
+                Name = name,
+                Queue = _name,
+                Interval = interval,
+            },
+            value,
+            configure
+        );
+
+    private QueueBuilder<T> Add(RecurringPublish definition, T value, Func<RecurringPublish, RecurringPublish>? configure)
+    {
+        definition = configure?.Invoke(definition) ?? definition;
+        RecurringCodec.Validate(definition);
+        var declared = new RecurringDeclaration.Declared(definition.Name);
+        if (definition.Queue != _name || _services.Any(one => !one.IsKeyedService && declared.Equals(one.ImplementationInstance)))
+        {
+            throw new WetwareOptionsException($"recurring publish '{definition.Name}' can be declared once, for the queue of its builder");
+        }
+
+        _services.AddSingleton(declared);
+        _services.AddKeyedSingleton(_name, (provider, _) =>
+        {
+            var payload = new ArrayBufferWriter<byte>();
+            _serializer(provider).Serialize(value, payload);
+            var complete = definition with { Payload = payload.WrittenMemory };
+            RecurringCodec.Validate(complete);
+            provider.GetService<RecurringDeclaration.ScheduleCheck>()?.Invoke(complete);
+            return complete;
+        });
         return this;
     }
 }

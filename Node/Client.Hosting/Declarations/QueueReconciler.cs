@@ -24,6 +24,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     private readonly string _name;
     private readonly QueueClient _queues;
     private readonly QueueDeclaration? _declaration;
+    private readonly RecurringDeclaration[] _recurring;
     private readonly ILogger _logger;
     private readonly Lazy<Task> _run;
     private volatile PartitionedQueue? _queue;
@@ -38,6 +39,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         _queues = services.GetService<QueueClient>() ?? session.Queues;
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Queues");
         _declaration = options is { } declared ? new(name, declared, _queues, session.Keys, _logger) : null;
+        _recurring = [.. services.GetKeyedServices<RecurringPublish>(name).Select(one => new RecurringDeclaration(one, session, _logger))];
         _condition = ApplicationConditions.Starting(name, $"queue '{name}'");
         _run = new(() => Task.Run(RunAsync));
         services.GetRequiredService<ApplicationConditions>().Add(() => _condition);
@@ -106,8 +108,13 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                         found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
                     }
 
-                    _condition = null;
                     Open(found);
+                    foreach (var recurring in _recurring)
+                    {
+                        await recurring.ReconcileAsync(stop).ConfigureAwait(false);
+                    }
+
+                    _condition = null;
                     races = 0;
                     retry.Reset();
                     await Task.Delay(s_interval, stop).ConfigureAwait(false);

@@ -62,17 +62,17 @@ public sealed class WetwareBuilder(IServiceCollection services)
         Services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
         Services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
         Services.AddKeyedSingleton(name, (provider, _) =>
-            new DeclaredQueue<T>(
-                provider.GetRequiredKeyedService<QueueReconciler>(name),
-                serializer ?? new JsonPayloadSerializer<T>(JsonOf(provider).TypeOf<T>())
-            )
+            new DeclaredQueue<T>(provider.GetRequiredKeyedService<QueueReconciler>(name), SerializerOf(provider))
         );
         Services.TryAddKeyedSingleton<IMessageQueue<T>>(name, (provider, _) => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name));
         Services.TryAddSingleton(static provider => provider.GetRequiredKeyedService<IMessageQueue<T>>(OnlyName(provider, typeof(T))));
 
         // Through the handle, so that a type without JSON fails the start.
         Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
-        return new(Services, name);
+        return new(Services, name, SerializerOf);
+
+        IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
+            serializer ?? new JsonPayloadSerializer<T>(JsonOf(provider).TypeOf<T>());
     }
 
     /// <summary>

@@ -48,11 +48,37 @@ internal sealed class PayloadJson
     {
         options.PropertyNameCaseInsensitive = true;
         options.RespectNullableAnnotations = true;
-        options.RespectRequiredConstructorParameters = true;
         options.IncludeFields = true;
-        options.TypeInfoResolver = types.WithAddedModifier(FillCollections);
+        options.TypeInfoResolver = types.WithAddedModifier(FillCollections).WithAddedModifier(RequireReferences);
         return new(options);
     }
+
+    /// <summary>
+    /// Refuses a missing constructor parameter that would be null against its type. <c>RespectRequiredConstructorParameters</c> would
+    /// allocate 64 bytes for each object.
+    /// </summary>
+    private static void RequireReferences(JsonTypeInfo type)
+    {
+        var required = type.Properties.Where(IsRequiredReference).ToArray();
+        if (required.Length == 0)
+        {
+            return;
+        }
+
+        var own = type.OnDeserialized;
+        type.OnDeserialized = value =>
+        {
+            own?.Invoke(value);
+            foreach (var property in required)
+            {
+                _ = property.Get!(value) ?? throw new JsonException($"the JSON of {type.Type.Name} lacks '{property.Name}'");
+            }
+        };
+    }
+
+    private static bool IsRequiredReference(JsonPropertyInfo property) =>
+        property
+            is { Get: not null, PropertyType.IsValueType: false, AssociatedParameter: { IsNullable: false, IsMemberInitializer: false } };
 
     /// <summary>Reads a property like <c>Items { get; } = []</c>. A computed one gives a new object each time, and stays unread.</summary>
     private static void FillCollections(JsonTypeInfo type)

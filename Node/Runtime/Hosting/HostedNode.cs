@@ -3,9 +3,11 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Host.Admission;
 using Wetware.Host.Health;
+using Wetware.Host.Services.Queues.Recurring;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Hosting;
@@ -58,6 +60,7 @@ internal sealed class HostedNode : HostedConnection
             provider.GetRequiredService<IHostApplicationLifetime>(),
             provider.GetRequiredService<ApplicationConditions>()
         ));
+        services.AddSingleton<RecurringDeclaration.ScheduleCheck>(static (RecurringPublish definition) => _ = new Schedule(definition));
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareRuntime>().Session);
         return services;

@@ -44,8 +44,17 @@ internal sealed class Copies : IAsyncDisposable
         var wetware = isFirst ? builder.AddWetware() : builder.AddWetwareClient();
         declare?.Invoke(wetware);
         var host = builder.Build();
+        try
+        {
+            await host.StartAsync(Stop);
+        }
+        catch
+        {
+            await ((IAsyncDisposable)host).DisposeAsync();
+            throw;
+        }
+
         _hosts.Add(host);
-        await host.StartAsync(Stop);
         return host;
     }
 

@@ -95,6 +95,44 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_recurring_value_arrives_and_an_earlier_build_does_not_undo_a_later_schedule()
+    {
+        await _copies.StartAsync();
+        var old = await StartAsync(seconds: 5);
+        await using (var lease = await old.Services.GetRequiredService<IMessageQueue<Parcel>>().ConsumeAsync(null, Stop).FirstAsync(Stop))
+        {
+            Assert.Equal(new("tea"), lease.Value);
+        }
+
+        var later = await StartAsync(seconds: 60);
+        await _copies.StopAsync(old);
+        await StartAsync(seconds: 5);
+        Assert.Equal(60, await SecondsAsync());
+        await _copies.StopAsync(later);
+        await Eventually.TrueAsync(async () => await SecondsAsync() == 5);
+
+        var wrong = await _copies.StartAsync(static wetware =>
+            wetware.AddQueue<Parcel>("parcels").AddRecurring("tea", "0 25 * * *", new("tea"))
+        );
+        await UntilAsync(wrong, HealthStatus.Unhealthy, "0 25 * * *");
+        Assert.Equal(5, await SecondsAsync());
+
+        Task<Microsoft.Extensions.Hosting.IHost> StartAsync(int seconds) =>
+            _copies.StartReadyAsync(wetware =>
+                wetware.AddQueue<Parcel>("parcels").AddRecurring("tea", TimeSpan.FromSeconds(seconds), new("tea"))
+            );
+
+        async Task<double> SecondsAsync() =>
+            (await _copies.Node.Session.Recurring.GetAsync("tea", Stop))!.Definition.Interval!.Value.TotalSeconds;
+    }
+
+    [Fact]
+    public Task An_invalid_cron_expression_fails_the_start_of_a_node() =>
+        Assert.ThrowsAnyAsync<Core.WetwareException>(() =>
+            _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels").AddRecurring("tea", "0 25 * * *", new("tea")))
+        );
+
+    [Fact]
     public async Task A_transaction_waits_for_a_queue_that_is_not_open()
     {
         var host = await _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 3 }));

@@ -85,7 +85,15 @@ internal sealed record PrivateRuntime(string Host, string Program)
         }
 
         patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, ModuleRole.Scenario);
-        var runtime = cache.GetOrBuild(s_frameworkModules.Select(name => patched[name]), folder => CopyRuntime(folder, patched));
+
+        // A package can bring a later version of a part of the framework. The worker has no deps.json that would give it precedence.
+        var replaced = paths
+            .Where(static one => Path.GetDirectoryName(one.Value) != FrameworkFolder)
+            .Select(static one => one.Key)
+            .Where(static name => File.Exists(Path.Combine(FrameworkFolder, $"{name}.dll")))
+            .Order(StringComparer.Ordinal);
+        var modules = s_frameworkModules.Union(replaced).ToArray();
+        var runtime = cache.GetOrBuild(modules.Select(name => patched[name]), folder => CopyRuntime(folder, modules, patched));
         var own = paths
             .Where(static one => Path.GetDirectoryName(one.Value) != FrameworkFolder)
             .Select(one => patched[one.Key])
@@ -109,7 +117,7 @@ internal sealed record PrivateRuntime(string Host, string Program)
             .DistinctBy(Path.GetFileName)
             .ToDictionary(static path => Path.GetFileNameWithoutExtension(path));
 
-    private static void CopyRuntime(string folder, Dictionary<string, string> patched)
+    private static void CopyRuntime(string folder, string[] modules, Dictionary<string, string> patched)
     {
         File.Copy(Path.Combine(Installation, "dotnet"), Path.Combine(folder, "dotnet"));
         Directory.CreateSymbolicLink(Path.Combine(folder, "host"), Path.Combine(Installation, "host"));
@@ -124,7 +132,7 @@ internal sealed record PrivateRuntime(string Host, string Program)
             }
             else
             {
-                File.CreateSymbolicLink(to, s_frameworkModules.Contains(name) ? patched[name] : file);
+                File.CreateSymbolicLink(to, modules.Contains(name) ? patched[name] : file);
             }
         }
     }

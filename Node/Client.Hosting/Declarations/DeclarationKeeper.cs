@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Makes one copy's declaration in a <see cref="DeclarationRecord"/>, and has it carried out while it holds. Not safe for concurrent use.</summary>
+/// <param name="key">The key of the record.</param>
+/// <param name="subject">What is declared, for people.</param>
+/// <param name="declared">The settings of this build.</param>
+/// <param name="keys">The keys.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class DeclarationKeeper(
+    string key,
+    string subject,
+    Dictionary<string, string> declared,
+    KeyClient keys,
+    ILogger logger
+)
+{
+    /// <summary>How long the copies of a later build have to answer a claim. They look several times in it.</summary>
+    private static readonly TimeSpan s_claimWinsAfter = TimeSpan.FromMinutes(1);
+
+    /// <summary>The revision of the record with the open claim, and when this copy first saw it.</summary>
+    private (ulong Revision, long SeenAt)? _claim;
+
+    /// <summary>The settings that this copy has written, perhaps after a later build has written its own.</summary>
+    private string[] _written = [];
+    private bool _hasYielded;
+
+    /// <summary>Set after this copy has created the subject, which then has its settings, whatever the record says.</summary>
+    public bool HasCreated { get; set; }
+
+    /// <param name="queue">Identifies the queue.</param>
+    /// <param name="check">Throws if the settings with some names cannot work, so that they do not replace those of the running build.</param>
+    /// <param name="apply">Gives the subject the settings with some names.</param>
+    /// <param name="stop">Cancels the calls.</param>
+    /// <returns>Whether it has applied any.</returns>
+    /// <exception cref="WetwareException">Another copy has changed the record meanwhile (a conflict), or the cluster has refused.</exception>
+    public async Task<bool> ReconcileAsync(string queue, Func<string[], Task> check, Func<string[], Task> apply, CancellationToken stop)
+    {
+        // Time in which this copy could not reach the cluster may have been an outage for the others too.
+        var claim = _claim;
+        _claim = null;
+        var entry = await keys.GetAsync(key, stop).ConfigureAwait(false);
+        var revision = entry?.Revision ?? 0;
+        var hasWon = claim?.Revision == revision && TimeProvider.System.GetElapsedTime(claim.Value.SeenAt) >= s_claimWinsAfter;
+        var stored = DeclarationRecord.Read(entry);
+        var record = stored.Declare(declared, queue, insists: hasWon || HasCreated);
+        record = _written.Length > 0 ? record.WithPending(_written) : record;
+        var holds = record.IsCurrent(declared);
+        var changes = holds && record.Pending.Length > 0;
+        if (changes)
+        {
+            await check(record.Pending).ConfigureAwait(false);
+        }
+
+        if (!ReferenceEquals(record, stored))
+        {
+            revision = await keys.PutAsync(key, record.Encode(), new() { ExpectedRevision = revision }, stop).ConfigureAwait(false);
+        }
+
+        HasCreated = false;
+        _written = [];
+        if (!holds)
+        {
+            _claim = claim?.Revision == revision ? claim : (revision, TimeProvider.System.GetTimestamp());
+            if (!_hasYielded)
+            {
+                Yields(logger, subject);
+            }
+        }
+
+        _hasYielded = !holds;
+        if (changes)
+        {
+            _written = record.Pending;
+            await apply(record.Pending).ConfigureAwait(false);
+            var done = record with { Pending = [] };
+            await keys.PutAsync(key, done.Encode(), new() { ExpectedRevision = revision }, stop).ConfigureAwait(false);
+            _written = [];
+            Applied(logger, subject);
+        }
+
+        return changes;
+    }
+
+    [LoggerMessage(3130, LogLevel.Information, "{Subject} has got the settings that this build declares")]
+    private static partial void Applied(ILogger logger, string subject);
+
+    [LoggerMessage(
+        3131,
+        LogLevel.Warning,
+        "{Subject} keeps the settings of a later build; those of this one hold again a minute after the last copy of that has stopped"
+    )]
+    private static partial void Yields(ILogger logger, string subject);
+}

@@ -1,0 +1,57 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Gives a recurring publish the definition of this build while that holds. Not safe for concurrent use.</summary>
+internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareSession session, ILogger logger)
+{
+    private readonly DeclarationKeeper _keeper = new(
+        $"declarations/recurring/{definition.Name}",
+        $"recurring publish '{definition.Name}'",
+        new(StringComparer.Ordinal) { ["sha256"] = HashOf(definition) },
+        session.Keys,
+        logger
+    );
+    private bool _hasExisted;
+
+    /// <summary>Checks what only a node can, such as a cron expression. A host with a node has this service.</summary>
+    /// <exception cref="WetwareException">The definition is invalid.</exception>
+    public delegate void ScheduleCheck(RecurringPublish definition);
+
+    /// <summary>Creates it only at first. One that an operator has removed stays removed until a copy starts.</summary>
+    /// <exception cref="WetwareException">The definition is invalid, or the cluster has refused or not answered.</exception>
+    public async Task ReconcileAsync(CancellationToken stop)
+    {
+        if (!_hasExisted && await session.Recurring.GetAsync(definition.Name, stop).ConfigureAwait(false) is null)
+        {
+            await SetAsync([]).ConfigureAwait(false);
+            _keeper.HasCreated = true;
+        }
+
+        _hasExisted = true;
+        try
+        {
+            // Only a node can check it, and it does so when it sets it.
+            await _keeper.ReconcileAsync(definition.Queue, check: SetAsync, apply: SetAsync, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
+        {
+            // It needs no right to change what is as it wants it.
+            var actual = await session.Recurring.GetAsync(definition.Name, stop).ConfigureAwait(false);
+            if (actual is null || HashOf(actual.Definition) != HashOf(definition))
+            {
+                throw;
+            }
+        }
+
+        Task SetAsync(string[] _) => session.Recurring.SetAsync(definition, stop);
+    }
+
+    private static string HashOf(RecurringPublish definition) =>
+        Convert.ToHexStringLower(SHA256.HashData(RecurringCodec.Encode(new() { Definition = definition })));
+
+    /// <summary>Marks a name as declared among the services of a host.</summary>
+    public sealed record Declared(string Name);
+}

@@ -1,0 +1,38 @@
+#:property PublishAot=false
+
+// Builds the service, and runs three copies on loopback until Ctrl+C: dotnet run copies.cs
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+const string Peers = "127.0.0.1:9101,127.0.0.1:9102,127.0.0.1:9103";
+
+var root = (string)AppContext.GetData("EntryPointFileDirectoryPath")!;
+using (var build = Start("build", "src", "--verbosity", "quiet"))
+{
+    await build.WaitForExitAsync();
+    if (build.ExitCode != 0)
+    {
+        return build.ExitCode;
+    }
+}
+
+var copies = Array.ConvertAll([1, 2, 3], number =>
+    Start(
+        "src/bin/Debug/net10.0/Company.WetwareService.dll",
+        $"--contentRoot={Path.Combine(root, "src")}",
+        $"--urls=http://127.0.0.1:808{number}",
+        $"--Wetware:DataFolder=data/{number}",
+        $"--Wetware:Listen=127.0.0.1:910{number}",
+        $"--Wetware:Join={Peers}",
+        "--Wetware:ExpectedNodes=3"
+    )
+);
+Console.WriteLine($"The copies at the ports 8081 to 8083 are the processes {string.Join(", ", copies.Select(copy => copy.Id))}.");
+
+// Ctrl+C reaches the copies too, and they stop by themselves.
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Array.ForEach(copies, copy => copy.Kill()));
+await Task.WhenAll(copies.Select(copy => copy.WaitForExitAsync()));
+return copies.All(copy => copy.ExitCode == 0) ? 0 : 1;
+
+Process Start(params string[] arguments) => Process.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = root })!;

@@ -1,0 +1,40 @@
+using Company.WetwareService;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Trace;
+using Wetware.Client;
+
+var builder = WebApplication.CreateBuilder(args);
+
+var wetware = builder.AddWetware();
+wetware
+    .AddQueue<Order>("orders", new() { AttemptsMax = 10, DeadLetters = "failed-orders" })
+    .AddHandler<OrderHandler>(new() { Concurrency = 16, Timeout = TimeSpan.FromMinutes(1) });
+wetware.AddMachine<Sales>("sales");
+
+var telemetry = builder
+    .Services.AddOpenTelemetry()
+    .WithTracing(traces => traces.AddAspNetCoreInstrumentation().AddSource("Wetware"))
+    .WithMetrics(metrics => metrics.AddAspNetCoreInstrumentation().AddMeter("Wetware"));
+if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
+{
+    telemetry.UseOtlpExporter();
+}
+
+var app = builder.Build();
+app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapPost("/orders", async (Order order, IMessageQueue<Order> orders, CancellationToken stop) =>
+{
+    if (order is not { Id.Length: > 0 and <= 100, Item.Length: > 0 and <= 100, Quantity: > 0 })
+    {
+        return Results.Problem("an order needs an id and an item of up to 100 characters, and a quantity", statusCode: 400);
+    }
+
+    await orders.PublishAsync(order, cancellationToken: stop);
+    return Results.Accepted();
+});
+app.MapGet("/sales/{item}", (string item, IRemoteMachine<Order, string, long> sales, CancellationToken stop) =>
+    sales.QueryAsync(item, stop)
+);
+await app.RunAsync();
