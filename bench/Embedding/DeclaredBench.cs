@@ -58,8 +58,11 @@ internal static class DeclaredBench
             "| typed publish and handler, 256 in flight | hand-written | declared | ratio | bytes, hand-written | bytes, declared |"
         );
         Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
-        var isRight = Compare("handler without state", rounds[0], rounds[1]);
-        isRight &= Compare("handler with a scoped service", rounds[2], rounds[3]);
+
+        // In the short rounds of a smoke run, the sizes of the batches make a difference of up to about 20 bytes.
+        var margin = isSmoke ? 3 * AllocationMeter.Amortized : AllocationMeter.Amortized;
+        var isRight = Compare("handler without state", rounds[0], rounds[1], margin);
+        isRight &= Compare("handler with a scoped service", rounds[2], rounds[3], margin);
         Console.WriteLine();
         return isRight;
 
@@ -109,7 +112,7 @@ internal static class DeclaredBench
         }
     }
 
-    private static bool Compare(string name, List<Result> byHand, List<Result> declared)
+    private static bool Compare(string name, List<Result> byHand, List<Result> declared, int margin)
     {
         var ratio = Median(declared.Zip(byHand, static (one, other) => one.Rate / other.Rate));
         var (handRate, rate) = (Median(byHand.Select(static one => one.Rate)), Median(declared.Select(static one => one.Rate)));
@@ -117,7 +120,7 @@ internal static class DeclaredBench
         // Other work of the node only adds bytes.
         var (handBytes, bytes) = (byHand.Min(static one => one.Bytes), declared.Min(static one => one.Bytes));
         Console.WriteLine(Invariant($"| {name} | {handRate:N0}/s | {rate:N0}/s | {ratio:N2} | {handBytes:N0} | {bytes:N0} |"));
-        var isRight = bytes < handBytes + AllocationMeter.Amortized;
+        var isRight = bytes < handBytes + margin;
         if (!isRight)
         {
             Console.Error.WriteLine(Invariant($"bench: a declared {name} allocates {bytes - handBytes:N1} B more for each message"));

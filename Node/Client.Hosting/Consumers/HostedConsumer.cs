@@ -193,7 +193,7 @@ internal sealed partial class HostedConsumer : BackgroundService
     private async ValueTask HandleInScopeAsync(QueueMessage message, CancellationTokenSource run, CancellationToken cancellationToken)
     {
         var scope = _scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        try
         {
             object handler;
             try
@@ -211,6 +211,11 @@ internal sealed partial class HostedConsumer : BackgroundService
             }
 
             await _plan.Handle(handler, message, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            // ConfigureAwait in an 'await using' would box the scope.
+            await scope.DisposeAsync().ConfigureAwait(false);
         }
     }
 
