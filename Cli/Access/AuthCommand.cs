@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -242,6 +243,7 @@ internal static class AuthCommand
         };
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
+        var change = new ChangeOptions(command, result, ChangeOptions.Force("it ends a majority, or gives up the last copy of something"));
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
@@ -253,9 +255,13 @@ internal static class AuthCommand
                 using var authority = IdentityFile.Load(parsed.GetValue(key)!);
                 var connector = connect.Read(parsed);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-                await client
-                    .Session.Members.RevokeAsync(MembershipCertificate.Revoke(authority, connector.Namespace, id), cancellationToken)
-                    .ConfigureAwait(false);
+                var revocation = MembershipCertificate.Revoke(authority, connector.Namespace, id);
+                if (!await change.ShowAsync(parsed, client.Session.DryRun.RevokeAsync(revocation, cancellationToken)))
+                {
+                    return ExitCode.Success;
+                }
+
+                await change.MembersOf(parsed, client.Session).RevokeAsync(revocation, cancellationToken);
                 new AuthorityLedger(parsed.GetValue(key)!).Revoke(id);
                 result.Print(parsed, new { peer = id.ToString(), revoked = true });
                 return ExitCode.Success;
@@ -280,19 +286,24 @@ internal static class AuthCommand
         };
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
+        var change = new ChangeOptions(command, result);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
                 using var authority = IdentityFile.Load(parsed.GetValue(key)!);
-                using var successor = IdentityFile.LoadOrCreate(parsed.GetValue(next)!, parsed.GetValue(type));
+                using var successor =
+                    change.IsDry(parsed) && !File.Exists(parsed.GetValue(next))
+                        ? PeerKey.Create(parsed.GetValue(type))
+                        : IdentityFile.LoadOrCreate(parsed.GetValue(next)!, parsed.GetValue(type));
                 var connector = connect.Read(parsed);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-                await client
-                    .Session.Members.RevokeAsync(
-                        MembershipCertificate.Succeed(authority, connector.Namespace, successor),
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                var succession = MembershipCertificate.Succeed(authority, connector.Namespace, successor);
+                if (!await change.ShowAsync(parsed, client.Session.DryRun.RevokeAsync(succession, cancellationToken)))
+                {
+                    return ExitCode.Success;
+                }
+
+                await client.Session.Members.RevokeAsync(succession, cancellationToken);
                 new AuthorityLedger(parsed.GetValue(next)!).Inherit(new AuthorityLedger(parsed.GetValue(key)!));
                 result.Print(parsed, new { peer = successor.Peer.ToString() }, successor.Peer.ToString());
                 return ExitCode.Success;

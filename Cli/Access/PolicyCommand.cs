@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -128,20 +129,21 @@ internal static class PolicyCommand
 
     private static Command Replacing(Command command, Func<ParseResult, string> text)
     {
-        var open = new Option<bool>("--open")
-        {
-            Description = "Confirm a change that gives all data to every client, or all rights to a listed peer.",
-        };
-        command.Add(open);
+        var open = new ConfirmationFlag("Confirm a change that gives all data to every client, or all rights to a listed peer.", "--open");
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
+        var change = new ChangeOptions(command, result, open);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
                 var policy = text(parsed);
                 await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
-                await client.Session.Members.SetPolicyAsync(policy, parsed.GetValue(open), cancellationToken).ConfigureAwait(false);
-                result.Print(parsed, new { policy });
+                if (await change.ShowAsync(parsed, client.Session.DryRun.SetPolicyAsync(policy, cancellationToken)))
+                {
+                    await change.MembersOf(parsed, client.Session).SetPolicyAsync(policy, cancellationToken);
+                    result.Print(parsed, new { policy });
+                }
+
                 return ExitCode.Success;
             }
         );

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 
@@ -10,38 +11,32 @@ internal static class GroupRecoveryCommands
     public static Command Recover() =>
         Create(
             new("recover", "Continue a group whose majority is lost for good, from its best remaining replica. The others keep serving."),
-            drops: false,
-            "writes that this member never received would be lost"
+            drops: false
         );
 
     public static Command Drop() =>
         Create(
             new("drop", "Give up the data of a group whose majority is lost for good. It continues empty, and the others keep serving."),
-            drops: true,
-            "ALL ITS QUEUES, KEYS AND MACHINE STATE WOULD BE LOST"
+            drops: true
         );
 
-    private static Command Create(Command command, bool drops, string loss)
+    private static Command Create(Command command, bool drops)
     {
         var group = new Argument<ulong>("group") { Description = "The number of the group." };
-        var yes = new Option<bool>("--yes", "-y") { Description = "Do it. Otherwise, only show what would happen." };
         command.Add(group);
-        command.Add(yes);
         var line = new ResultLine(command);
+        var change = new ChangeOptions(command, line, ChangeOptions.Yes("Do it. Otherwise, only show what would happen."));
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var id = parsed.GetValue(group);
-            var founder = await client
-                .Session.Groups.ContinueAsync(new(id), drops, isDry: !parsed.GetValue(yes), timeout, stop)
-                .ConfigureAwait(false);
-            if (!parsed.GetValue(yes))
+            var dry = client.Session.DryRun;
+            if (!change.Require(parsed, await (drops ? dry.DropGroupAsync(new(id), stop) : dry.RecoverGroupAsync(new(id), stop))))
             {
-                throw new CommandException(
-                    $"member {founder} would continue group {id}, and {loss}. If its other members can come back, start them instead. "
-                        + "Otherwise make sure that they are stopped, and repeat the command with --yes"
-                );
+                return;
             }
 
+            var groups = client.Session.Groups;
+            var founder = await (drops ? groups.DropAsync(new(id), timeout, stop) : groups.RecoverAsync(new(id), timeout, stop));
             line.Print(
                 parsed,
                 new

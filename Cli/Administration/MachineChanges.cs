@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
-using Wetware.Core;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Cli.Administration;
@@ -41,23 +43,44 @@ internal static class MachineChanges
 
     public static Command Remove()
     {
-        var yes = new Option<bool>("--yes", "-y") { Description = "Delete its state for good." };
-        return Of(
-            new("rm", "Delete a machine that no member registers, or only the former name of a renamed one.") { yes },
-            async (parsed, machines, name, stop) =>
+        var name = new Argument<string>("name") { Description = "The machine." };
+        var command = new Command("rm", "Delete a machine that no member registers, or only the former name of a renamed one.") { name };
+        var line = new ResultLine(command);
+        var change = new ChangeOptions(command, line, ChangeOptions.Yes("Delete its state for good."));
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var machines = client.Session.Machines;
+            var given = parsed.GetRequiredValue(name);
+            var machine = await RequestTimeout.WithinAsync(timeout, limit => FindAsync(machines, given, limit), stop);
+            var loss = new Effect(
+                EffectKind.DataLost,
+                ConditionSeverity.Critical,
+                $"machine {given}",
+                $"this deletes the state of machine '{given}' for good"
+            );
+            if (change.Require(parsed, new(machine?.Name == given ? [loss] : [])))
             {
-                var machine = await FindAsync(machines, name, stop).ConfigureAwait(false);
-                if (machine?.Name == name && !parsed.GetValue(yes))
-                {
-                    throw new WetwareException(FailureReason.Conflict, $"this deletes the state of machine '{name}' for good; add --yes");
-                }
-
-                await machines.RemoveAsync(name, stop).ConfigureAwait(false);
-                return machine?.FormerName == name
-                    ? $"removed the former name '{name}' of machine '{machine.Name}'"
-                    : $"removed machine '{name}'";
+                var result = await RequestTimeout.WithinAsync(timeout, RemoveAsync, stop);
+                line.Print(
+                    parsed,
+                    new
+                    {
+                        machine = given,
+                        change = command.Name,
+                        result,
+                    },
+                    Printable.Of(result)
+                );
             }
-        );
+
+            async Task<string> RemoveAsync(CancellationToken limit)
+            {
+                await machines.RemoveAsync(given, limit);
+                return machine?.FormerName == given
+                    ? $"removed the former name '{given}' of machine '{machine.Name}'"
+                    : $"removed machine '{given}'";
+            }
+        });
     }
 
     public static Command Accept() =>

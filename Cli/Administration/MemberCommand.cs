@@ -1,10 +1,12 @@
 using System.CommandLine;
 using System.Text.Json;
 using Wetware.AspNetCore.Display;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Administration;
@@ -12,7 +14,7 @@ namespace Wetware.Cli.Administration;
 /// <summary><c>ww member</c>: shows and changes the members of the consensus.</summary>
 internal static class MemberCommand
 {
-    private const string Named = "A member's name or peer id, or the start of one. 'ww member ls' lists both.";
+    public const string Named = "A member's name or peer id, or the start of one. 'ww member ls' lists both.";
 
     public static Command Create() =>
         new(
@@ -24,11 +26,8 @@ internal static class MemberCommand
             List(),
             CanStop(),
             Add(),
-            OfOne(
-                "remove",
-                "Remove a member, whether it is running or not. It returns only after 'ww member add', or with an empty data folder.",
-                static members => members.RemoveAsync
-            ),
+            DepartureCommands.Drain(),
+            DepartureCommands.Remove(),
             Replace(),
             OfOne("promote", "Make a learner a voter once it has caught up.", static members => members.PromoteAsync),
             OfOne("transfer", "Make a voter the leader.", static members => members.TransferAsync),
@@ -94,6 +93,7 @@ internal static class MemberCommand
                         nodeName = node.ToString(),
                         canStop = check.CanStop,
                         risks = check.Risks.Select(ConditionDisplay.Row),
+                        effects = AssessmentDisplay.Rows(check.Assessment),
                     }
                 )
             );
@@ -105,7 +105,13 @@ internal static class MemberCommand
             );
             foreach (var risk in check.Risks)
             {
-                Console.WriteLine("  " + risk.Message);
+                Console.WriteLine("  " + Printable.Of(risk.Message));
+            }
+
+            // The critical ones are among the risks.
+            foreach (var effect in check.Assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical))
+            {
+                Console.WriteLine("  " + ChangeOptions.Line(effect));
             }
         }
 
@@ -115,7 +121,7 @@ internal static class MemberCommand
     private static Command Add()
     {
         var peer = new Argument<string>("node") { Description = "Name or peer id of a running node. 'ww ls' lists them." };
-        var command = new Command("add", "Add a node that was removed. New nodes join automatically.") { peer };
+        var command = new Command("add", "Add a node that was removed or drained. New nodes join automatically.") { peer };
         var result = ResultLine.ByFlag(command);
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {

@@ -1,6 +1,9 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Host;
+using Wetware.Host.Services.Changes;
+using Wetware.Protocol.Changes;
 
 namespace Wetware.Cli.Backups;
 
@@ -11,14 +14,13 @@ internal static class RecoverCommand
     {
         var data = new Option<string>("--data-folder", "-d", "--data")
         {
-            Description =
-                "Data folder of a remaining node, which must be stopped. If there are several, use the one with the most entries.",
+            Description = "Data folder of a remaining node, which must be stopped. If there are several, name the others with --with.",
             HelpName = "folder",
             Required = true,
         };
         var with = new Option<string[]>("--with")
         {
-            Description = "Data folder of another remaining node, for the placement groups that it has. Can be repeated.",
+            Description = "Data folder of another remaining node, for the groups of which it has more. Can be repeated.",
             HelpName = "folder",
         };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
@@ -36,6 +38,7 @@ internal static class RecoverCommand
             yes,
         };
         var result = ResultLine.ByFlag(command);
+        var change = new ChangeOptions(command, result, ChangeOptions.Force("the folder is that of a removed member"));
         command.SetAction(parsed =>
         {
             var (folder, others) = (parsed.GetValue(data)!, parsed.GetValue(with) ?? []);
@@ -46,7 +49,19 @@ internal static class RecoverCommand
 
             using var recovery = ClusterRecovery.Open(folder, parsed.GetValue(identity), parsed.GetValue(ns)!);
             Array.ForEach(others, recovery.Include);
-            Run(recovery, parsed.GetValue(yes), result.IsJson(parsed) ? Console.Error : Console.Out);
+            var assessment = recovery.Assess();
+            if (change.IsDry(parsed))
+            {
+                change.Show(parsed, assessment);
+                return;
+            }
+
+            if (assessment.IsDangerous && !change.IsConfirmed(parsed))
+            {
+                throw new CommandException(Refusal.Of(assessment, "--force"));
+            }
+
+            Run(recovery, assessment, parsed.GetValue(yes), result.IsJson(parsed) ? Console.Error : Console.Out);
             result.Print(
                 parsed,
                 new
@@ -60,7 +75,7 @@ internal static class RecoverCommand
         return command;
     }
 
-    private static void Run(ClusterRecovery recovery, bool isAgreed, TextWriter output)
+    private static void Run(ClusterRecovery recovery, Assessment assessment, bool isAgreed, TextWriter output)
     {
         var voters = recovery.Voters.Count;
         var lost = voters - (voters / 2);
@@ -70,7 +85,18 @@ internal static class RecoverCommand
             It has everything up to entry {recovery.Last}; up to {recovery.Committed} is known to be committed.
             """
         );
-        TellLosses(recovery, output);
+        foreach (var effect in assessment.Effects)
+        {
+            output.WriteLine(ChangeOptions.Line(effect));
+        }
+
+        if (recovery.Groups > 1)
+        {
+            output.WriteLine(
+                $"The cluster has {recovery.Groups} groups. Each continues from its longest log in the given folders, so name all "
+                    + "that remain with --with. What follows applies to each group and its own voters."
+            );
+        }
 
         if (voters > 1)
         {
@@ -102,7 +128,7 @@ internal static class RecoverCommand
             }
         }
 
-        recovery.Run();
+        recovery.Run(force: assessment.IsDangerous);
         output.WriteLine(
             $"""
 
@@ -110,46 +136,5 @@ internal static class RecoverCommand
             Start this node as before; other nodes join it with --join and empty data folders.
             """
         );
-    }
-
-    private static void TellLosses(ClusterRecovery recovery, TextWriter output)
-    {
-        foreach (var (queue, count) in recovery.LostMessages)
-        {
-            output.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
-        }
-
-        foreach (var (group, key) in recovery.LostKeys)
-        {
-            output.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
-        }
-
-        foreach (var (group, index) in recovery.DoubtfulEntries)
-        {
-            output.WriteLine(
-                $"Entry {index} of group {group} is damaged. Its messages and values will be lost; the rest is applied as it reads."
-            );
-        }
-
-        if (recovery.Damaged > 0)
-        {
-            output.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
-        }
-
-        if (recovery.Groups > 1)
-        {
-            output.WriteLine(
-                $"The cluster has {recovery.Groups} groups. Each continues from its longest log in the given folders, so name all "
-                    + "that remain with --with. What follows applies to each group and its own voters."
-            );
-        }
-
-        if (recovery.Missing is [_, ..] missing)
-        {
-            output.WriteLine(
-                $"It has no sound replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
-                    + "unless --with names the folder of a node that has them."
-            );
-        }
     }
 }

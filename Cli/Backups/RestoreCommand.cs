@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Host;
@@ -22,7 +23,17 @@ internal static class RestoreCommand
         };
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
         var result = ResultLine.ByFlag(command);
-        command.SetAction(parsed => Run(parsed, result, parsed.GetValue(file)!, node.Read(parsed)));
+        var change = new ChangeOptions(command, result);
+        command.SetAction(parsed =>
+        {
+            if (!change.IsDry(parsed))
+            {
+                return Run(parsed, result, parsed.GetValue(file)!, node.Read(parsed));
+            }
+
+            change.Show(parsed, Restorer.Assess(parsed.GetValue(file)!, node.Read(parsed)));
+            return ExitCode.Success;
+        });
         return command;
     }
 

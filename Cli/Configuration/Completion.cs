@@ -75,7 +75,9 @@ internal sealed class Completion
         void Fill(Func<Option, GivenValue?> source)
         {
             var open = line.Command.Options.Where(option =>
-                option is not JsonFlag && !line.Has(option) && !Conflicts.RivalsOf(line.Command, option).Any(line.Uses)
+                option is not (JsonFlag or ConfirmationFlag)
+                && !line.Has(option)
+                && !Conflicts.RivalsOf(line.Command, option).Any(line.Uses)
             );
             foreach (var option in open.ToList())
             {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using Wetware.AspNetCore.Display;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -180,9 +181,15 @@ internal static class ProgramCommand
         var argument = Name();
         var command = new Command("rm", "Stop a program on all nodes, and delete its private folders.") { argument };
         var result = new ResultLine(command);
+        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Do it even if a private folder has files."));
         return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
         {
             var name = parsed.GetValue(argument)!;
+            if (!await change.RequireAsync(parsed, client.Session.DryRun.RemoveProgramAsync(name, stop)))
+            {
+                return;
+            }
+
             if (!await client.Session.Programs.RemoveAsync(name, stop))
             {
                 throw ProgramClient.NotFound(name);

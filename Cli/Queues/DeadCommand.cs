@@ -1,7 +1,10 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
@@ -92,13 +95,36 @@ internal static class DeadCommand
         var (queue, offsets) = (QueuesCommand.Queue(), Offsets("all that have not moved to a dead-letter queue"));
         var command = new Command("drop", "Remove dead messages.") { queue, offsets };
         var result = new ResultLine(command);
+        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Without offsets, remove all."));
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
+            if (!change.Require(parsed, await AssessDropAsync(found, parsed.GetValue(offsets)!.Length, timeout, stop)))
+            {
+                return;
+            }
+
             var count = parsed.GetValue(offsets) is [_, ..] named
                 ? await queues.DeadLettersOf(QueuesCommand.Only(found)).DropAsync(named, stop).ConfigureAwait(false)
                 : await DropAllAsync(queues, found, timeout, stop).ConfigureAwait(false);
             result.Print(parsed, new { queue = found.Name, messages = count }, $"removed: {count} messages");
         });
+    }
+
+    /// <summary>A search that has found no offsets leaves the same command line as the wish to remove all.</summary>
+    private static async Task<Assessment> AssessDropAsync(PartitionedQueue queue, int named, TimeSpan timeout, CancellationToken stop)
+    {
+        var subject = $"queue {queue.Name}";
+        if (named > 0)
+        {
+            return new([
+                new(EffectKind.DataLost, ConditionSeverity.Info, subject, $"up to {named} dead messages of queue '{queue.Name}' are lost"),
+            ]);
+        }
+
+        var counts = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)));
+        var dead = counts.Sum(static one => (long)one.Dead);
+        var message = $"no offset is given, so all {dead} dead messages of queue '{queue.Name}' would be lost";
+        return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message)] : []);
     }
 
     private static async Task<long> DropAllAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.AspNetCore.Display;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -191,17 +192,19 @@ internal static class QueuesCommand
 
     private static Command Purge()
     {
-        var (queue, yes) = (Queue(), Yes());
-        var command = new Command("purge", "Remove all messages that were published until now. Their deduplication keys stay.")
-        {
-            queue,
-            yes,
-        };
+        var queue = Queue();
+        var command = new Command("purge", "Remove all messages that were published until now. Their deduplication keys stay.") { queue };
         var result = new ResultLine(command);
+        var change = new ChangeOptions(command, result, Yes());
         return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
+            if (await ConfirmAsync(parsed, change, found, timeout, stop) is not { } messages)
+            {
+                return;
+            }
+
             long[] counts;
-            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            using (var progress = new RemovalProgress(messages))
             {
                 counts = await Task.WhenAll(found.Partitions.Select(part => part.PurgeAsync(progress.Add, stop))).ConfigureAwait(false);
             }
@@ -212,16 +215,22 @@ internal static class QueuesCommand
 
     private static Command Remove()
     {
-        var (queue, yes) = (Queue(), Yes());
-        var command = new Command("rm", "Delete a queue with its messages and deduplication keys.") { queue, yes };
+        var queue = Queue();
+        var command = new Command("rm", "Delete a queue with its messages and deduplication keys.") { queue };
         var result = new ResultLine(command);
+        var change = new ChangeOptions(command, result, Yes());
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
             var found = await RequestTimeout
                 .WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop)
                 .ConfigureAwait(false);
-            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            if (await ConfirmAsync(parsed, change, found, timeout, stop) is not { } messages)
+            {
+                return;
+            }
+
+            using (var progress = new RemovalProgress(messages))
             {
                 await Task.WhenAll(found.Partitions.Select(part => queues.DeleteAsync(part.Name, progress.Add, stop)))
                     .ConfigureAwait(false);
@@ -231,23 +240,21 @@ internal static class QueuesCommand
         });
     }
 
-    private static Option<bool> Yes() => new("--yes", "-y") { Description = "Do it even if there are messages." };
+    private static ConfirmationFlag Yes() => ChangeOptions.Yes("Do it even if there are messages.");
 
+    /// <returns>The number of messages to remove; null for a dry run.</returns>
     /// <exception cref="CommandException">Messages would be lost, and the user has not confirmed that.</exception>
-    private static async Task<RemovalProgress> ConfirmAsync(
+    private static async Task<long?> ConfirmAsync(
+        ParseResult parsed,
+        ChangeOptions change,
         PartitionedQueue queue,
-        bool isConfirmed,
         TimeSpan timeout,
-        CancellationToken cancellationToken
+        CancellationToken stop
     )
     {
-        var asked = queue.Partitions.Select(partition => RequestTimeout.WithinAsync(timeout, partition.StatsAsync, cancellationToken));
-        var messages = (await Task.WhenAll(asked).ConfigureAwait(false)).Sum(static stats => (long)(stats.Open + stats.Dead));
-        if (messages > 0 && !isConfirmed)
-        {
-            throw new CommandException($"queue '{queue.Name}' has {messages} messages, which would be lost; repeat the command with --yes");
-        }
-
-        return new RemovalProgress(messages);
+        var counts = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)));
+        return change.Require(parsed, DryRunClient.OfPurge(queue.Name, counts))
+            ? counts.Sum(static one => (long)(one.Open + one.Dead))
+            : null;
     }
 }

@@ -86,6 +86,9 @@ public sealed class WetwareSession
     /// <summary>The members of the consensus.</summary>
     public MemberClient Members => field ?? Keep(ref field, new(_source));
 
+    /// <summary>What changes would do, without making them.</summary>
+    public DryRunClient DryRun => field ?? Keep(ref field, new(_source));
+
     /// <summary>The placement groups.</summary>
     public GroupClient Groups => field ?? Keep(ref field, new(_source));
 

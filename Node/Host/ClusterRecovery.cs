@@ -7,8 +7,10 @@ using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
+using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Storage;
+using Wetware.Protocol.Changes;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 
@@ -32,6 +34,7 @@ public sealed class ClusterRecovery : IDisposable
     private readonly WriteAheadLog _log;
     private readonly OfflineCluster _groups = new();
     private readonly List<ClusterRecovery> _others = [];
+    private readonly List<SurvivingFolder> _survivors = [];
 
     private ClusterRecovery(DataFolder folder, PeerId peer, string ns)
     {
@@ -56,7 +59,7 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The number of damaged entries. They are lost, with all entries after them.</summary>
     public ulong Damaged { get; private set; }
 
-    /// <summary>The folder with the old log; null before <see cref="Run"/>.</summary>
+    /// <summary>The folder with the old log; null before <see cref="Run()"/>.</summary>
     public string? KeptFolder { get; private set; }
 
     /// <summary>The number of groups, with the first one.</summary>
@@ -115,6 +118,7 @@ public sealed class ClusterRecovery : IDisposable
         }
 
         var first = _groups.First;
+        _survivors.AddRange(other._survivors);
         _groups.TakeFrom(other._groups);
         if (_groups.First != first)
         {
@@ -125,10 +129,37 @@ public sealed class ClusterRecovery : IDisposable
         }
     }
 
+    /// <summary>Says where each folder ends, and what the recovery would lose. Changes nothing.</summary>
+    public Assessment Assess()
+    {
+        var missing = RestoredBlobs.CountMissing(_groups.First, new RestoredBlobs(_folder.FullPath, long.MaxValue).Holds);
+        var blobs = OfflineEffects.Loss(
+            "blobs",
+            $"{_folder.FullPath} lacks the content of {missing} pinned blobs",
+            "add them again afterwards"
+        );
+        return new([
+            .. RecoveryEffects.OfFolders(_survivors),
+            .. RecoveryEffects.OfDamage(this),
+            .. missing > 0 ? [blobs] : Array.Empty<Effect>(),
+            .. OfflineEffects.OfPrograms(_groups.First, Peer),
+        ]);
+    }
+
     /// <summary>Writes the new log and replaces the old one.</summary>
     /// <exception cref="StorageException">The disk is full or has failed. The old log is unchanged.</exception>
-    public void Run()
+    /// <exception cref="WetwareException">The latest folder is that of a removed member. Nothing has changed.</exception>
+    public void Run() => Run(force: false);
+
+    /// <inheritdoc cref="Run()"/>
+    /// <param name="force">Confirms the critical effects of <see cref="Assess"/>.</param>
+    public void Run(bool force)
     {
+        if (!force && new Assessment(RecoveryEffects.OfFolders(_survivors)) is { IsDangerous: true } assessment)
+        {
+            throw new WetwareException(FailureReason.Conflict, Refusal.Of(assessment, "--force, or with force: true in C#"));
+        }
+
         var log = _folder.LogFolder;
         Remove(log + Begun);
         Remove(log + ConsensusStore.Recovered);
@@ -197,6 +228,7 @@ public sealed class ClusterRecovery : IDisposable
         Voters = _groups.First.Voters;
         Committed = stored.HardState.Commit < Last ? stored.HardState.Commit : Last;
         Damaged = stored.StoredLast > Last ? stored.StoredLast - Last : 0;
+        _survivors.Add(SurvivingFolder.Of(_folder.FullPath, Peer, _groups));
         Invariant.Check(Committed <= Last);
     }
 }

@@ -74,6 +74,7 @@ public static class WetwareEndpoints
             PublicRoutes.MapPage(all);
             NodeRoutes.Map(dashboard, recent);
             ClusterRoutes.Map(dashboard);
+            ChangeRoutes.Map(dashboard);
             QueueRoutes.Map(dashboard);
             RecurringRoutes.Map(dashboard);
             CrawlRoutes.Map(dashboard);

@@ -8,6 +8,7 @@ using Wetware.Host.Modules;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Certificates;
+using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Machines;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
@@ -34,6 +35,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     private readonly PeerEndpoint _peerEndpoint;
     private readonly ClientGuide _guide;
     private readonly RecurringStore _recurring;
+    private readonly Lazy<ChangeLayer> _changes;
     private readonly NodeServices _services;
     private readonly HeldSession _own;
     private readonly RightsLife _ownLife;
@@ -60,7 +62,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         Security = new(SecurityRecord.Of(env.Options), replication.Commands, replication.First.QueryAsync, env.Logger, env.Time);
         Copy = new(_admission, Revocations, access.Policy, Policies, () => consensus.Group.Status.IsReady);
 
-        var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool);
+        var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool, () => consensus.Group.Directory.ListLeaving());
         Blobs = env.Own(new BlobService(env, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf("pins"), hosts));
         _backups = env.Own(new ClusterBackups(consensus.Backups, replication.Directory, replication.Peers, Router, Blobs));
         Bootstrap = new(env, access, membership, consensus);
@@ -84,6 +86,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             Modules.Add(module.Create(new(node, hosts, Blobs, this, [.. Modules.Instances])));
         }
 
+        _changes = new(() => new(node, hosts, Blobs, Revocations, Policies, Modules.Instances.OfType<IDependents>().FirstOrDefault()));
         var services = ListServices();
         var local = new LocalNode(access.Peer, env.Server, env.Options.Namespace, env.Network.ReadHostName(), access.Pool.Gate)
         {
@@ -262,10 +265,10 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                 _backups,
                 groups.Admin,
                 groups.Recovery,
-                groups.Surveyor,
                 groups.Upgrade,
                 Security,
-                Revocations
+                _changes.Value.Guard,
+                _changes.Value.Holdings
             )
         );
         return
@@ -283,11 +286,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             {
                 SharesIdempotencyKeys = SharesIdempotencyKeys,
             },
-            LazyService.Of(
-                ServiceNames.MemberAdmin,
-                () => new PolicyHandler(_admission.Rules, access.Policy, Policies, () => consensus.Group.Status.Level),
-                (policies, session) => new MemberScope(admin.Value, policies, session.Rights) { Certificates = certificates }
-            ),
+            new LazyService(ServiceNames.MemberAdmin, session => new MemberScope(admin.Value, session.Rights) { Certificates = certificates }),
             new LazyService(ServiceNames.Machines, session => new MachineServer(
                 Router,
                 groups.Machines.Locator,

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
@@ -9,9 +10,9 @@ using Verdict = Wetware.Protocol.Members.Verdict;
 namespace Wetware.Client;
 
 /// <summary>
-/// Shows and changes the members of the consensus, through any node. A change that would leave less than a majority of the voters running
-/// is refused. Repeating a completed change has no effect. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if
-/// the node refuses the call or is lost.
+/// Shows and changes the members of the consensus, through any node. A change with a critical <see cref="Effect"/> is refused as a
+/// <see cref="FailureReason.Conflict"/>; <see cref="DryRunClient"/> shows the effects. Repeating a completed change has no effect. Safe for
+/// concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
 /// </summary>
 public sealed class MemberClient
 {
@@ -20,9 +21,21 @@ public sealed class MemberClient
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly ISessionSource _source;
+    private readonly bool _isForced;
 
     /// <param name="source">Provides the node.</param>
-    internal MemberClient(ISessionSource source) => _source = source;
+    /// <param name="isForced">Whether critical effects are confirmed.</param>
+    internal MemberClient(ISessionSource source, bool isForced = false)
+    {
+        _source = source;
+        _isForced = isForced;
+    }
+
+    /// <summary>
+    /// The same members, for a policy, a revocation or a removal that is meant to open the cluster, end a majority, or give up the last
+    /// copy of something. A removal that would leave no running majority is still refused.
+    /// </summary>
+    public MemberClient Forced => new(_source, isForced: true);
 
     /// <summary>All members. Without a leader, the data is that of the queried node.</summary>
     public Task<IReadOnlyList<MemberStatus>> ListAsync(CancellationToken cancellationToken = default) =>
@@ -46,13 +59,15 @@ public sealed class MemberClient
             async members =>
             {
                 using var answer = members.CanStop(member.Value, cancellationToken);
-                return new StopCheck(ConditionCodec.Read((await answer.ConfigureAwait(false)).Risks));
+                var results = await answer.ConfigureAwait(false);
+                return new StopCheck(ConditionCodec.Read(results.Risks)) { Assessment = EffectCodec.Read(results.Effects) };
             },
             cancellationToken
         );
 
     /// <summary>
-    /// Adds a node as a member, after an operator removed it, or if it was started without a vote. It becomes a voter when one is needed.
+    /// Adds a node as a member, after an operator removed or drained it, or if it was started without a vote. It becomes a voter when one
+    /// is needed.
     /// </summary>
     /// <param name="peer">The node, which must be running.</param>
     /// <param name="timeout">The longest time to wait.</param>
@@ -65,7 +80,21 @@ public sealed class MemberClient
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task RemoveAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        OrderAsync(new MemberOrder(s_group, MemberOrderKind.Remove, member), timeout, cancellationToken);
+        OrderAsync(new MemberOrder(s_group, MemberOrderKind.Remove, member) { IsForced = _isForced }, timeout, cancellationToken);
+
+    /// <summary>
+    /// Moves the votes, replicas, detached programs and blobs of a member to others, and gives it no new ones until <see cref="AddAsync"/>.
+    /// It keeps serving clients. Needs cluster level 8.
+    /// </summary>
+    /// <param name="member">The member.</param>
+    /// <param name="timeout">The longest time to wait. After it, repeat the call.</param>
+    /// <param name="cancellationToken">Stops waiting. The member may stay drained.</param>
+    /// <returns>What cannot move; no effects if the member has nothing left.</returns>
+    public async Task<Assessment> DrainAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        await OrderAsync(new MemberOrder(s_group, MemberOrderKind.Drain, member), timeout, cancellationToken).ConfigureAwait(false);
+        return await new DryRunClient(_source).DrainMemberAsync(member, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Keeps a peer out of the cluster from now on; returns when that is replicated. Its connections end within seconds.
@@ -76,8 +105,12 @@ public sealed class MemberClient
         AskAsync(
             async members =>
             {
-                using var answer = members.Revoke(revocation.Span, cancellationToken);
-                await answer.ConfigureAwait(false);
+                if (!await TryForceAsync(members, change => change.SetStatement(revocation.Span), cancellationToken).ConfigureAwait(false))
+                {
+                    using var answer = members.Revoke(revocation.Span, cancellationToken);
+                    await answer.ConfigureAwait(false);
+                }
+
                 return true;
             },
             cancellationToken
@@ -96,27 +129,17 @@ public sealed class MemberClient
         );
 
     /// <summary>Replaces the policy of the cluster. Returns when that is replicated. Nodes apply it within seconds.</summary>
-    /// <param name="text">The policy in TOML.</param>
+    /// <param name="text">The policy in TOML; empty for none, which needs <see cref="Forced"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
     /// The policy is invalid. Or the change would open the cluster, as an empty text does: then the reason is
     /// <see cref="FailureReason.Conflict"/>, and the message says who would gain which rights.
     /// </exception>
     public Task SetPolicyAsync(string text, CancellationToken cancellationToken = default) =>
-        SetPolicyAsync(text, open: false, cancellationToken);
-
-    /// <summary>Replaces or removes the policy of the cluster. Returns when that is replicated. Nodes apply it within seconds.</summary>
-    /// <param name="text">The policy in TOML; empty for none.</param>
-    /// <param name="open">
-    /// Confirms a change that opens the cluster: it removes the policy, drops the section of a peer in the allow list, or gives every
-    /// client all queues and keys or the right to change the policy.
-    /// </param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    public Task SetPolicyAsync(string text, bool open, CancellationToken cancellationToken = default) =>
         AskAsync(
             async members =>
             {
-                if (!open || !await TryForcePolicyAsync(members, text, cancellationToken).ConfigureAwait(false))
+                if (!await TryForceAsync(members, change => change.SetPolicy(text), cancellationToken).ConfigureAwait(false))
                 {
                     using var answer = members.SetPolicy(text, cancellationToken);
                     await answer.ConfigureAwait(false);
@@ -149,12 +172,19 @@ public sealed class MemberClient
     public Task TransferAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         OrderAsync(new MemberOrder(s_group, MemberOrderKind.Transfer, member), timeout, cancellationToken);
 
-    /// <returns>False if the node's release lacks the call. It then needs no confirmation.</returns>
-    private static async Task<bool> TryForcePolicyAsync(MemberAdmin.Client members, string text, CancellationToken cancellationToken)
+    /// <returns>False if the change is not forced, or the node's release lacks the call. It then needs no confirmation.</returns>
+    private async Task<bool> TryForceAsync(MemberAdmin.Client members, Action<AdminChange.Builder> write, CancellationToken stop)
     {
+        if (!_isForced)
+        {
+            return false;
+        }
+
         try
         {
-            using var answer = members.ForcePolicy(text, cancellationToken);
+            var request = members.ForceRequest();
+            write(request.Params.InitChange());
+            using var answer = request.Send(stop);
             await answer.ConfigureAwait(false);
             return true;
         }

@@ -38,6 +38,8 @@ internal sealed class OfflineCluster : IDisposable
 
     public int Count => _groups.Count + Missing.Count;
 
+    public IReadOnlyDictionary<GroupId, OfflineGroup> All => _groups;
+
     public OfflineGroup First => _groups[GroupInfo.First];
 
     /// <summary>The groups in the directory whose state is not here.</summary>

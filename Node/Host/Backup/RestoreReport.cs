@@ -1,4 +1,6 @@
 using Wetware.Host.Admission;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Backup;
 
@@ -22,31 +24,17 @@ internal sealed record RestoreReport(
             ? $"its cluster was closed, so start the node with {AccessOption}, or reopen it with --open"
             : "start the node with the same options";
 
-    public IEnumerable<string> Warnings
-    {
-        get
-        {
-            foreach (var line in Damage)
-            {
-                yield return line;
-            }
+    /// <summary>The date of the backup, and what it lacks of programs.</summary>
+    public IReadOnlyList<Effect> Gaps { get; init; } = [];
 
-            if (MissingBlobs > 0)
-            {
-                yield return $"the backup lacks the content of {MissingBlobs} pinned blobs; add them again, or remove their pins";
-            }
+    public Assessment Assessment => new([.. OfData(), .. OfAccess(), .. Gaps]);
 
-            if (Given.IsClosed || LacksAccessOption)
-            {
-                yield return "the revocations and the policy are those of the backup; repeat later ones before clients connect";
-            }
-            else if (!Options.Open && !Recorded.IsOpened)
-            {
-                yield return "the backup records no authority or allow list, so the cluster will be open; "
-                    + "if it was closed, start the node with its --authority or --allow";
-            }
-        }
-    }
+    public IEnumerable<string> Warnings =>
+        OfData()
+            .Concat(OfAccess())
+            .Concat(Gaps)
+            .Where(static one => one.Severity > ConditionSeverity.Info)
+            .Select(static one => one.Message);
 
     private SecurityRecord Given => SecurityRecord.Of(Options);
 
@@ -56,4 +44,49 @@ internal sealed record RestoreReport(
 
     private bool HasOtherAuthority =>
         !Recorded.Authority.IsNone && Recorded.Authority != Given.Authority && !Options.DropSecurity.Contains(SecurityGuard.Authority);
+
+    private static Effect Access(ConditionSeverity severity, string message) => new(EffectKind.RightGained, severity, "cluster", message);
+
+    private IEnumerable<Effect> OfData()
+    {
+        foreach (var line in Damage)
+        {
+            yield return OfflineEffects.Loss("backup", line);
+        }
+
+        if (MissingBlobs > 0)
+        {
+            yield return OfflineEffects.Loss(
+                "blobs",
+                $"the backup lacks the content of {MissingBlobs} pinned blobs; add them again, or remove their pins"
+            );
+        }
+    }
+
+    private IEnumerable<Effect> OfAccess()
+    {
+        if (Given.IsClosed || LacksAccessOption)
+        {
+            yield return Access(
+                ConditionSeverity.Warning,
+                "the revocations and the policy are those of the backup; repeat later ones before clients connect"
+            );
+        }
+        else if (Recorded.IsClosed)
+        {
+            yield return Access(ConditionSeverity.Critical, "the cluster of the backup was closed, and --open opens it to every peer");
+        }
+        else if (!Options.Open && !Recorded.IsOpened)
+        {
+            yield return Access(
+                ConditionSeverity.Warning,
+                "the backup records no authority or allow list, so the cluster will be open; if it was closed, start the node with its --authority or --allow"
+            );
+        }
+
+        if (LacksAccessOption)
+        {
+            yield return new(EffectKind.RightLost, ConditionSeverity.Info, "cluster", $"the node does not start without {AccessOption}");
+        }
+    }
 }

@@ -8,7 +8,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>The blobs of a data folder that is being restored.</summary>
+/// <summary>The blobs of a data folder that is being restored or recovered.</summary>
 internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
 {
     private const string PinKeys = $"{GrantText.Reserved}{ServiceNames.Blobs}/";
@@ -32,9 +32,11 @@ internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
         }
     }
 
-    /// <summary>The number of blobs that a state pins, and that the folder does not hold.</summary>
-    public int CountMissing(OfflineGroup first) =>
+    /// <summary>The number of blobs that a state pins, and that are not held.</summary>
+    public static int CountMissing(OfflineGroup first, Func<Cid, bool> isHeld) =>
         first
             .List(Encoding.UTF8.GetBytes(PinKeys))
-            .Count(pin => Cid.TryParse(Encoding.UTF8.GetString(pin.Key.Span[PinKeys.Length..]), out var root) && !_folder.Holds(root));
+            .Count(pin => Cid.TryParse(Encoding.UTF8.GetString(pin.Key.Span[PinKeys.Length..]), out var root) && !isHeld(root));
+
+    public bool Holds(Cid root) => _folder.Holds(root);
 }

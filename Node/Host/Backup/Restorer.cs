@@ -1,12 +1,17 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Storage;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
+using Wetware.Queue;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Backup;
@@ -14,6 +19,8 @@ namespace Wetware.Host.Backup;
 /// <summary>Creates the data folder of a new cluster's first node from a backup of another cluster. Works offline.</summary>
 public static class Restorer
 {
+    private const string CopyName = "backup.restoring";
+
     /// <summary>Checks the whole backup, and then creates the folder. If it fails, nothing is left behind.</summary>
     /// <remarks>
     /// The cluster is a new incarnation, at the level of the backup. New queues, revisions and crawls get numbers far above those of the
@@ -29,29 +36,46 @@ public static class Restorer
     public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null) =>
         Run(backup, options, progress).Index;
 
+    /// <summary>Checks the whole backup, and says what <see cref="Restore"/> would lose. It writes only to the temporary folder.</summary>
+    /// <param name="backup">The file or pipe; "-" for standard input.</param>
+    /// <param name="options">The options of the node that would use the folder.</param>
+    /// <exception cref="StorageException">The folder already has a log.</exception>
+    /// <exception cref="LogException">The backup is damaged.</exception>
+    public static Assessment Assess(string backup, WetwareOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        options.Validate();
+        using var source = Open(backup);
+        RequireNoLog(Path.GetFullPath(options.DataFolder));
+        var temporary = source.CanSeek ? null : Directory.CreateTempSubdirectory("ww-restore-");
+        try
+        {
+            using var all = SnapshotFile.Open(temporary is null ? backup : Spool(source, temporary.FullName));
+            all.Verify();
+            HashSet<Cid> held = all.Attachment is { } archive
+                ? [.. from one in BlobArchiveFormat.Read(archive) where one.Block is null select one.Cid]
+                : [];
+            using var scratch = new ScratchFolder();
+            using var groups = new OfflineCluster();
+            return Load(all.Groups, groups, scratch.Payloads with { Sharers = () => all.Groups.Count }, held.Contains, options).Assessment;
+        }
+        finally
+        {
+            temporary?.Delete(recursive: true);
+        }
+    }
+
     /// <summary>Like <see cref="Restore"/>, and returns what the operator must know.</summary>
     internal static RestoreReport Run(string backup, WetwareOptions options, Action<long, long>? progress)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        using var source = backup == "-" ? Console.OpenStandardInput() : File.OpenRead(backup);
+        using var source = Open(backup);
         using var folder = DataFolder.Open(options.DataFolder);
-        if (Directory.Exists(folder.LogFolder) && Directory.EnumerateFileSystemEntries(folder.LogFolder).Any())
-        {
-            throw new StorageException($"data folder {folder.FullPath} already has a log; restore into an empty folder");
-        }
-
-        var copy = Path.Combine(folder.FullPath, "backup.restoring");
+        RequireNoLog(folder.FullPath);
         try
         {
-            if (!source.CanSeek)
-            {
-                using var file = PrivateFile.Hold(copy);
-                file.SetLength(0);
-                source.CopyTo(file);
-            }
-
-            using var all = SnapshotFile.Open(source.CanSeek ? backup : copy);
+            using var all = SnapshotFile.Open(source.CanSeek ? backup : Spool(source, folder.FullPath));
             all.Verify();
             var blobs = new RestoredBlobs(folder.FullPath, options.BlobBytesMax);
             if (all.Attachment is { } archive)
@@ -67,23 +91,12 @@ public static class Restorer
                 Sharers = () => all.Groups.Count,
             };
             using var groups = new OfflineCluster();
-            var damage = new List<string>();
-            foreach (var reader in all.Groups)
-            {
-                var group = OfflineGroup.Load(reader, payloads);
-                groups.Add(reader.Group, group);
-                group.Machine.Current.Repair.SearchAll();
-                damage.AddRange(BackupDamage.WarningsOf(group.Machine.Current));
-            }
-
-            damage.AddRange(groups.Missing.Select(static group => $"the backup has no data of group {group}, which will be empty"));
-            var missing = blobs.CountMissing(groups.First);
-            var recorded = SecurityBook.Read(query => groups.First.Machine.Ask(query));
+            var report = Load(all.Groups, groups, payloads, blobs.Holds, options);
             // Not a successor: the cluster of the backup may still be running, and then this one is another.
             groups.Continue(log, self, new MemberDirectory(), progress);
-            SecurityGuard.MarkRestored(folder, options, recorded);
+            SecurityGuard.MarkRestored(folder, options, report.Recorded);
             folder.SaveAlone(DateTimeOffset.UtcNow);
-            return new(all.Groups[^1].Metadata.Index.Value, missing, damage, recorded, options);
+            return report;
         }
         catch
         {
@@ -92,7 +105,63 @@ public static class Restorer
         }
         finally
         {
-            File.Delete(copy);
+            File.Delete(Path.Combine(folder.FullPath, CopyName));
         }
+    }
+
+    private static Stream Open(string backup) => backup == "-" ? Console.OpenStandardInput() : File.OpenRead(backup);
+
+    private static void RequireNoLog(string dataFolder)
+    {
+        var log = Path.Combine(dataFolder, "log");
+        if (Directory.Exists(log) && Directory.EnumerateFileSystemEntries(log).Any())
+        {
+            throw new StorageException($"data folder {dataFolder} already has a log; restore into an empty folder");
+        }
+    }
+
+    /// <summary>Copies a pipe to a file in a folder, and returns its path.</summary>
+    private static string Spool(Stream pipe, string folder)
+    {
+        var copy = Path.Combine(folder, CopyName);
+        using var file = PrivateFile.Hold(copy);
+        file.SetLength(0);
+        pipe.CopyTo(file);
+        return copy;
+    }
+
+    private static RestoreReport Load(
+        IReadOnlyList<SnapshotReader> readers,
+        OfflineCluster groups,
+        PayloadOptions payloads,
+        Func<Cid, bool> isHeld,
+        WetwareOptions options
+    )
+    {
+        var damage = new List<string>();
+        foreach (var reader in readers)
+        {
+            var group = OfflineGroup.Load(reader, payloads);
+            groups.Add(reader.Group, group);
+            group.Machine.Current.Repair.SearchAll();
+            damage.AddRange(BackupDamage.WarningsOf(group.Machine.Current));
+        }
+
+        damage.AddRange(groups.Missing.Select(static group => $"the backup has no data of group {group}, which will be empty"));
+        var recorded = SecurityBook.Read(query => groups.First.Machine.Ask(query));
+        var date = OfflineEffects.Describe(groups.All.Values.Max(OfflineEffects.DateOf));
+        return new(readers[^1].Metadata.Index.Value, RestoredBlobs.CountMissing(groups.First, isHeld), damage, recorded, options)
+        {
+            Gaps =
+            [
+                new(
+                    EffectKind.DataLost,
+                    ConditionSeverity.Info,
+                    "backup",
+                    $"all that was written after the backup's last entry ({date}) is lost"
+                ),
+                .. OfflineEffects.OfPrograms(groups.First, PeerId.None),
+            ],
+        };
     }
 }

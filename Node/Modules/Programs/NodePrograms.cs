@@ -2,15 +2,17 @@ using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Modules;
+using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Detached;
 using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
+using Wetware.Protocol.Changes;
 
 namespace Wetware.Host.Services;
 
 /// <summary>The programs of a node, and their names. No engine is loaded until the first call.</summary>
-internal sealed class NodePrograms : ModuleInstance
+internal sealed class NodePrograms : ModuleInstance, IDependents
 {
     private static readonly Instrument s_running = Gauges.OfModule<NodePrograms>(
         "wetware.program.active",
@@ -24,6 +26,8 @@ internal sealed class NodePrograms : ModuleInstance
     private readonly Lazy<NameBook> _names;
     private readonly Lazy<NameKeeper> _keeper;
     private readonly Lazy<DetachedPrograms> _detached;
+    private readonly PrivateFolders _folders;
+    private readonly Lazy<ProgramDependents> _dependents;
     private readonly ModuleContext _node;
 
     public NodePrograms(ProcessOptions options, ModuleContext node)
@@ -35,6 +39,8 @@ internal sealed class NodePrograms : ModuleInstance
         _names = new(() => new(node.OpenKeys(ServiceNames.Names)));
         _keeper = new(() => new(_names.Value, Table, node.Hosts));
         _detached = new(AssembleDetached);
+        _folders = new(Path.Combine(node.DataFolder, ProgramStore.Service), Options.FolderBytesMax);
+        _dependents = new(() => new(node, new(node, _folders)));
         _node = node;
         node.Blobs.ProgramHeld += root => Bytecode.Prepare(root);
     }
@@ -73,6 +79,13 @@ internal sealed class NodePrograms : ModuleInstance
         await Table.DisposeAsync().ConfigureAwait(false);
     }
 
+    public Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop) => _dependents.Value.AssessAsync(loss, stop);
+
+    public Task<IEnumerable<Effect>> AssessAsync(AccessChange change, CancellationToken stop) =>
+        _dependents.Value.AssessAsync(change, stop);
+
+    public Task DrainAsync(PeerId node, CancellationToken stop) => _dependents.Value.DrainAsync(node, stop);
+
     public override async ValueTask DisposeAsync()
     {
         await _keeper.Value.DisposeAsync().ConfigureAwait(false);
@@ -82,10 +95,9 @@ internal sealed class NodePrograms : ModuleInstance
 
     private DetachedPrograms AssembleDetached()
     {
-        var store = new ProgramStore(_node.OpenKeys(ProgramStore.Service), new(_node.Hosts, _node.Time));
-        var folders = new PrivateFolders(Path.Combine(_node.DataFolder, ProgramStore.Service), Options.FolderBytesMax);
-        var launcher = new InstanceLauncher(_node, Table, Bytecode, _keeper.Value, folders);
+        var store = new ProgramStore(_node.OpenKeys(ProgramStore.Service), new(_node.Hosts, _node.Time), _node.Hosts);
+        var launcher = new InstanceLauncher(_node, Table, Bytecode, _keeper.Value, _folders);
         var admin = new ProgramAdmin(_node, store, new(_node, store, Bytecode), _names.Value, Options.FolderBytesMax);
-        return new(store, admin, new(_node, store, launcher, folders));
+        return new(store, admin, new(_node, store, launcher, _folders), new(_node, _folders));
     }
 }

@@ -23,6 +23,7 @@ internal static class MemberCodec
             entry.SilentMs = (ulong)member.Silent.TotalMilliseconds;
             entry.RepairsUpTo = member.RepairsUpTo.Value;
             entry.RunsTwice = member.RunsTwice;
+            entry.IsDrained = member.IsDrained;
             entry.SetZone(member.Zone);
         }
     }
@@ -45,6 +46,7 @@ internal static class MemberCodec
                     Silent = TimeSpan.FromMilliseconds(Math.Min(entry.SilentMs, uint.MaxValue)),
                     RepairsUpTo = new LogIndex(entry.RepairsUpTo),
                     RunsTwice = entry.RunsTwice,
+                    IsDrained = entry.IsDrained,
                     Zone = entry.Zone.ToString(),
                 }
             );
@@ -59,6 +61,7 @@ internal static class MemberCodec
         wire.Kind = (Wire.MemberOrder.Kind)order.Kind;
         wire.Node = order.Node.Value;
         wire.With = order.With.Value;
+        wire.IsForced = order.IsForced;
         wire.SetPeer(order.Peer.Bytes);
         var addresses = wire.InitAddrs(order.Addresses.Length);
         for (var i = 0; i < order.Addresses.Length; i++)
@@ -82,6 +85,7 @@ internal static class MemberCodec
         {
             Peer = PeerId.TryFromBytes(wire.Peer.Span, out var peer) ? peer : PeerId.None,
             Addresses = addresses.ToImmutable(),
+            IsForced = wire.IsForced,
         };
     }
 

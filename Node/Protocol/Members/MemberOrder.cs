@@ -16,4 +16,7 @@ internal sealed record MemberOrder(GroupId Group, MemberOrderKind Kind, NodeId N
 
     /// <summary>The addresses of a node to add.</summary>
     public ImmutableArray<Multiaddr> Addresses { get; init; } = [];
+
+    /// <summary>Whether a member is removed although it may have the last copy of something.</summary>
+    public bool IsForced { get; init; }
 }

@@ -17,4 +17,7 @@ internal enum MemberOrderKind : ushort
 
     /// <summary>A voter becomes the leader.</summary>
     Transfer,
+
+    /// <summary>A member gives up its vote if it can, and gets no further one until it is added.</summary>
+    Drain,
 }

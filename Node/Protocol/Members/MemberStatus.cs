@@ -40,6 +40,9 @@ public sealed record MemberStatus
     /// </summary>
     public bool RunsTwice { get; init; }
 
+    /// <summary>Whether an operator has drained it, so that it gets no new votes, replicas, programs or blobs.</summary>
+    public bool IsDrained { get; init; }
+
     /// <summary>Its label <c>zone</c>; empty if it has none.</summary>
     public string Zone { get; init; } = "";
 }

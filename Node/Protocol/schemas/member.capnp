@@ -20,6 +20,7 @@ interface MemberAdmin {
 
   revoke @4 (revocation :Data) -> ();
   # Excludes a peer from the cluster. The cluster's authority must have signed the revocation. Returns when it is replicated.
+  # Refuses one with a critical effect.
 
   policy @5 () -> (text :Text, source :Text);
   # What clients can do on the queried node, in TOML. Both are empty if there is no policy.
@@ -45,8 +46,8 @@ interface MemberAdmin {
   # The cluster level, and the release of each member. With `finalizes`, the cluster first goes to the highest level that a member supports.
   # That is refused unless all members support it.
 
-  canStop @13 (node :UInt64) -> (risks :List(HealthCondition));
-  # What a graceful stop of a member would put at risk now; empty if nothing.
+  canStop @13 (node :UInt64) -> (risks :List(HealthCondition), effects :List(ChangeEffect));
+  # What a graceful stop of a member would put at risk now; empty if nothing. `effects` are those on programs and their folders.
 
   recover @14 (group :UInt64, drops :Bool, isDry :Bool) -> (founder :UInt64);
   # Lets a placement group that has lost its majority continue on one member: with the best remaining replica, or empty if it `drops`.
@@ -55,8 +56,8 @@ interface MemberAdmin {
   partialBackup @15 () -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64, warnings :List(Text));
   # Like `backup`, without the placement groups that do not answer. `warnings` name them.
 
-  forcePolicy @16 (text :Text) -> ();
-  # Like `setPolicy`, but the change may open the cluster. Releases up to 0.6.3 lack it, and their `setPolicy` accepts such a change.
+  assess @16 (change :AdminChange) -> (effects :List(ChangeEffect));
+  # What a change would do now. It changes nothing.
 
   certificates @17 () -> (holders :List(CertificateHolder));
   # The members, the other running nodes, and the clients that have been seen, as far as they need a certificate. It needs no leader.
@@ -65,6 +66,12 @@ interface MemberAdmin {
   # Hands over membership certificates of any peers, from the newest key of the authority. The node admits these peers by them at once, and
   # takes its own into use. It needs no leader, and can be repeated. `own` is the certificate that the node then presents. `isStored` says
   # that all are replicated, so that each node gets them. Releases up to 0.6.3 lack both calls.
+
+  force @19 (change :AdminChange) -> ();
+  # Like `setPolicy` or `revoke`, in spite of critical effects. Releases up to 0.6.3 lack it, and refuse no change because of its effects.
+
+  holdings @20 () -> (blobs :List(Data), certificates :List(Data));
+  # The pinned blobs that the queried node holds, and the certificates that it knows. Other nodes ask for them to assess a change.
 }
 
 struct CertificateHolder {
@@ -74,6 +81,30 @@ struct CertificateHolder {
 
   isNode @2 :Bool;
   addrs @3 :List(Data);
+}
+
+struct AdminChange {
+  union {
+    policy @0 :Text;
+    statement @1 :Data;
+    # A revocation or a succession, signed by the authority.
+
+    removal @2 :UInt64;
+    drain @3 :UInt64;
+    # A member. These two are carried out by `order`.
+  }
+}
+
+struct ChangeEffect {
+  kind @0 :UInt16;
+  # A number of `EffectKind`.
+
+  severity @1 :UInt8;
+  # As in `HealthCondition`.
+
+  subject @2 :Text;
+  message @3 :Text;
+  remedy @4 :Text;
 }
 
 struct Release {
@@ -152,6 +183,8 @@ struct Member {
   runsTwice @9 :Bool;
   # Whether two processes ran as this member during the last minute.
 
+  isDrained @10 :Bool;
+
   enum Role {
     voter @0;
     learner @1;
@@ -172,12 +205,16 @@ struct MemberOrder {
   addrs @5 :List(Data);
   # For `add`: the peer id of the new member, and its addresses.
 
+  isForced @6 :Bool;
+  # For `remove`: whether the member may have the last copy of something.
+
   enum Kind {
     add @0;
     remove @1;
     replace @2;
     promote @3;
     transfer @4;
+    drain @5;
   }
 }
 

@@ -21,6 +21,22 @@ interface ProgramService @0xd7c41e9b52a3f068 {
   restrict @4 (services :List(Text)) -> (programs :ProgramService);
   # The same service for a holder of only these services. It can grant no others.
 
+  folders @5 (name :Text) -> (folders :List(Folder));
+  # The private folders of a program on all nodes.
+
+  localFolders @6 () -> (folders :List(Folder));
+  # Those of all programs on the queried node. It is for operators, and needs no quorum.
+
+  struct Folder {
+    program @0 :UInt64;
+    # The `id` of its `Stored`.
+
+    node @1 :Data;
+    hasFiles @2 :Bool;
+    isUnchecked @3 :Bool;
+    # Its node does not answer, so it may have files.
+  }
+
   struct Spec {
     name @0 :Text;
     module @1 :Data;

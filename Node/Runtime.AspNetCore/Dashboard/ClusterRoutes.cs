@@ -27,18 +27,17 @@ internal static class ClusterRoutes
             await call.Session.Members.TransferAsync(member, HttpLimits.ActionTimeout / 2, stop);
             return $"{member} is the leader";
         });
-        api.Action("/api/members/{member}/remove", async (call, stop) =>
-        {
-            var member = await FindAsync(call, stop);
-            await call.Session.Members.RemoveAsync(member, HttpLimits.ActionTimeout / 2, stop);
-            return $"{member} is no longer a member";
-        });
     }
 
     private static async Task<object> CanStopAsync(HttpCall call, CancellationToken stop)
     {
         var check = await call.Session.Members.CanStopAsync(await FindAsync(call, stop), stop);
-        return new { check.CanStop, risks = check.Risks.Select(ConditionDisplay.Row) };
+        return new
+        {
+            check.CanStop,
+            risks = check.Risks.Select(ConditionDisplay.Row),
+            effects = AssessmentDisplay.Rows(check.Assessment),
+        };
     }
 
     private static async Task<NodeId> FindAsync(HttpCall call, CancellationToken stop) =>

@@ -35,7 +35,9 @@ internal static class MemberDisplay
         : member.Role == MemberRole.Learner ? "learner"
         : "witness";
 
-    public static string State(MemberStatus member) =>
+    public static string State(MemberStatus member) => member.IsDrained ? $"{Liveness(member)}, drained" : Liveness(member);
+
+    private static string Liveness(MemberStatus member) =>
         !member.IsLive ? $"down{(member.Silent > TimeSpan.Zero ? $" for {member.Silent.TotalSeconds:0} s" : "")}"
         : member.RunsTwice ? "up twice, from copies of its data folder"
         : member.RepairsUpTo > LogIndex.Zero ? $"up, repairing: {member.RepairsUpTo.Value - member.Match.Value} entries are missing"

@@ -42,6 +42,12 @@ internal sealed class ClusterPolicy
     /// <summary>The rights that all accounts have.</summary>
     public SessionGrant OfAnyone => _sections.GetValueOrDefault(Anyone, SessionGrant.None);
 
+    /// <summary>The names of the sections.</summary>
+    public IEnumerable<string> Sections => _sections.Keys;
+
+    /// <summary>The rights of an account to which only this section and <c>[anyone]</c> apply.</summary>
+    public SessionGrant With(string section) => OfAnyone.Or(_sections.GetValueOrDefault(section, SessionGrant.None));
+
     /// <summary>Whether a peer has a section of its own.</summary>
     public bool Names(in PeerId peer) => _sections.ContainsKey($"{Peer}.{peer}");
 

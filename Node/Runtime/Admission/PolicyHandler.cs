@@ -1,8 +1,10 @@
 using Wetware.Core;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Admission;
 
-/// <summary>Shows and replaces the policy of the cluster, for operators.</summary>
+/// <summary>Shows, compares and replaces the policy of the cluster, for operators.</summary>
 /// <param name="rules">The rules of this node.</param>
 /// <param name="watch">Reads policies.</param>
 /// <param name="book">The policy of the cluster.</param>
@@ -12,12 +14,47 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;
 
-    /// <summary>Replaces the policy of the cluster.</summary>
+    /// <summary>Compares a policy with the cluster's. It asks the leader, because that of this node can be a second behind.</summary>
     /// <param name="text">The new policy; empty for none.</param>
-    /// <param name="open">Whether the change may open the cluster.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">It is invalid, has no effect in this cluster, or would open it.</exception>
-    public async Task SetAsync(string text, bool open, CancellationToken cancellationToken)
+    /// <exception cref="WetwareException">It is invalid, or has no effect in this cluster.</exception>
+    public async Task<PolicyChange> CompareAsync(string text, CancellationToken cancellationToken)
+    {
+        var after = Check(text);
+        var before = await ReadStoredAsync(cancellationToken).ConfigureAwait(false);
+        List<Effect> effects = [];
+        if (watch.OwnFile is { } file)
+        {
+            var message = $"this node keeps using {file}, like every node with --policy";
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Info, "policy", message));
+        }
+
+        try
+        {
+            var current = watch.Read(before);
+            return new(current, after, [.. effects, .. PolicyEffects.Find(current, after, rules.Listed, watch.Services)]);
+        }
+        catch (WetwareOptionsException failure)
+        {
+            var message = $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}";
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node" });
+            return new(null, after, effects);
+        }
+    }
+
+    /// <summary>Replaces the policy of the cluster, whatever the effect.</summary>
+    /// <inheritdoc cref="CompareAsync" path="/param|/exception"/>
+    public Task SetAsync(string text, CancellationToken cancellationToken)
+    {
+        Check(text);
+        return book.SetAsync(text, cancellationToken);
+    }
+
+    private async Task<string> ReadStoredAsync(CancellationToken cancellationToken) =>
+        (await book.ReadAsync(0, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)).Text ?? "";
+
+    /// <summary>Checked here, so that the operator learns of an error, and not only the logs of the nodes.</summary>
+    private ClusterPolicy? Check(string text)
     {
         if (rules.IsOpen || rules.IsCustom)
         {
@@ -29,44 +66,6 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
             );
         }
 
-        // Checked here, so that the operator learns of an error, and not only the logs of the nodes.
-        var policy = watch.Check(text, level());
-        if (!open)
-        {
-            var current = await ReadCurrentAsync(cancellationToken).ConfigureAwait(false);
-            if (PolicyOpening.Find(current, policy, rules.Listed) is { } opening)
-            {
-                throw new WetwareException(
-                    FailureReason.Conflict,
-                    $"this change would open the cluster: {opening}. If you intend that, confirm it with --open, or with open: true in C#"
-                );
-            }
-
-            if (policy is null)
-            {
-                // There is no policy to remove. Storing the removal could remove one that another operator sets at this moment.
-                return;
-            }
-        }
-
-        await book.SetAsync(text, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Asks the leader, because the policy of this node can be a second behind, or come from a file.</summary>
-    private async Task<ClusterPolicy?> ReadCurrentAsync(CancellationToken cancellationToken)
-    {
-        var (text, _) = await book.ReadAsync(0, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return watch.Read(text ?? "");
-        }
-        catch (WetwareOptionsException failure)
-        {
-            throw new WetwareException(
-                FailureReason.Conflict,
-                $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}. "
-                    + "Ask another node, or confirm it with --open, or with open: true in C#"
-            );
-        }
+        return watch.Check(text, level());
     }
 }

@@ -35,9 +35,13 @@ internal static class PolicyOpening
     }
 
     /// <summary>Says which listed peers would get all rights because they lose their sections; null if none would.</summary>
-    public static string? FindLostSection(ClusterPolicy? before, ClusterPolicy after, IEnumerable<PeerId> listed)
+    public static string? FindLostSection(ClusterPolicy? before, ClusterPolicy after, IEnumerable<PeerId> listed) =>
+        FindLostSection(listed.Where(peer => before?.Names(peer) == true), after);
+
+    /// <summary>The same for the listed peers that have had a section.</summary>
+    public static string? FindLostSection(IEnumerable<PeerId> restricted, ClusterPolicy after)
     {
-        var peers = listed.Where(peer => before?.Names(peer) == true && !after.Names(peer));
+        var peers = restricted.Where(peer => !after.Names(peer));
         var sections = string.Join(", ", peers.Select(static peer => $"[{ClusterPolicy.Peer}.{peer}]").Order(StringComparer.Ordinal));
         return sections.Length == 0 ? null : $"it lacks {sections}, and a peer in the allow list has all rights unless it has a section";
     }

@@ -20,6 +20,7 @@ internal sealed class PolicyWatch
     private readonly string[] _services;
     private readonly ILogger _logger;
     private readonly string[] _ownServices;
+    private readonly RestrictedPeers _restricted;
     private readonly Lock _gate = new();
     private FileStamp _stamp;
     private bool _isReloadDue;
@@ -39,12 +40,17 @@ internal sealed class PolicyWatch
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
         _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
         _ownServices = [.. options.Services.Select(static service => service.Name)];
+        _restricted = new(folder, rules.Listed);
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
             // An empty file grants nothing to clients with certificates, but would leave all rights to each listed peer.
             var policy = PolicyReader.ReadFile(_file, _services);
             rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
+            if (!options.DropSecurity.Contains(SecurityGuard.Policy))
+            {
+                _restricted.Require(policy);
+            }
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)
         {
@@ -61,6 +67,12 @@ internal sealed class PolicyWatch
             rules.Adopt(null);
         }
     }
+
+    /// <summary>The file that applies instead of the cluster's policy; null if there is none.</summary>
+    public string? OwnFile => _file;
+
+    /// <summary>The names of the node's services.</summary>
+    public IReadOnlyCollection<string> Services => _services;
 
     /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
     public async Task CheckAsync(PolicyBook book)
@@ -90,10 +102,14 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Saves the cluster's policy if it has changed. It applies even if the disk fails, and the next call tries again.</summary>
+    /// <summary>Saves what the next start must know of the policy. It applies even if the disk fails, and the next call tries again.</summary>
     public void Save()
     {
-        if (_file is null && _rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        if (_file is not null)
+        {
+            _restricted.Save(_rules.Policy!);
+        }
+        else if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
         {
             _folder.SavePolicy(current);
             _saved = current;
@@ -193,7 +209,7 @@ internal sealed class PolicyWatch
         var policy = PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services));
         return PolicyOpening.FindLostSection(_rules.Policy, policy, _rules.Listed) is { } opening
             ? throw new WetwareOptionsException(
-                $"{file} would open the cluster: {opening}. If you intend that, keep the section with 'all = true', or restart the node"
+                $"{file} would open the cluster: {opening}. If you intend that, keep the section with 'all = true'"
             )
             : policy;
     }

@@ -16,8 +16,8 @@ internal sealed class SecurityGuard
 {
     public const string FileName = "security";
     public const string Authority = "authority";
+    public const string Policy = "policy";
 
-    private const string Policy = "policy";
     private const string HttpLogin = "http-login";
 
     private readonly RuntimeOptions _options;

@@ -6,7 +6,7 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Host.Membership;
 
 /// <summary>The nodes of the cluster at the last tick of the membership loop, and the connections to them.</summary>
-internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool) : IHosts
+internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool, Func<IReadOnlySet<string>> listLeaving) : IHosts
 {
     private const int ServerIdChars = 16;
 
@@ -22,6 +22,8 @@ internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool) 
 
         return [.. peers.Values];
     }
+
+    public IReadOnlySet<string> ListLeaving() => listLeaving();
 
     public PeerId Resolve(string name)
     {

@@ -12,6 +12,9 @@ internal interface IHosts
     /// <summary>The nodes that are believed to be running, including this one, in the order of their names.</summary>
     IReadOnlyList<PeerId> List();
 
+    /// <summary>The names of the nodes that an operator has drained or removed. They are the last choice for programs and blobs.</summary>
+    IReadOnlySet<string> ListLeaving();
+
     /// <summary>Finds a node by its name, peer id or server id. Returns <see cref="PeerId.None"/> unless exactly one matches.</summary>
     PeerId Resolve(string name);
 

@@ -6,9 +6,9 @@ namespace Wetware.Host.Placement;
 
 /// <summary>
 /// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, none votes on a node
-/// that stops, they are in different zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one with less
-/// traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a replica only if its disk has
-/// room for it. The planner has no clock and no randomness.
+/// that stops or is drained, they are in different zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one
+/// with less traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a replica only if its
+/// disk has room for it. The planner has no clock and no randomness.
 /// </summary>
 internal sealed class Planner
 {
@@ -139,6 +139,23 @@ internal sealed class Planner
         return null;
     }
 
+    /// <summary>
+    /// The voters of a group without a drained one; null if it must stay. Without a substitute, an even number of voters shrinks, because it
+    /// tolerates no more failures than one voter less.
+    /// </summary>
+    public ImmutableArray<NodeId>? Drain(GroupPlace place, NodeId member)
+    {
+        var others = place.Wanted.Remove(member);
+        if (Substitute(place, others) is { } next)
+        {
+            return place.Wanted.Replace(member, next.Site.Node);
+        }
+
+        return place.Wanted.Length % 2 == 0 && AreOpen(others) && others.All(other => place.Hosts?.Contains(other) != false)
+            ? others
+            : null;
+    }
+
     private ImmutableArray<NodeId>? Relieve(GroupPlace place, NodeId member)
     {
         var others = place.Wanted.Remove(member);
@@ -177,6 +194,7 @@ internal sealed class Planner
         bool StandsBy(NodeId host) =>
             _nodes.TryGetValue(host, out var node)
             && !node.Site.IsDead
+            && !node.Site.IsDrained
             && !node.IsFilling
             && (place.IsAt(host) || (node.Site.IsOpen && node.Arrivals < ArrivalsMax && node.Suits(Needs.Ample(place))));
     }
@@ -239,11 +257,16 @@ internal sealed class Planner
             : null;
     }
 
-    /// <summary>Takes a replica off a disk that fills, if another node has ample room.</summary>
+    /// <summary>Takes a replica off a drained member, or off a disk that fills if another node has ample room.</summary>
     private ImmutableArray<NodeId>? Evacuate(GroupPlace place)
     {
         foreach (var member in place is { IsMoving: false, IsStuck: false } ? place.Wanted : [])
         {
+            if (_nodes.GetValueOrDefault(member) is { Site.IsDrained: true } && Drain(place, member) is { } wanted)
+            {
+                return wanted;
+            }
+
             if (
                 _nodes.GetValueOrDefault(member) is { IsFilling: true }
                 && Best(place.Wanted.Remove(member), Needs.Ample(place)) is { } next

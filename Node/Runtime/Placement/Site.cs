@@ -14,6 +14,9 @@ internal sealed record Site(NodeId Node, string Zone)
     /// <summary>Whether it answers.</summary>
     public bool IsUp { get; init; } = true;
 
+    /// <summary>Whether an operator has drained it. Invariant: it is not open then.</summary>
+    public bool IsDrained { get; init; }
+
     /// <summary>Whether it is stopping.</summary>
     public Departure Departure { get; init; }
 

@@ -66,6 +66,10 @@ internal static class GrantText
         [ServiceNames.Processes] = [ProgramLimits.Count, ProgramLimits.Memory, ProgramLimits.Time],
     };
 
+    /// <summary>The actions of a service; none if it is granted as a whole, as <c>processes</c> is within its limits.</summary>
+    public static IReadOnlyList<string> ActionsOf(string service) =>
+        service == ServiceNames.Processes ? [] : s_actions.GetValueOrDefault(service, []);
+
     /// <summary>Parses a grant.</summary>
     /// <returns>The service, and what limits it; null if it is granted as a whole.</returns>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>

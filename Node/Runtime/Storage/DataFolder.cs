@@ -11,7 +11,7 @@ namespace Wetware.Host.Storage;
 /// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see pex.capnp), <c>revocations</c> (lines of
 /// base64), <c>policy</c> (of the cluster), <c>alone</c> (when this node was last the only voter),
 /// <c>security</c> (the options that must not be left out), <c>new</c> (see <see cref="FolderHistory"/>),
-/// <c>log/</c>, <c>payloads/</c> (scratch space, deleted at each start), <c>lock</c>.
+/// <c>restricted</c> (the allowed peers with a section in the policy file), <c>log/</c>, <c>payloads/</c> (scratch space, deleted at each start), <c>lock</c>.
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
@@ -149,6 +149,7 @@ internal sealed class DataFolder : IDisposable
             "sequence",
             "revocations",
             "policy",
+            "restricted",
             "alone",
             "superseded",
             "security",

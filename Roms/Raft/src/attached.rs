@@ -36,7 +36,7 @@ fn found(client: &mut Client, count: usize) -> Result<()> {
     while began.elapsed() < START_TIME {
         let members = client.statuses()?;
         if members.len() == count {
-            client.found(&members[0])?;
+            client.tell(&members[0], "member-found")?;
             return members.iter().try_for_each(|member| client.execute(&format!("member-add {}", member.id)).map(drop));
         }
         std::thread::sleep(PAUSE);

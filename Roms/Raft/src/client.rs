@@ -10,12 +10,22 @@ const STATUS_TIME: Duration = Duration::from_secs(2);
 const COMMAND_TIME: Duration = Duration::from_secs(5);
 const SEARCH_TIME: Duration = Duration::from_secs(20);
 /// How long the members of nodes that have just started may take to appear.
-const START_TIME: Duration = Duration::from_secs(5);
+pub const START_TIME: Duration = Duration::from_secs(5);
 
 type Reply = Rc<Cell<Option<String>>>;
 
 /// What a member says about itself.
-pub struct Status { pub peer: String, pub summary: String, pub term: u64, pub commit: u64, pub id: u64, pub voters: Vec<u64>, pub learners: Vec<u64> }
+pub struct Status {
+    pub peer: String,
+    pub summary: String,
+    pub term: u64,
+    pub commit: u64,
+    pub id: u64,
+    pub voters: Vec<u64>,
+    pub learners: Vec<u64>,
+    /// The term and the index of its last entry; none for a member of version 0.2.
+    pub last: Option<(u64, u64)>,
+}
 
 impl Status {
     fn parse(peer: &str, reply: &str) -> Option<Status> {
@@ -23,7 +33,8 @@ impl Status {
         let number = |name| field(name)?.parse().ok();
         let ids = |name| Some(field(name)?.split(',').filter_map(|id| id.parse().ok()).collect());
         let summary = reply.strip_prefix("ok ")?.split(" id ").next()?.into();
-        Some(Status { peer: peer.into(), summary, term: number("term")?, commit: number("commit")?, id: number("id")?, voters: ids("voters")?, learners: ids("learners")? })
+        let last = number("last-term").zip(number("last"));
+        Some(Status { peer: peer.into(), summary, last, term: number("term")?, commit: number("commit")?, id: number("id")?, voters: ids("voters")?, learners: ids("learners")? })
     }
 }
 
@@ -61,9 +72,10 @@ impl Client {
         Status::parse("", &format!("ok {}", self.execute("status")?)).ok_or_else(|| Error("the group is of another version".into()))
     }
 
-    pub fn found(&self, first: &Status) -> Result<()> {
-        let member: Vec<_> = self.members.iter().filter(|(peer, _)| *peer == first.peer).cloned().collect();
-        Client::ask(&member, &format!("member-found {}", first.id), COMMAND_TIME, false).map(drop)
+    /// Sends a command with its own id to one member. Only its next status shows the effect.
+    pub fn tell(&self, receiver: &Status, verb: &str) -> Result<()> {
+        let member: Vec<_> = self.members.iter().filter(|(peer, _)| *peer == receiver.peer).cloned().collect();
+        Client::ask(&member, &format!("{} {}", verb, receiver.id), COMMAND_TIME, false).map(drop)
     }
 
     /// A put is repeated only if it certainly had no effect.

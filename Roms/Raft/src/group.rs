@@ -25,7 +25,7 @@ impl Group {
         let mut peers = self.members();
         if peers.is_empty() { self.client.require_no_group()?; }
         if let Some(down) = peers.iter().find(|peer| self.session.at(peer).is_err()) {
-            let advice = "start that node, or 'replace' the member. If a majority is gone for good, as after a restore, 'destroy' the group";
+            let advice = "start that node, or 'replace' the member. If a majority is gone for good, see 'recover'";
             return Err(Error(format!("there is a group, and its node {} is down: {}", name_of(down), advice)));
         }
         let (existing, free) = (peers.len(), self.free()?);
@@ -37,7 +37,7 @@ impl Group {
         for peer in &peers { self.detach(peer)?; }
         let members = peers.iter().map(|peer| self.wait_for(peer)).collect::<Result<Vec<_>>>()?;
         // Only if all members answer is it certain that none has data.
-        if members.iter().all(|member| member.term == 0) { self.client.found(&members[0])?; }
+        if members.iter().all(|member| member.term == 0) { self.client.tell(&members[0], "member-found")?; }
         members.iter().try_for_each(|member| self.admit(member))
     }
 
@@ -81,6 +81,41 @@ impl Group {
         Ok(())
     }
 
+    /// Continues from the running member with the latest log, or from a named one. Without a confirmation, it only says what would be lost.
+    pub fn recover(&mut self, node: Option<&str>, is_confirmed: bool) -> Result<()> {
+        if self.programs.is_empty() { return Err(client::no_group()); }
+        // After a restart of its node, a member takes a moment to appear, and must not count as lost.
+        for peer in self.members() { if self.session.at(&peer).is_ok() { self.wait_within(&peer, client::START_TIME).ok(); } }
+        let mut survivors = self.client.statuses()?;
+        survivors.retain(|one| one.term > 0 && self.programs.iter().any(|program| program.node == one.peer));
+        survivors.sort_by_key(|one| (one.last, one.commit));
+        let none = || Error("no running member has data; start the node of one, or 'destroy' the group".into());
+        let latest = survivors.last().ok_or_else(none)?;
+        if 2 * survivors.iter().filter(|one| latest.voters.contains(&one.id)).count() > latest.voters.len() {
+            return Err(Error("a majority of the voters runs, so the group needs no recovery; see 'replace'".into()));
+        }
+        let peer = match node { Some(node) => choose(survivors.iter().map(|one| one.peer.clone()).collect(), node, "running member with data on")?, None => latest.peer.clone() };
+        let others: Vec<_> = self.members().iter().filter(|other| **other != peer).map(|other| name_of(other)).collect();
+        for one in &survivors { println!("{} has entries up to {}", name_of(&one.peer), one.last.map_or(one.commit, |last| last.1)); }
+        println!("{} continues alone; puts that it never received are lost", name_of(&peer));
+        for name in &others { println!("the member on {} is removed, with its folder", name); }
+        if !is_confirmed {
+            return Err(Error(format!("nothing was changed. If the others can come back, start them instead. Otherwise run: recover {} confirm", name_of(&peer))));
+        }
+        let mut survivor = self.wait_for(&peer)?;
+        if survivor.last.is_none() {
+            self.put(&peer, self.programs.iter().find(|one| one.node == peer).map_or(0, |one| one.revision))?;
+            survivor = self.wait_for(&peer)?;
+        }
+        // The others go first. A node that returns then starts no member, so the old group cannot continue beside the new one.
+        others.iter().try_for_each(|name| self.delete(name))?;
+        self.client.tell(&survivor, "member-recover")?;
+        if self.client.leader_status()?.voters.iter().any(|id| *id == survivor.id || node_of(*id) != name_of(&peer)) {
+            return Err(Error("the old members are still running; stop their nodes, and try again".into()));
+        }
+        Ok(println!("recovered /{}/{}; 'start' or 'add' gives it further members", peer, ANCHOR))
+    }
+
     pub fn destroy(&mut self) -> Result<()> {
         if self.programs.is_empty() { return Err(client::no_group()); }
         self.members().iter().try_for_each(|peer| self.delete(&name_of(peer)))
@@ -109,7 +144,9 @@ impl Group {
         self.session.update_program(MEMBER, &program, revision)?.then_some(()).ok_or_else(|| Error(format!("{} has just changed; try again", name)))
     }
 
-    fn wait_for(&mut self, peer: &str) -> Result<Status> {
+    fn wait_for(&mut self, peer: &str) -> Result<Status> { self.wait_within(peer, START_TIME) }
+
+    fn wait_within(&mut self, peer: &str, time: Duration) -> Result<Status> {
         let (began, name) = (Instant::now(), program_name(peer));
         loop {
             // Until the program runs, its predecessor on the node could answer.
@@ -117,7 +154,7 @@ impl Group {
             if problem.is_none() {
                 if let Some(status) = self.client.statuses()?.into_iter().find(|one| one.peer == peer) { return Ok(status); }
             }
-            if began.elapsed() > START_TIME {
+            if began.elapsed() > time {
                 return Err(Error(format!("{0}: {1}; see 'ww program logs {0}'", name, problem.as_deref().unwrap_or("it does not answer"))));
             }
             std::thread::sleep(PAUSE);

@@ -53,6 +53,12 @@ impl Member {
                 self.store.found();
                 "ok ".into()
             }
+            ("member-recover", Some(id)) if id == self.store.raft.id && self.store.raft.term > 0 && self.disk.is_some() => {
+                self.store.recover(new_id(&address::node_of(id)));
+                self.flush()?;
+                // The topic of a member has its id, so it must start again.
+                return Err(Error("recovered as the only member; restarting".into()));
+            }
             ("member-add" | "member-remove", Some(id)) => (if self.store.change(id, verb == "member-add") { "ok " } else { RETRY }).into(),
             _ if command.len() > store::BATCH_BYTES => "a command has at most 8 KiB".into(),
             _ => match self.store.propose(&command) {
@@ -69,8 +75,8 @@ impl Member {
         let role = if config.votes(*id) { format!("{:?}", role).to_lowercase() } else if *term > 0 { "learner".into() } else { "empty".into() };
         let list = |ids: &[u64]| ids.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
         format!(
-            "ok {} term {} commit {} keys {} snapshot {} id {} voters {} learners {}",
-            role, term, log.commit, state.len(), snapshot.index, id, list(&config.voters), list(&config.learners)
+            "ok {} term {} commit {} keys {} snapshot {} id {} voters {} learners {} last {} last-term {}",
+            role, term, log.commit, state.len(), snapshot.index, id, list(&config.voters), list(&config.learners), log.last(), log.last_term()
         )
     }
 
@@ -89,12 +95,15 @@ impl Member {
 
 fn disk_failure(failure: std::io::Error) -> Error { Error(format!("{}: {}", disk::LOG, failure)) }
 
+fn random() -> u64 { RandomState::new().build_hasher().finish() }
+
+fn new_id(node: &str) -> u64 { random() << address::NODE_BITS | u64::from_str_radix(node, 16).expect("the name of a node") }
+
 fn open_store(node: &str, has_disk: bool) -> Result<Store> {
-    let random = RandomState::new().build_hasher().finish();
     let stored = if has_disk { Disk::read().map_err(disk_failure)? } else { None };
     match stored.map(|bytes| wal::read(&bytes)) {
-        None => Ok(Store::new(random << address::NODE_BITS | u64::from_str_radix(node, 16).expect("the name of a node"), COMPACT_AFTER, random)),
-        Some(Some(saved)) if address::node_of(saved.id) == node => Ok(Store::resume(saved, COMPACT_AFTER, random)),
+        None => Ok(Store::new(new_id(node), COMPACT_AFTER, random())),
+        Some(Some(saved)) if address::node_of(saved.id) == node => Ok(Store::resume(saved, COMPACT_AFTER, random())),
         _ => Err(Error(format!("the log is damaged, or is of another node or version; run: ww run --grant all raft.wasm replace {0} {0}", node))),
     }
 }

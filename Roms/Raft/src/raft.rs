@@ -13,7 +13,7 @@ use ww::{Error, Result};
 use {client::Client, group::Group};
 
 const USAGE: &str = "usage: [start [MEMBERS [channels|topics]]] | get KEY | put KEY VALUE | status | shell | bench PUTS \
-    | add NODE | remove NODE | replace NODE [NODE] | upgrade | destroy | version";
+    | add NODE | remove NODE | replace NODE [NODE] | recover [NODE [confirm]] | upgrade | destroy | version";
 
 /// Fails with the command line that has the grants.
 fn require(grants: &[&str]) -> Result<()> {
@@ -80,6 +80,9 @@ fn main() {
         ["remove", node] => group(None)?.remove(node),
         ["replace", old] => group(None)?.replace(old, None),
         ["replace", old, new] => group(None)?.replace(old, Some(new)),
+        ["recover"] => group(None)?.recover(None, false),
+        ["recover", node] => group(None)?.recover(Some(node), false),
+        ["recover", node, "confirm"] => group(None)?.recover(Some(node), true),
         ["upgrade"] => group(None)?.upgrade(),
         ["destroy"] => group(None)?.destroy(),
         ["get" | "put", key, ..] if key.contains(' ') => Err(Error("a key has no spaces".into())),

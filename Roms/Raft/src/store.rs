@@ -57,6 +57,17 @@ impl Store {
         self.raft.campaign(false);
     }
 
+    /// Makes this member the only voter of a new group with all that its log has, because the others may have committed any of it.
+    /// The id must be new: the old members then send to nobody, and their higher terms cannot reach the new group.
+    pub fn recover(&mut self, id: u64) {
+        let log = &self.raft.log;
+        for entry in log.slice(log.applied, log.last(), usize::MAX) { self.apply(&String::from_utf8_lossy(&entry.data)); }
+        let (term, index) = (self.raft.term + 1, self.raft.log.last() + 1);
+        self.take_snapshot(index, term);
+        let snapshot = Snapshot { config: Config { voters: vec![id], ..Config::default() }, ..self.raft.snapshot.clone() };
+        *self = Store::resume(wal::Saved { id, snapshot, hard: (term, 0, index), entries: vec![] }, self.compact_after, id);
+    }
+
     /// Takes the next step that makes a member a voter, or removes it. Returns true if this member leads, and none is left.
     pub fn change(&mut self, id: u64, is_wanted: bool) -> bool {
         let raft = &mut self.raft;

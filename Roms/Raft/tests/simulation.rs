@@ -67,10 +67,33 @@ fn run(seed: u64) {
     }
     assert!(members.iter().all(|member| member.raft.config.voters.len() == count && member.state == members[0].state), "seed {}: the members do not converge", seed);
 
+    recover(&mut members, seed);
+
     let at = below(disks[0].len());
     disks[0][at] ^= 1 << below(8);
     store(&mut disks[0], Some(wal::append(&members[0].raft, members[0].raft.log.last())));
     assert!(wal::read(&disks[0]).is_none(), "seed {}: a flipped bit is not noticed", seed);
+}
+
+/// The leader survives alone, with a put that no other member has. It keeps that, also over a restart, and commits without the others.
+fn recover(members: &mut [Store], seed: u64) {
+    let leader = match members.iter_mut().find(|member| member.raft.role == Role::Leader) { Some(leader) => leader, None => return };
+    let (mut expected, mut disk) = (leader.state.clone(), vec![]);
+    if leader.propose(b"put late 1").is_some() { expected.insert("late".into(), "1".into()); }
+    drop(leader.work());
+    store(&mut disk, Some(wal::checkpoint(&leader.raft)));
+    let mut survivor = Store::resume(wal::read(&disk).expect("a sound log"), 10, seed);
+    survivor.recover(100);
+    store(&mut disk, survivor.work());
+    let mut survivor = Store::resume(wal::read(&disk).expect("a sound log"), 10, seed);
+    for _ in 0..50 {
+        survivor.raft.tick();
+        store(&mut disk, survivor.work());
+    }
+    assert!(survivor.propose(b"put next 2").is_some(), "seed {}: the survivor does not lead", seed);
+    store(&mut disk, survivor.work());
+    expected.insert("next".into(), "2".into());
+    assert!(survivor.state == expected && survivor.outbox.is_empty(), "seed {}: the survivor does not continue alone with its data", seed);
 }
 
 fn store(disk: &mut Vec<u8>, write: Option<Write>) {

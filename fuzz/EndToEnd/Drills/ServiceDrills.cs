@@ -151,7 +151,7 @@ internal static class ServiceDrills
 
         static async Task<string> SetAsync(WetwareNode node, string policy)
         {
-            await node.Session.Members.SetPolicyAsync(policy, open: policy.Length == 0);
+            await node.Session.Members.Forced.SetPolicyAsync(policy);
             return policy;
         }
     }

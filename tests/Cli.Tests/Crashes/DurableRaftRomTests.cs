@@ -120,6 +120,42 @@ public sealed class DurableRaftRomTests
         );
     }
 
+    [Theory]
+    [InlineData("channels")]
+    [InlineData("topics")]
+    public async Task The_group_continues_from_one_survivor(string transport)
+    {
+        using var cluster = await Trio.StartAsync();
+        var survivor = cluster.Nodes[0];
+        (await RunAsync("start", "3", transport)).Succeeded();
+        (await RunAsync("put", "first", "kept")).Succeeded();
+        await Patience.Until(
+            () => RunAsync("status"),
+            static status => status.OutputLines.Count(static line => line.Contains("keys 1")) == 3,
+            "the put"
+        );
+        Assert.Contains("needs no recovery", (await RunAsync("recover")).Error, StringComparison.Ordinal);
+
+        Assert.All(cluster.Nodes, static node => node.Kill());
+        (await Ww.RunAsync("recover", "--data", survivor.Data, "--yes")).Succeeded();
+        await survivor.StartAsync();
+        Assert.Contains("nothing was changed", (await RunAsync("recover")).Error, StringComparison.Ordinal);
+        (await RunAsync("recover", survivor.Peer, "confirm")).Succeeded();
+
+        Directory.Delete(cluster.Nodes[1].Data, recursive: true);
+        await cluster.Nodes[1].StartAsync(survivor.Address);
+        await Patience.Until(
+            () => Ww.RunAsync("ls", "--join", survivor.Address),
+            static nodes => nodes.OutputLines.Count == 2,
+            "the new node"
+        );
+        (await RunAsync("add", cluster.Nodes[1].Peer)).Succeeded();
+        Assert.Equal("kept\n", (await RunAsync("get", "first")).Output);
+
+        Task<Ended> RunAsync(params string[] command) =>
+            Ww.RunAsync(["run", "--join", survivor.Address, "--grant", "anchors,channels,detach,pubsub", s_rom, .. command]);
+    }
+
     private static async Task<string> AskAsync(Trio cluster, params string[] command) =>
         (await Ww.RunAsync(["run", .. cluster.Join, "--grant", "anchors,channels,detach", s_rom, .. command])).Succeeded().Output;
 

@@ -30,7 +30,15 @@ public sealed class AuthTests : IDisposable
 
         var admin = _folder.File("admin.pem");
         await IssueAsync(key, admin, "client");
-        (await Ww.RunAsync(["auth", "revoke", peer, "--key", key, "--identity", admin, .. join])).Succeeded();
+        string[] operate = ["--key", key, "--identity", admin, .. join];
+        var next = _folder.File("next.pem");
+        (await Ww.RunAsync(["auth", "revoke", node.Peer, .. operate])).Refused(1, "would lose its majority", "--force");
+        (await Ww.RunAsync(["auth", "rotate", next, "--dry-run", .. operate])).Succeeded();
+        Assert.False(File.Exists(next));
+        var effects = (await Ww.RunAsync(["auth", "revoke", peer, "--dry-run", .. operate])).Succeeded().OutputLines;
+        Assert.Equal([$"info: peer {peer} loses all access for good", "nothing was changed"], effects);
+        (await Ww.RunAsync(["ls", .. join, "--identity", alice])).Succeeded();
+        Assert.Empty((await Ww.RunAsync(["auth", "revoke", peer, .. operate])).Succeeded().Error);
         (await Ww.RunAsync(["ls", .. join, "--identity", alice])).Refused(3, "it may not let peer");
         var listed = (await Ww.RunAsync("auth", "list", "--key", key)).Succeeded().OutputLines;
         Assert.Equal(3, listed.Count);

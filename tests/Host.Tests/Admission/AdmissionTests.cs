@@ -88,7 +88,7 @@ public sealed class AdmissionTests : IDisposable
         await EndAsync(other);
         await ClosedCluster.UntilRefusedAsync(() => ClosedCluster.ConnectAsync(two, file));
 
-        await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", two.Peer), Limit);
+        await one.Session.Members.Forced.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", two.Peer), Limit);
         await ClosedCluster.UntilAsync(one, 1);
     }
 

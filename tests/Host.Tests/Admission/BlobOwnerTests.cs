@@ -82,6 +82,8 @@ public sealed class BlobOwnerTests
 
         public IReadOnlyList<PeerId> List() => peers;
 
+        public IReadOnlySet<string> ListLeaving() => new HashSet<string>();
+
         public PeerId Resolve(string name) => PeerId.None;
 
         public Task<RemoteNode> ConnectAsync(PeerId peer)

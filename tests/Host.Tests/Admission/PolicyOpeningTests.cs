@@ -86,17 +86,15 @@ public sealed class PolicyOpeningTests : IDisposable
         // The node has not applied the policy yet.
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("", Limit));
         Assert.Equal(FailureReason.Conflict, refusal.Reason);
-        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync(" \n", open: true, Limit));
+        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.Forced.SetPolicyAsync(" \n", Limit));
         Assert.Equal(FailureReason.Invalid, refusal.Reason);
 
-        // This call is also a check that the second overload leaves no earlier source ambiguous.
-#pragma warning disable xUnit1051
-        await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("", default));
-#pragma warning restore xUnit1051
+        Assert.True((await node.Session.DryRun.SetPolicyAsync("", Limit)).IsDangerous);
+        Assert.False((await node.Session.DryRun.SetPolicyAsync("[anyone]", Limit)).IsDangerous);
         await PolicyTests.UntilPolicyAsync(node);
         Assert.Equal(Tenants, (await members.GetPolicyAsync(Limit)).Text);
 
-        await members.SetPolicyAsync("", open: true, Limit);
+        await members.Forced.SetPolicyAsync("", Limit);
         await Eventually.TrueAsync(async () => (await members.GetPolicyAsync(Limit)).Source.Length == 0);
     }
 
@@ -118,10 +116,17 @@ public sealed class PolicyOpeningTests : IDisposable
 
         await File.WriteAllTextAsync(file, text, Limit);
         var log = new Warnings();
-        await using var node = await WetwareNode.StartAsync(options, log, Limit);
+        var node = await WetwareNode.StartAsync(options, log, Limit);
         await File.WriteAllTextAsync(file, "[anyone]\nview = true\n", Limit);
         await Eventually.TrueAsync(() => log.Lines.Any(line => line.Contains($"it lacks [peer.{peer}]", StringComparison.Ordinal)));
         Assert.Equal(text, (await node.Session.Members.GetPolicyAsync(Limit)).Text);
+
+        // The file is still cut off at the next start.
+        await Eventually.TrueAsync(() => File.Exists(Path.Combine(options.DataFolder, "restricted")));
+        await node.DisposeAsync();
+        refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
+        Assert.Contains($"may be cut off, and would open the cluster: it lacks [peer.{peer}]", refusal.Message, StringComparison.Ordinal);
+        await using var confirmed = await WetwareNode.StartAsync(options with { DropSecurity = ["policy"] }, cancellationToken: Limit);
     }
 
     private static ClusterPolicy? Read(string? text) => text is null ? null : PolicyReader.Read(text, "test.toml", ServiceNames.All);

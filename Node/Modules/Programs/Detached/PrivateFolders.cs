@@ -56,6 +56,19 @@ internal sealed class PrivateFolders(string root, long bytesMax)
 
     public List<Entry> List() => Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(Parse).OfType<Entry>()] : [];
 
+    public bool HasFiles(Entry folder)
+    {
+        try
+        {
+            return Directory.EnumerateFileSystemEntries(PathOf(folder)).Any();
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // A new size has just renamed it, or its program was removed.
+            return true;
+        }
+    }
+
     public void Delete(Entry folder) => Directory.Delete(PathOf(folder), recursive: true);
 
     private static Entry? Parse(string path) =>

@@ -68,21 +68,22 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
         return isRemoved;
     }
 
-    private static void Require(long amount, ExceededLimit limit, string refusal)
-    {
-        if (amount > limit.Value)
-        {
-            throw new WetwareException(FailureReason.Exhausted, refusal) { Limit = limit };
-        }
-    }
-
-    private async Task<StoredProgram?> FindAsync(Delegator caller, string name)
+    /// <summary>Returns a program that the caller may change; null if there is none.</summary>
+    public async Task<StoredProgram?> FindAsync(Delegator caller, string name)
     {
         caller.Rights.Require(ServiceNames.Detach, GrantText.Write, name);
         var program = await store.FindAsync(name).ConfigureAwait(false);
         return program is null || caller.Controls(program)
             ? program
             : throw new WetwareException(FailureReason.Denied, $"program '{name}' belongs to another account");
+    }
+
+    private static void Require(long amount, ExceededLimit limit, string refusal)
+    {
+        if (amount > limit.Value)
+        {
+            throw new WetwareException(FailureReason.Exhausted, refusal) { Limit = limit };
+        }
     }
 
     private string NodeOf(ProgramSpec spec, StoredProgram? old) =>

@@ -86,6 +86,25 @@ internal sealed class ProgramServer(ModuleContext node, Lazy<DetachedPrograms> p
         }
     }
 
+    public async ValueTask FoldersAsync(CallContext<ProgramService.FoldersParams.Reader, ProgramService.FoldersResults.Builder> call)
+    {
+        using var permit = await caller.Rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var name = PeerText.Read(call.Params.Name);
+        var program = await programs.Value.Admin.FindAsync(caller, name).ConfigureAwait(false) ?? throw ProgramClient.NotFound(name);
+        var survey = await Store.SurveyAsync(node.RoutingTable).ConfigureAwait(false);
+        var found = await programs.Value.Folders.FindAsync(program, survey, call.Cancellation).ConfigureAwait(false);
+        FolderFinder.Write(call.Results.InitFolders(found.Count), found);
+    }
+
+    public ValueTask LocalFoldersAsync(
+        CallContext<ProgramService.LocalFoldersParams.Reader, ProgramService.LocalFoldersResults.Builder> call
+    )
+    {
+        var found = caller.IsOperator ? programs.Value.Folders.ListOwn() : throw caller.Rights.Denied(ServiceNames.MemberAdmin);
+        FolderFinder.Write(call.Results.InitFolders(found.Count), found);
+        return ValueTask.CompletedTask;
+    }
+
     public ValueTask RestrictAsync(CallContext<ProgramService.RestrictParams.Reader, ProgramService.RestrictResults.Builder> call)
     {
         var services = TextList.Read(call.Params.Services, "the list of services", ExceededLimit.Of(Limits.SpecBytesMax));

@@ -1,6 +1,7 @@
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core.Threading;
+using Wetware.Host.Membership;
 using Wetware.Host.Services.Queues;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Queues;
@@ -12,12 +13,11 @@ namespace Wetware.Host.Services.Detached;
 /// The keys of detached programs: their specifications, the states and locks of their instances, and a version that each change of a
 /// specification writes. Safe for concurrent use.
 /// </summary>
-internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean)
+internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hosts)
 {
     public const string Service = "programs";
     public const string Version = "version";
-
-    private const string Specs = "spec/";
+    public const string Specs = "spec/";
 
     public ReservedKeys Keys => keys;
 
@@ -38,6 +38,7 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean)
         return new(
             nodes,
             lean.Among(nodes),
+            hosts.ListLeaving(),
             states.ToDictionary(static entry => entry.Key, static entry => (ReadState(entry), entry.Revision), StringComparer.Ordinal),
             locks.ToDictionary(static entry => entry.Key, SlotLock.HolderOf, StringComparer.Ordinal)
         );

@@ -34,7 +34,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     {
         _node = node;
         _store = store;
-        _replica = new(node.OpenStaleKeys(ProgramStore.Service), store.Lean);
+        _replica = new(node.OpenStaleKeys(ProgramStore.Service), store.Lean, node.Hosts);
         _launcher = launcher;
         _sweeper = new(node, store, folders, Runs);
         _placement = new(node.Peer);

@@ -8,6 +8,7 @@ namespace Wetware.Host.Services.Detached;
 internal sealed class ProgramSurvey(
     RoutingSnapshot nodes,
     HashSet<PeerId> lean,
+    IReadOnlySet<string> leaving,
     Dictionary<string, (ProgramInstance State, ulong Revision)> states,
     Dictionary<string, PeerId> holders
 )
@@ -16,7 +17,13 @@ internal sealed class ProgramSurvey(
 
     public IReadOnlyDictionary<string, (ProgramInstance State, ulong Revision)> States => states;
 
-    /// <summary>The known nodes on which a program may run.</summary>
+    /// <summary>Whether an operator has drained or removed a node.</summary>
+    public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
+
+    /// <summary>
+    /// The known nodes on which a program may run. Instances with a count give up a node that is leaving, unless there is no other one, or
+    /// they would leave their private folders behind.
+    /// </summary>
     public List<PeerId> NodesOf(StoredProgram program)
     {
         var found = new List<PeerId>();
@@ -26,6 +33,11 @@ internal sealed class ProgramSurvey(
             {
                 found.Add(record.Peer);
             }
+        }
+
+        if (program.Spec is { Count: > 0, FolderBytes: 0 } && !found.TrueForAll(IsLeaving))
+        {
+            found.RemoveAll(IsLeaving);
         }
 
         return found;

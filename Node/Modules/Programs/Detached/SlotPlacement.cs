@@ -68,6 +68,7 @@ internal sealed class SlotPlacement(PeerId self)
             .. loads.Keys.OrderBy(node =>
                 (
                     node == last?.Node ? bias : 0,
+                    survey.IsLeaving(node),
                     state == ProgramState.Blocked ? 0 : loads[node],
                     new Prng(node.Tail ^ slot.Program.Id ^ revision).Next()
                 )

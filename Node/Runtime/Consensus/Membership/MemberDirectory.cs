@@ -123,6 +123,15 @@ internal sealed class MemberDirectory
     /// <summary>Whether an operator has removed the member, so that it must not be admitted automatically.</summary>
     public bool IsRetired(NodeId node) => Array.IndexOf(_retired, node) >= 0;
 
+    /// <summary>The names of the nodes that an operator has drained or removed, unless they have returned with another data folder.</summary>
+    public HashSet<string> ListLeaving()
+    {
+        var members = Members.ToLookup(static member => member.IsDrained, static member => member.Node);
+        var leaving = members[true].Concat(_retired).Select(static node => node.ToString()).ToHashSet(StringComparer.Ordinal);
+        leaving.ExceptWith(members[false].Select(static node => node.ToString()));
+        return leaving;
+    }
+
     /// <summary>Records that an operator has removed a member. If there are too many, the oldest is forgotten.</summary>
     public void Retire(NodeId node)
     {

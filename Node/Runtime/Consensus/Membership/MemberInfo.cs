@@ -14,6 +14,13 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
     // The number of bits of a member's number that come from its data folder.
     private const int FolderBits = 24;
 
+    /// <summary>Whether an operator has drained it. False below cluster level 8. An order that lets it vote again ends that.</summary>
+    public bool IsDrained
+    {
+        get => field && !Votes;
+        init;
+    }
+
     /// <summary>
     /// Returns the member number of a peer with a data folder: five bytes from the end of its id, which come from a hash or a public key,
     /// and three bytes of the folder's incarnation. With another folder, it is another member, because it has lost its promises.
@@ -42,6 +49,11 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
         {
             writer.Write((ushort)address.Bytes.Length);
             writer.Write(address.Bytes);
+        }
+
+        if (IsDrained)
+        {
+            writer.Write(true);
         }
 
         return stream.ToArray();
@@ -82,7 +94,7 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
             rest = rest[(2 + length)..];
         }
 
-        return new MemberInfo(node, peer, addresses.ToImmutable(), bytes[0] != 0);
+        return new MemberInfo(node, peer, addresses.ToImmutable(), bytes[0] != 0) { IsDrained = rest is [1, ..] };
     }
 
     private static ulong PeerPart(in PeerId peer)

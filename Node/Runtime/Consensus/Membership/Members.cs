@@ -136,6 +136,7 @@ internal sealed class Members
             Node = id,
             Peer = _directory.Find(id)?.Peer ?? PeerId.None,
             Role = config.Learners.Contains(id) ? MemberRole.Learner : MemberRole.Voter,
+            IsDrained = _directory.Find(id) is { IsDrained: true },
             IsLeader = _node.SoftState.Leader == id,
             IsLive = isLed && _plan.IsUp(id),
             Silent = tick * _watch.SilentTicks(id),

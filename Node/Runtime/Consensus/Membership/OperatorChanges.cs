@@ -30,6 +30,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             MemberOrderKind.Replace => Replace(order.Node, order.With),
             MemberOrderKind.Promote => Promote(order.Node),
             MemberOrderKind.Transfer => Transfer(order.Node),
+            MemberOrderKind.Drain => Drain(order.Node),
             _ => Verdict.Refused("the leader does not know this order"),
         };
         // A refusal is final, so it must not come from a leader that has not heard from the others yet.
@@ -42,7 +43,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     {
         if (node.ConfState.Contains(order.Node))
         {
-            return Verdict.Done;
+            return directory.Find(order.Node) is { IsDrained: true } drained ? Rewrite(drained with { Votes = true }) : Verdict.Done;
         }
 
         var member = new MemberInfo(order.Node, order.Peer, order.Addresses, Votes: true);
@@ -160,6 +161,53 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
 
         node.TransferLeader(voter);
         return Verdict.Waits($"member {voter} has been asked to lead");
+    }
+
+    /// <summary>
+    /// Marks the member, and then moves its vote to a spare. Without one, an even number of voters shrinks, because it tolerates no more
+    /// failures than one voter less. An odd number stays, and the order is done with the vote in its place.
+    /// </summary>
+    private Verdict Drain(NodeId member)
+    {
+        if (directory.Find(member) is not { } known)
+        {
+            return Verdict.Refused($"there is no member {member}; 'ww member ls' lists them");
+        }
+
+        if (!known.IsDrained)
+        {
+            return Rewrite(known with { Votes = false, IsDrained = true });
+        }
+
+        var voters = node.ConfState.Voters;
+        if (!voters.Contains(member))
+        {
+            return Verdict.Done;
+        }
+
+        if (plan.FindSubstitute(member) is { } spare)
+        {
+            return member == node.Id ? TransferAway() : Propose(MembershipPlanner.Exchange(member, spare.Node));
+        }
+
+        if (plan.FindComing() is { } coming)
+        {
+            return Verdict.Waits(Lacks(coming.Node));
+        }
+
+        if (voters.Length % 2 == 0 && voters.Remove(member).All(other => plan.IsUp(other) && directory.Find(other) is { Votes: true }))
+        {
+            return member == node.Id ? TransferAway() : Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, member));
+        }
+
+        return Verdict.Done;
+    }
+
+    /// <summary>Replicates the data of a member with a change that gives it the role that it has.</summary>
+    private Verdict Rewrite(MemberInfo member)
+    {
+        var role = node.ConfState.Voters.Contains(member.Node) ? ConfChangeType.AddNode : ConfChangeType.AddLearnerNode;
+        return Propose(MembershipPlanner.Change(role, member.Node, member));
     }
 
     private Verdict TransferAway()

@@ -46,6 +46,8 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 
     public PinStore Pins => _store.Value.Pins;
 
+    public PinKeeper Keeper => _store.Value.Keeper;
+
     /// <summary>Returns the stored blocks; null if the node has none.</summary>
     public BlockFolder? FindBlocks() => _store.IsValueCreated ? _store.Value.Blocks : null;
 

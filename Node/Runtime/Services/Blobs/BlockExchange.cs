@@ -19,8 +19,17 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvid
     /// <summary>
     /// The nodes in the order in which they are to hold a blob (rendezvous hashing). A change of members moves few blobs.
     /// </summary>
-    public PeerId[] Rank(Cid root) =>
-        [.. hosts.List().OrderBy(peer => BitConverter.ToUInt64(SHA256.HashData([.. root.Span, .. peer.Bytes])))];
+    public PeerId[] Rank(Cid root)
+    {
+        var leaving = hosts.ListLeaving();
+        return
+        [
+            .. hosts
+                .List()
+                .OrderBy(peer => leaving.Contains(NodeName.Of(peer)))
+                .ThenBy(peer => BitConverter.ToUInt64(SHA256.HashData([.. root.Span, .. peer.Bytes]))),
+        ];
+    }
 
     /// <summary>Returns a verified block. Without a root, only this node is searched.</summary>
     /// <exception cref="WetwareException">No node has sent it.</exception>

@@ -129,7 +129,8 @@ internal sealed class PinKeeper : IAsyncDisposable
         return trouble is null ? roots.Length > 0 : throw new WetwareException(trouble);
     }
 
-    private async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
+    /// <summary>Asks the nodes to hold a blob, in the order of their rank, until enough of them do.</summary>
+    public async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
     {
         var holders = new List<PeerId>();
         var failure = default(WetwareException);

@@ -42,8 +42,10 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
                 {
                     IsDead = isDead,
                     IsUp = isUp,
+                    IsDrained = member.IsDrained,
                     Departure = departure,
-                    IsOpen = isUp && departure == Departure.None && !isDead && members.Find(member.Node) is { Votes: true },
+                    IsOpen =
+                        isUp && departure == Departure.None && !isDead && !member.IsDrained && members.Find(member.Node) is { Votes: true },
                     FreeBytes = replicas[member.Node].FirstOrDefault()?.FreeBytes ?? 0,
                     Traffic = traffic,
                 }

@@ -2,10 +2,11 @@ using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Transport;
-using Wetware.Host.Placement;
+using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;
+using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
@@ -14,18 +15,18 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Members;
 
-/// <summary>The members, for operators.</summary>
+/// <summary>The members, for operators. <see cref="MemberScope"/> checks the rights of each call.</summary>
 internal sealed class MemberAdminServer(
     MemberHandler handler,
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
     GroupRecovery recovery,
-    GroupSurveyor surveyor,
     ClusterUpgrade upgrade,
     SecurityBook security,
-    RevocationBook revocations
-) : MemberAdmin.IServer
+    ChangeGuard guard,
+    HoldingsReader holdings
+)
 {
     public async ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call) =>
         MemberCodec.Write(
@@ -33,27 +34,73 @@ internal sealed class MemberAdminServer(
             await handler.ListAsync(new GroupId(call.Params.Group), call.Cancellation).ConfigureAwait(false)
         );
 
-    public async ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call) =>
-        MemberCodec.Write(
-            call.Results.InitVerdict(),
-            await handler.OrderAsync(MemberCodec.Read(call.Params.Order), call.Cancellation).ConfigureAwait(false)
-        );
-
-    public async ValueTask CanStopAsync(CallContext<MemberAdmin.CanStopParams.Reader, MemberAdmin.CanStopResults.Builder> call)
+    public async ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call)
     {
-        var member = new NodeId(call.Params.Node);
-        var survey = await surveyor.TakeAsync(isLinear: false, call.Cancellation).ConfigureAwait(false);
-        if (!survey.Knows(member))
-        {
-            throw new WetwareException(FailureReason.NotFound, $"there is no member {member}; 'ww member ls' lists them");
-        }
-
-        var risks = new StopAssessment(survey, member).FindRisks(countsHandover: true);
-        ConditionCodec.Write(call.Results.InitRisks(risks.Count), risks);
+        var order = MemberCodec.Read(call.Params.Order);
+        var stop = call.Cancellation;
+        var verdict = await guard.OrderAsync(order, () => handler.OrderAsync(order, stop), stop).ConfigureAwait(false);
+        MemberCodec.Write(call.Results.InitVerdict(), verdict);
     }
 
-    public async ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
-        await revocations.AddAsync(call.Params.Revocation.Memory, call.Cancellation).ConfigureAwait(false);
+    public async ValueTask CanStopAsync(
+        CallContext<MemberAdmin.CanStopParams.Reader, MemberAdmin.CanStopResults.Builder> call,
+        bool namesDependents
+    )
+    {
+        var check = await guard.Members.CheckStopAsync(new(call.Params.Node), namesDependents, call.Cancellation).ConfigureAwait(false);
+        ConditionCodec.Write(call.Results.InitRisks(check.Risks.Count), check.Risks);
+        EffectCodec.Write(call.Results.InitEffects, check.Assessment);
+    }
+
+    public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
+        new(guard.RevokeAsync(call.Params.Revocation.Memory, isForced: false, call.Cancellation));
+
+    public ValueTask PolicyAsync(CallContext<MemberAdmin.PolicyParams.Reader, MemberAdmin.PolicyResults.Builder> call)
+    {
+        var policy = guard.Policies.Current;
+        call.Results.SetText(policy?.Text ?? "");
+        call.Results.SetSource(policy?.Source ?? "");
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call) =>
+        new(guard.SetPolicyAsync(PeerText.Read(call.Params.Text), isForced: false, call.Cancellation));
+
+    public async ValueTask AssessAsync(CallContext<MemberAdmin.AssessParams.Reader, MemberAdmin.AssessResults.Builder> call)
+    {
+        var change = call.Params.Change;
+        var stop = call.Cancellation;
+        var assessing = change.Which switch
+        {
+            AdminChange.Which.Policy => AssessPolicyAsync(PeerText.Read(change.Policy), stop),
+            AdminChange.Which.Statement => guard.Access.AssessAsync(change.Statement.Memory, stop),
+            AdminChange.Which.Removal => guard.Members.AssessAsync(new(change.Removal), LossKind.Removal, stop),
+            AdminChange.Which.Drain => guard.Members.AssessAsync(new(change.Drain), LossKind.Drain, stop),
+            _ => throw new WetwareException(FailureReason.Unsupported, "this node does not know that change"),
+        };
+        var assessment = await assessing.ConfigureAwait(false);
+        EffectCodec.Write(call.Results.InitEffects, assessment);
+    }
+
+    public ValueTask ForceAsync(CallContext<MemberAdmin.ForceParams.Reader, MemberAdmin.ForceResults.Builder> call)
+    {
+        var change = call.Params.Change;
+        return change.Which switch
+        {
+            // An absent change reads as an empty policy.
+            AdminChange.Which.Policy when call.Params.HasChange => new(
+                guard.SetPolicyAsync(PeerText.Read(change.Policy), isForced: true, call.Cancellation)
+            ),
+            AdminChange.Which.Statement => new(guard.RevokeAsync(change.Statement.Memory, isForced: true, call.Cancellation)),
+            _ => throw new WetwareException(FailureReason.Invalid, "this call takes a policy or a statement"),
+        };
+    }
+
+    public ValueTask HoldingsAsync(CallContext<MemberAdmin.HoldingsParams.Reader, MemberAdmin.HoldingsResults.Builder> call)
+    {
+        holdings.ReadOwn().Write(call.Results);
+        return ValueTask.CompletedTask;
+    }
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {
@@ -146,6 +193,9 @@ internal sealed class MemberAdminServer(
         PeerText.Require("the number of members", call.Params.Members.Count, ExceededLimit.Of(Raft.Limits.MembersMax));
         return new(groups.MoveAsync(new GroupId(call.Params.Group), NodeList.Read(call.Params.Members), call.Cancellation));
     }
+
+    private async Task<Assessment> AssessPolicyAsync(string text, CancellationToken stop) =>
+        await guard.Access.AssessAsync(await guard.Policies.CompareAsync(text, stop).ConfigureAwait(false), stop).ConfigureAwait(false);
 
     private async Task<BackupCopy> OpenBackupAsync(ulong id, bool isPartial, CancellationToken stop)
     {

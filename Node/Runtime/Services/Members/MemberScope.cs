@@ -1,8 +1,6 @@
 using Wetware.Client;
-using Wetware.Host.Admission;
 using Wetware.Host.Services.Certificates;
 using Wetware.Host.Sessions;
-using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -10,9 +8,8 @@ namespace Wetware.Host.Services.Members;
 
 /// <summary>The members, as far as a session may see and change them.</summary>
 /// <param name="members">All members.</param>
-/// <param name="policies">The policy for clients.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler policies, SessionRights rights) : MemberAdmin.IServer
+internal sealed class MemberScope(MemberAdminServer members, SessionRights rights) : MemberAdmin.IServer
 {
     /// <summary>Lists and renews certificates.</summary>
     public required CertificateHandler Certificates { get; init; }
@@ -34,7 +31,7 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
         Require(GrantText.Read);
         using var order = rights.Life.Limiter.ForOrder();
         using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
-        await members.CanStopAsync(call).ConfigureAwait(false);
+        await members.CanStopAsync(call, namesDependents: rights.IsOperator).ConfigureAwait(false);
     }
 
     public ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call)
@@ -121,21 +118,42 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyHandler pol
     public ValueTask PolicyAsync(CallContext<MemberAdmin.PolicyParams.Reader, MemberAdmin.PolicyResults.Builder> call)
     {
         Require(GrantText.Read);
-        call.Results.SetText(policies.Current?.Text ?? "");
-        call.Results.SetSource(policies.Current?.Source ?? "");
-        return ValueTask.CompletedTask;
+        return members.PolicyAsync(call);
     }
 
     public ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
     {
         Require(GrantText.Change);
-        return AmongFewAsync(() => new(policies.SetAsync(PeerText.Read(call.Params.Text), open: false, call.Cancellation)));
+        return AmongFewAsync(() => members.SetPolicyAsync(call));
     }
 
-    public ValueTask ForcePolicyAsync(CallContext<MemberAdmin.ForcePolicyParams.Reader, MemberAdmin.ForcePolicyResults.Builder> call)
+    public async ValueTask AssessAsync(CallContext<MemberAdmin.AssessParams.Reader, MemberAdmin.AssessResults.Builder> call)
+    {
+        RequireFor(call.Params.Change);
+        using var order = rights.Life.Limiter.ForOrder();
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        await members.AssessAsync(call).ConfigureAwait(false);
+    }
+
+    public ValueTask ForceAsync(CallContext<MemberAdmin.ForceParams.Reader, MemberAdmin.ForceResults.Builder> call)
+    {
+        RequireFor(call.Params.Change);
+        return AmongFewAsync(() => members.ForceAsync(call));
+    }
+
+    public ValueTask HoldingsAsync(CallContext<MemberAdmin.HoldingsParams.Reader, MemberAdmin.HoldingsResults.Builder> call)
     {
         Require(GrantText.Change);
-        return AmongFewAsync(() => new(policies.SetAsync(PeerText.Read(call.Params.Text), open: true, call.Cancellation)));
+        return members.HoldingsAsync(call);
+    }
+
+    /// <summary>For a statement, the authority's signature is the permission.</summary>
+    private void RequireFor(AdminChange.Reader change)
+    {
+        if (change.Which != AdminChange.Which.Statement)
+        {
+            Require(GrantText.Change);
+        }
     }
 
     private async ValueTask AmongFewAsync(Func<ValueTask> work)

@@ -41,6 +41,8 @@ internal static class OrderTrials
             (MemberOrderKind.Promote, { IsVoter: false }) => member.IsCaughtUp ? Proposes($"+{member}") : WaitsFor(member),
             (MemberOrderKind.Transfer, { Leads: false, IsVoter: true, IsUp: true, Fault: DiskFault.None }) => Waits("lead", $">{member}"),
             (MemberOrderKind.Transfer, not { Leads: true }) => Refuses("cannot lead"),
+            (MemberOrderKind.Drain, null) => Refuses("there is no member"),
+            (MemberOrderKind.Drain, _) => Proposes(member.IsVoter ? $"+{member}" : $"~{member}"),
             _ => (VerdictKind.Done, "", ""),
         };
         var verdict = leader.Members.Order(new(GroupInfo.First, kind, Id(number), with?.Id ?? default) { Peer = PeerOf(number) });

@@ -1,0 +1,114 @@
+using System.CommandLine;
+using Wetware.AspNetCore.Display;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
+using Wetware.Rpc;
+
+namespace Wetware.Cli.Changes;
+
+/// <summary>The options of a command that shows its effects first: <c>--dry-run</c>, and the flag that confirms critical ones.</summary>
+internal sealed class ChangeOptions
+{
+    private readonly Option<bool> _dry = new("--dry-run") { Description = "Print the effects, and change nothing." };
+    private readonly ResultLine _result;
+    private readonly ConfirmationFlag? _confirmation;
+
+    /// <summary>Adds the options to a command.</summary>
+    public ChangeOptions(Command command, ResultLine result, ConfirmationFlag? confirmation = null)
+    {
+        _result = result;
+        _confirmation = confirmation;
+        command.Add(_dry);
+        if (confirmation is not null)
+        {
+            command.Add(confirmation);
+        }
+    }
+
+    public static ConfirmationFlag Force(string what) => new($"Do it even if {what}.", "--force");
+
+    public static ConfirmationFlag Yes(string description) => new(description, "--yes", "-y");
+
+    public static string Line(Effect effect) => Printable.Of(AssessmentDisplay.Line(effect));
+
+    public bool IsDry(ParseResult parsed) => parsed.GetValue(_dry);
+
+    public bool IsConfirmed(ParseResult parsed) => _confirmation is not null && parsed.GetValue(_confirmation);
+
+    public MemberClient MembersOf(ParseResult parsed, WetwareSession session) =>
+        IsConfirmed(parsed) ? session.Members.Forced : session.Members;
+
+    /// <summary>Shows the effects of a change that the node refuses by itself if it is dangerous.</summary>
+    /// <returns>Whether to send the change.</returns>
+    public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
+    {
+        var assessment = await AwaitAsync(parsed, assessing);
+        return (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed)) || Show(parsed, assessment);
+    }
+
+    /// <inheritdoc cref="Require"/>
+    public async Task<bool> RequireAsync(ParseResult parsed, Task<Assessment> assessing) =>
+        Require(parsed, await AwaitAsync(parsed, assessing));
+
+    /// <summary>Shows the effects of a change that the node would not refuse, because deleting is all that it does.</summary>
+    /// <returns>Whether to send the change.</returns>
+    /// <exception cref="CommandException">An effect is critical, and not confirmed.</exception>
+    public bool Require(ParseResult parsed, Assessment assessment)
+    {
+        if (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed))
+        {
+            var first = assessment.Effects[0];
+            var more = assessment.Effects.Count(static effect => effect.Severity == ConditionSeverity.Critical) - 1;
+            string[] parts =
+            [
+                first.Message,
+                more > 0 ? $"--dry-run lists {more} more" : "",
+                first.Remedy,
+                $"repeat the command with {_confirmation?.Name}",
+            ];
+            throw new CommandException(Printable.Of(string.Join("; ", parts.Where(static part => part.Length > 0))));
+        }
+
+        // The confirmation of a deletion says that its loss is known.
+        return Show(parsed, IsDry(parsed) || !Console.IsErrorRedirected ? assessment : new([]));
+    }
+
+    /// <summary>Prints a dry run. Before a real one, a terminal gets all effects, and the log of a script only those that need attention.</summary>
+    /// <returns>Whether to make the change.</returns>
+    public bool Show(ParseResult parsed, Assessment assessment)
+    {
+        if (IsDry(parsed))
+        {
+            var needs = assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}" : "";
+            string[] lines = [.. assessment.Effects.Select(Line).DefaultIfEmpty("no effects"), $"nothing was changed{needs}"];
+            _result.Print(parsed, AssessmentDisplay.Json(assessment), string.Join(Environment.NewLine, lines));
+            return false;
+        }
+
+        foreach (
+            var effect in assessment.Effects.Where(static effect => effect.Severity > ConditionSeverity.Info || !Console.IsErrorRedirected)
+        )
+        {
+            Console.Error.WriteLine($"ww: {Line(effect)}");
+        }
+
+        return true;
+    }
+
+    private async Task<Assessment> AwaitAsync(ParseResult parsed, Task<Assessment> assessing)
+    {
+        try
+        {
+            return await assessing;
+        }
+        catch (WetwareException failure) when (failure is RpcException { Type: RpcErrorType.Unimplemented } && !IsDry(parsed))
+        {
+            Console.Error.WriteLine("ww: the effects are unchecked, because the node runs an earlier release");
+            return new([]);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Services.Detached;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Backup;
+
+/// <summary>What a restore and a recovery have in common: a state of some date, on one node, without the other nodes' folders.</summary>
+internal static class OfflineEffects
+{
+    private const string ProgramKeys = $"{GrantText.Reserved}{ProgramStore.Service}/{ProgramStore.Specs}";
+
+    /// <summary>When the leader accepted the last command of a state; null if it has had none.</summary>
+    public static DateTimeOffset? DateOf(OfflineGroup group) =>
+        group.State.Dates.DateOf(group.State.Clock) is > 0 and var date
+            ? DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(date, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()))
+            : null;
+
+    /// <summary>A date with its age, which shows a forgotten folder or an old backup at a glance.</summary>
+    public static string Describe(DateTimeOffset? date)
+    {
+        if (date is not { } known)
+        {
+            return "no date";
+        }
+
+        var age = DateTimeOffset.UtcNow - known;
+        var ago =
+            age.TotalDays >= 2 ? $"{(int)age.TotalDays} days"
+            : age.TotalHours >= 2 ? $"{(int)age.TotalHours} hours"
+            : $"{Math.Max(0, (int)age.TotalMinutes)} min";
+        return FormattableString.Invariant($"{known.UtcDateTime:s}Z, {ago} ago");
+    }
+
+    public static Effect Loss(string subject, string message, string remedy = "") =>
+        new(EffectKind.DataLost, ConditionSeverity.Warning, subject, message) { Remedy = remedy };
+
+    /// <param name="first">The first group.</param>
+    /// <param name="kept">The node that keeps its data folder; none if no node does.</param>
+    public static IEnumerable<Effect> OfPrograms(OfflineGroup first, PeerId kept)
+    {
+        var programs = first
+            .List(Encoding.UTF8.GetBytes(ProgramKeys))
+            .Select(static key => StoredProgram.Read(new KeyEntry("", key.Value, 0, null)));
+        foreach (var program in programs.Where(program => program.Node.IsNone || program.Node != kept))
+        {
+            var subject = $"program {program.Name}";
+            if (program.Spec.FolderBytes > 0)
+            {
+                var where = kept.IsNone ? "are not in a backup" : "on other nodes are not recovered";
+                yield return Loss(
+                    subject,
+                    $"the private folders of program '{program.Name}' {where}",
+                    "copy them from programs/ of the old data folders"
+                );
+            }
+
+            if (!program.Node.IsNone)
+            {
+                var message = $"program '{program.Name}' waits for its node {NodeName.Of(program.Node)}";
+                yield return new(EffectKind.ProgramStopped, ConditionSeverity.Info, subject, message)
+                {
+                    Remedy = $"if that does not return, run 'ww program update {program.Name} --at NODE'",
+                };
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using Wetware.Core;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using static Wetware.Host.Backup.OfflineEffects;
+
+namespace Wetware.Host.Backup;
+
+/// <summary>What a recovery from some folders loses. No folder knows what the others have received since its own last entry.</summary>
+internal static class RecoveryEffects
+{
+    /// <summary>Where each folder ends, and from which one each group continues.</summary>
+    public static IEnumerable<Effect> OfFolders(IReadOnlyList<SurvivingFolder> folders)
+    {
+        var best = SourceOf(GroupInfo.First, folders);
+        foreach (var folder in folders)
+        {
+            var subject = $"folder {folder.Path}";
+            var end = folder.Ends[GroupInfo.First];
+            var last = best.Ends[GroupInfo.First].Index;
+            var lag = end.Index < last ? $", {last - end.Index} entries behind {best.Path}" : "";
+            var message = $"{subject} of node {NodeName.Of(folder.Peer)} ends with entry {end.Index} ({Describe(end.Date)}){lag}";
+            yield return new(EffectKind.DataLost, ConditionSeverity.Info, subject, message);
+            if (!folder.IsMember)
+            {
+                message =
+                    $"{subject} is of a member that was removed or replaced, and lacks all that the cluster has stored since "
+                    + Describe(end.Date);
+                yield return new(
+                    EffectKind.DataLost,
+                    ReferenceEquals(folder, best) ? ConditionSeverity.Critical : ConditionSeverity.Warning,
+                    subject,
+                    message
+                )
+                {
+                    Remedy = "use the folder of a member, or compare this date with that of 'ww restore --dry-run'",
+                };
+            }
+        }
+
+        foreach (var group in folders.SelectMany(static folder => folder.Ends.Keys).Distinct().Order())
+        {
+            var source = SourceOf(group, folders);
+            var end = source.Ends[group];
+            yield return Loss(
+                $"group {group}",
+                $"group {group} continues from {source.Path}, and loses what was written after entry {end.Index} ({Describe(end.Date)})"
+            );
+        }
+    }
+
+    /// <summary>What is damaged or missing in the chosen replicas.</summary>
+    public static IEnumerable<Effect> OfDamage(ClusterRecovery recovery)
+    {
+        foreach (var group in recovery.Missing)
+        {
+            yield return Loss(
+                $"group {group}",
+                $"there is no sound replica of group {group}, so ALL ITS QUEUES AND KEYS WILL BE LOST",
+                "name the folder of a node that has it with --with"
+            );
+        }
+
+        if (recovery.Damaged > 0)
+        {
+            yield return Loss("group 1", $"{recovery.Damaged} entries behind entry {recovery.Last} are damaged, and will be lost");
+        }
+
+        foreach (var (queue, count) in recovery.LostMessages)
+        {
+            yield return Loss($"queue {queue}", $"{count} messages of queue '{queue}' are damaged, and will be lost");
+        }
+
+        foreach (var (group, key) in recovery.LostKeys)
+        {
+            yield return Loss($"key {key}", $"the value of key '{key}' in group {group} is damaged, and the key will be lost");
+        }
+
+        foreach (var (group, index) in recovery.DoubtfulEntries)
+        {
+            yield return Loss(
+                $"group {group}",
+                $"entry {index} of group {group} is damaged; its messages and values will be lost, and the rest is applied as it reads"
+            );
+        }
+    }
+
+    /// <summary>The choice of <see cref="OfflineCluster.Add"/>.</summary>
+    private static SurvivingFolder SourceOf(GroupId group, IEnumerable<SurvivingFolder> folders) =>
+        folders.Where(folder => folder.Ends.ContainsKey(group)).MaxBy(folder => (folder.Ends[group].Term, folder.Ends[group].Index))!;
+}

@@ -1,0 +1,93 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Modules;
+using Wetware.Host.Replication;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Detached;
+
+/// <summary>
+/// Finds private folders by asking their nodes. The replicated states are not enough, because an instance that moves leaves its folder
+/// behind. Safe for concurrent use.
+/// </summary>
+internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
+{
+    public static void Write(StructListBuilder<ProgramService.Folder.Builder> list, List<Found> found)
+    {
+        foreach (var (i, folder) in found.Index())
+        {
+            var wire = list[i];
+            wire.Program = folder.Program;
+            wire.SetNode(folder.Node.Bytes);
+            wire.HasFiles = folder.HasFiles == true;
+            wire.IsUnchecked = folder.HasFiles is null;
+        }
+    }
+
+    public List<Found> ListOwn() => folders.List().ConvertAll(folder => new Found(folder.Program, node.Peer, folders.HasFiles(folder)));
+
+    /// <summary>The folders of a program on all nodes.</summary>
+    public async Task<List<Found>> FindAsync(StoredProgram program, ProgramSurvey survey, CancellationToken stop)
+    {
+        var last = survey.SlotsOf(program).Select(slot => survey.ReportOf(slot).State?.Node ?? PeerId.None);
+        var peers = program.Spec.FolderBytes > 0 ? node.Hosts.List().Union(last) : last.Distinct();
+        var found = await Task.WhenAll(peers.Where(static peer => !peer.IsNone).Select(peer => FindAsync([program], survey, peer, stop)))
+            .ConfigureAwait(false);
+        return [.. found.SelectMany(static some => some)];
+    }
+
+    /// <summary>The folders of some programs on one node. If it does not answer, those that it should have.</summary>
+    public async Task<List<Found>> FindAsync(List<StoredProgram> programs, ProgramSurvey survey, PeerId peer, CancellationToken stop)
+    {
+        if (await AskAsync(peer, stop).ConfigureAwait(false) is { } all)
+        {
+            return all.FindAll(folder => programs.Exists(program => program.Id == folder.Program));
+        }
+
+        // The labels of a node that is down are forgotten, so any query may have selected it.
+        var isDown = !node.RoutingTable.TryGet(peer, out _);
+        return
+        [
+            .. from program in programs
+            where program.Spec.FolderBytes > 0
+            where
+                survey.SlotsOf(program).Any(slot => survey.ReportOf(slot).State?.Node == peer)
+                || (isDown && program is { Spec.Count: 0, Node.IsNone: true })
+            select new Found(program.Id, peer, HasFiles: null),
+        ];
+    }
+
+    /// <summary>All folders of a node; null if it does not answer, or lacks the module or the call.</summary>
+    public async Task<List<Found>?> AskAsync(PeerId peer, CancellationToken stop)
+    {
+        if (peer == node.Peer)
+        {
+            return ListOwn();
+        }
+
+        using var limit = stop.WithTimeout(GroupPeers.Patience, node.Time);
+        try
+        {
+            var remote = await node.Hosts.ConnectAsync(peer).WaitAsync(limit.Token).ConfigureAwait(false);
+            using var answer = remote.Session.Wire.Programs.LocalFolders(limit.Token);
+            var found = new List<Found>();
+            foreach (var wire in (await answer.ConfigureAwait(false)).Folders)
+            {
+                found.Add(new(wire.Program, peer, wire.HasFiles));
+            }
+
+            return found;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    /// <param name="Program">The id of its program.</param>
+    /// <param name="Node">Its node.</param>
+    /// <param name="HasFiles">Null if the node does not say.</param>
+    public sealed record Found(ulong Program, PeerId Node, bool? HasFiles);
+}

@@ -1,0 +1,32 @@
+namespace Wetware.Protocol.Changes;
+
+/// <summary>What an <see cref="Effect"/> reports. The numbers are sent to clients. Later releases add kinds.</summary>
+public enum EffectKind
+{
+    /// <summary>Something could not be checked, or a node of a later release reports a kind that this one lacks.</summary>
+    Unchecked = 0,
+
+    /// <summary>Clients or keys gain a right.</summary>
+    RightGained = 1,
+
+    /// <summary>Clients, nodes or keys lose a right.</summary>
+    RightLost = 2,
+
+    /// <summary>A group loses its majority, or tolerates fewer failures.</summary>
+    QuorumAtRisk = 3,
+
+    /// <summary>Data is lost or becomes unavailable.</summary>
+    DataLost = 4,
+
+    /// <summary>A detached program stops or restarts.</summary>
+    ProgramStopped = 5,
+
+    /// <summary>Something still depends on a key that is revoked or replaced.</summary>
+    Dependent = 6,
+
+    /// <summary>A vote, a replica, a program or a blob moves to another node.</summary>
+    Moved = 7,
+
+    /// <summary>A drain cannot move something.</summary>
+    NotMoved = 8,
+}

@@ -1,0 +1,164 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Backup;
+using Wetware.Host.Tests.Admission;
+using Wetware.Host.Tests.Hosting;
+using Wetware.Host.Tests.Processes;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Health;
+using Wetware.Testing.Deterministic.Scenarios;
+
+namespace Wetware.Host.Tests.Services;
+
+/// <summary>What a change would do, and the refusal of a dangerous one.</summary>
+[Simulated]
+public sealed class AssessmentTests : IDisposable
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+
+    private readonly ClosedCluster _cluster = new();
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public async Task A_revocation_that_ends_the_majority_is_refused()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        var three = await _cluster.StartAsync("three", one);
+        await one.UntilVotersAsync(3);
+        Assert.False((await one.Session.DryRun.RevokeAsync(Revoke(two.Peer))).IsDangerous);
+
+        var down = three.Peer;
+        await three.DisposeAsync();
+        await RefusedAsync(one.Session.Members.RevokeAsync(Revoke(two.Peer)), "group 1 would lose its majority");
+        await one.Session.Members.RevokeAsync(Revoke(down));
+        await two.Session.Keys.PutAsync("still", "served"u8.ToArray());
+    }
+
+    [Fact]
+    public async Task A_revocation_lists_what_depends_on_the_key()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        var (file, peer) = _cluster.Identity("owner", "shop");
+        await node.Session.Members.SetPolicyAsync($"[peer.{peer}]\nall = true");
+        await PolicyTests.UntilPolicyAsync(node);
+        await using var owner = await ClosedCluster.ConnectAsync(node, file);
+        await owner.Session.Programs.StartAsync(new("job") { Grants = ["queues"] }, Roms.Load("service"));
+        await owner.Session.Blobs.PinAsync(await owner.Session.Blobs.PutAsync(new MemoryStream([1])), 1);
+        var crawl = await owner.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:9/"]));
+
+        var revocation = await node.Session.DryRun.RevokeAsync(Revoke(peer));
+        Assert.Equal(
+            [$"crawl {crawl}", $"peer {peer}", $"peer {peer}", "policy", "program job"],
+            revocation.Effects.Select(Subject).Order()
+        );
+        Assert.False(revocation.IsDangerous);
+        var policy = await node.Session.DryRun.SetPolicyAsync($"[peer.{peer}]\ndetach = true\nprocesses = true");
+        Assert.EndsWith("restarts, and its owner loses queues", policy.Effects[0].Message, StringComparison.Ordinal);
+
+        // The node, the client and its program all have certificates of the first key.
+        using var next = PeerKey.Create();
+        await node.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next));
+        var end = MembershipCertificate.Revoke(next, "ww", _cluster.Authority.Peer);
+        var subjects = (await node.Session.DryRun.RevokeAsync(end)).Effects.Select(Subject).ToHashSet();
+        Assert.Superset(new HashSet<string> { "group 1", $"member {NodeName.Of(node.Peer)}", $"peer {peer}", "program job" }, subjects);
+        await RefusedAsync(node.Session.Members.RevokeAsync(end), "would lose its majority");
+        await owner.Session.Keys.PutAsync("still", "admitted"u8.ToArray());
+    }
+
+    [Fact]
+    public async Task A_member_with_the_last_copy_of_a_folder_or_a_blob_is_removed_only_by_force()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        await one.UntilVotersAsync(2);
+        var (session, old) = (one.Session, two.Groups[0].Node);
+        await session.Programs.StartAsync(
+            new("store")
+            {
+                Arguments = ["count"],
+                FolderBytes = 1 << 20,
+                Node = $"{two.Peer}",
+            },
+            Roms.Load("service")
+        );
+        await Eventually.TrueAsync(async () => (await session.DryRun.RemoveProgramAsync("store")).IsDangerous);
+        Assert.Contains("program store", (await session.Members.CanStopAsync(old)).Assessment.Effects.Select(Subject));
+
+        // The program moves, and its data stays behind. Sooner or later, a blob has its only copy there too.
+        await session.Programs.UpdateAsync("store", spec => spec with { Node = $"{one.Peer}" });
+        for (byte content = 0; Critical(await session.DryRun.RemoveMemberAsync(old)).Count < 2; content++)
+        {
+            await session.Blobs.PinAsync(await session.Blobs.PutAsync(new MemoryStream([content])), 1);
+        }
+
+        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of blob");
+        Assert.Equal(["program store"], (await session.Members.DrainAsync(old, s_patience)).Effects.Select(Subject));
+        Assert.False((await session.Members.CanStopAsync(old)).CanStop);
+        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of a private folder of program 'store'");
+        await session.Members.Forced.RemoveAsync(old, s_patience);
+        Assert.Single(await session.Members.ListAsync());
+    }
+
+    [Fact]
+    public async Task A_recovery_dates_each_folder_and_refuses_that_of_a_removed_member()
+    {
+        await using (var one = await _cluster.StartAsync("one"))
+        {
+            await using var two = await _cluster.StartAsync("two", one);
+            await one.UntilVotersAsync(2);
+            await two.Session.Keys.PutAsync("early", "1"u8.ToArray());
+            await one.Session.Members.RemoveAsync(two.Groups[0].Node, s_patience);
+            await one.Session.Keys.PutAsync("late", "2"u8.ToArray());
+        }
+
+        using var recovery = ClusterRecovery.Open(Path.Combine(_cluster.Folder, "two"), null, "ww");
+        Assert.Contains("removed", Assert.Throws<WetwareException>(recovery.Run).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{DateTimeOffset.UtcNow:yyyy-MM-dd}",
+            Assert.Single(Critical(recovery.Assess())).Message,
+            StringComparison.Ordinal
+        );
+
+        recovery.Include(Path.Combine(_cluster.Folder, "one"));
+        Assert.False(recovery.Assess().IsDangerous);
+        Assert.Single(recovery.Assess().Effects, static effect => effect.Message.Contains("entries behind", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Dry_runs_of_a_purge_and_a_restore_name_the_loss_and_change_nothing()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        var jobs = await node.Session.Queues.OpenAsync("jobs");
+        Assert.Empty((await node.Session.DryRun.PurgeQueueAsync("jobs")).Effects);
+        await jobs.PublishAsync("a"u8.ToArray());
+        Assert.Equal("queue jobs", Assert.Single(Critical(await node.Session.DryRun.PurgeQueueAsync("jobs"))).Subject);
+        Assert.Equal(1UL, (await jobs.StatsAsync()).Ready);
+
+        await node.Session.Programs.StartAsync(new("store") { FolderBytes = 1 << 20 }, Roms.Load("service"));
+        var backup = Path.Combine(_cluster.Folder, "backup");
+        await File.WriteAllBytesAsync(backup, await Deployment.BackUpAsync(node.Session));
+        var options = WetwareOptions.Default with { DataFolder = Path.Combine(_cluster.Folder, "restored"), Open = true };
+        var restore = Restorer.Assess(backup, options);
+        Assert.Equal(["cluster", "program store", "backup", "program store"], restore.Effects.Select(Subject));
+        Assert.True(restore.IsDangerous);
+        Assert.False(Directory.Exists(options.DataFolder));
+    }
+
+    private static string Subject(Effect effect) => effect.Subject;
+
+    private static List<Effect> Critical(Assessment assessment) =>
+        [.. assessment.Effects.Where(static effect => effect.Severity == ConditionSeverity.Critical)];
+
+    private static async Task RefusedAsync(Task change, string why)
+    {
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => change);
+        Assert.Equal(FailureReason.Conflict, refusal.Reason);
+        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private byte[] Revoke(PeerId peer) => MembershipCertificate.Revoke(_cluster.Authority, "ww", peer);
+}
