@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Wetware.AspNetCore.Display;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
-using Wetware.Cli.Http;
 using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Core.Threading;
@@ -11,9 +12,12 @@ using Wetware.Host.Health;
 
 namespace Wetware.Cli.Health;
 
-/// <summary><c>ww health</c>: one line and an exit code, for probes and scripts.</summary>
+/// <summary><c>ww health</c>: one line and an exit code for probes and scripts, and the whole cluster for people.</summary>
 internal static class HealthCommand
 {
+    /// <summary>The largest answer over HTTP. That of a cluster grows with the square of its members.</summary>
+    private const int AnswerBytesMax = 16 << 20;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     public static Command Create()
@@ -24,10 +28,15 @@ internal static class HealthCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var wait = new Option<bool>("--wait") { Description = "Ask again until the node is ready, or --timeout has passed." };
+        var cluster = new Option<bool?>("--cluster")
+        {
+            Description =
+                "Also show each member's links, disk and certificate. The default in a terminal and with --json, unless --wait is given.",
+        };
         var json = SharedOptions.Json();
         const string Help =
-            "Say whether a node is ready. Exit codes: 0 ready, 1 not ready or refusing writes, 3 cannot connect, 5 no leader.";
-        var command = new Command("health", Help) { url, wait, json };
+            "Say whether a node is ready, and show the health of its cluster. Exit codes: 0 ready, 1 not ready or refusing writes, 3 cannot connect, 5 no leader.";
+        var command = new Command("health", Help) { url, wait, cluster, json };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -45,7 +54,18 @@ internal static class HealthCommand
                     var isReady = code == ExitCode.Success;
                     if (isReady || !parsed.GetValue(wait) || !await retry.TryAgainAsync(stop))
                     {
-                        Print(isReady, text, warnings, parsed.GetValue(json));
+                        // A silent member costs seconds, which a probe or a script may not have.
+                        var isDefault = !parsed.GetValue(wait) && (parsed.GetValue(json) || !Console.IsOutputRedirected);
+                        var members =
+                            (parsed.GetValue(cluster) ?? isDefault) && code != ExitCode.CannotConnect
+                                ? await TryGatherAsync(
+                                    parsed.GetValue(url),
+                                    connector,
+                                    parsed.GetValue(cluster) is null ? [] : warnings,
+                                    stop
+                                )
+                                : null;
+                        Print(isReady, text, warnings, members, parsed.GetValue(json));
                         return code;
                     }
                 }
@@ -54,12 +74,17 @@ internal static class HealthCommand
         return command;
     }
 
-    private static void Print(bool isReady, string text, List<string> warnings, bool isJson)
+    private static void Print(bool isReady, string text, List<string> warnings, JsonNode? cluster, bool isJson)
     {
         if (!isJson)
         {
             Console.WriteLine(AnsiColors.Verdict(isReady, Printable.Of(text)));
             warnings.ForEach(static warning => Console.Error.WriteLine($"ww: {Printable.Of(warning)}"));
+            foreach (var line in cluster is null ? [] : ClusterTables.Lines(cluster))
+            {
+                Console.WriteLine(line);
+            }
+
             return;
         }
 
@@ -69,7 +94,40 @@ internal static class HealthCommand
             result["warnings"] = new JsonArray([.. warnings.Select(static warning => JsonValue.Create(warning))]);
         }
 
+        if (cluster is not null)
+        {
+            result["cluster"] = cluster;
+        }
+
         Console.WriteLine(result.ToJsonString());
+    }
+
+    /// <summary>Returns null if the node does not show its cluster. That changes no verdict.</summary>
+    private static async Task<JsonNode?> TryGatherAsync(string? url, Connector connector, List<string> warnings, CancellationToken stop)
+    {
+        try
+        {
+            if (url is not null)
+            {
+                using var http = NewHttp(connector.Timeout);
+                return JsonNode.Parse(await http.GetStringAsync(new Uri(RootOf(url), "api/health"), stop)) as JsonObject;
+            }
+
+            await using var client = await connector.ConnectAsync(stop);
+            var members = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.Members.HealthAsync, stop);
+            return JsonSerializer.SerializeToNode(HealthDisplay.Of(members), JsonSerializerOptions.Web);
+        }
+        catch (Exception failure)
+            when (failure
+                    is (WetwareException and not WetwareOptionsException)
+                        or HttpRequestException
+                        or JsonException
+                        or TaskCanceledException { InnerException: TimeoutException }
+            )
+        {
+            warnings.Add($"the node does not show its cluster: {failure.Message}");
+            return null;
+        }
     }
 
     private static (int, string) Verdict(HealthState state, string? problem) =>
@@ -96,7 +154,14 @@ internal static class HealthCommand
         }
     }
 
-    private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, List<string> warnings, CancellationToken stop)
+    private static HttpClient NewHttp(TimeSpan timeout) =>
+        new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
+        {
+            Timeout = timeout,
+            MaxResponseContentBufferSize = AnswerBytesMax,
+        };
+
+    private static Uri RootOf(string url)
     {
         url =
             AddressText.TrySplit(url, out var host, out var port) && port is not null
@@ -107,8 +172,14 @@ internal static class HealthCommand
             throw new WetwareOptionsException($"'{url}' is not a URL such as http://127.0.0.1:8823; a multiaddr follows --join");
         }
 
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
-        (http.Timeout, http.MaxResponseContentBufferSize) = (timeout, PortLimits.InputBytesMax);
+        return root;
+    }
+
+    private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, List<string> warnings, CancellationToken stop)
+    {
+        var root = RootOf(url);
+        url = root.OriginalString;
+        using var http = NewHttp(timeout);
         try
         {
             using var response = await http.GetAsync(new Uri(root, "readyz"), stop);

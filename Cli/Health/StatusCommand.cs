@@ -95,7 +95,7 @@ internal static class StatusCommand
         {
             foreach (var condition in groups.SelectMany(static group => group.Conditions))
             {
-                var message = ConditionText.IsNoted(condition) || condition.Kind == ConditionKind.NoLeader ? "" : condition.Message + "; ";
+                var message = ConditionText.IsNoted(condition) ? "" : condition.Message + "; ";
                 Console.WriteLine(Printable.Of($"{ConditionDisplay.Title(condition)}: {message}{condition.Remedy}"));
             }
 
@@ -107,7 +107,7 @@ internal static class StatusCommand
 
     private static string Role(GroupStatus group) =>
         group.IsLeader ? "leader"
-        : group.Leader == NodeId.None && RemoteHealth.Of([group]).Conditions.Any(ConditionText.IsNoted) ? "no leader"
+        : group.Leader == NodeId.None && (group.Note.Length > 0 || !group.Conditions.IsEmpty) ? "no leader"
         : group.Leader == NodeId.None ? QuorumAdvice.NoLeader(group.Voters.Length)
         : $"follows {group.Leader}";
 }

@@ -5,6 +5,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Founding;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
@@ -45,7 +46,10 @@ internal sealed class ClusterEntry(
                 || consensus.Certificates.ExplainsOutage(),
             env.Logger,
             env.Time
-        );
+        )
+        {
+            IsVoterStopped = () => consensus.LinkMonitor.Conditions.Any(static one => one.Kind == ConditionKind.MemberStopped),
+        };
         // A node that has set its log aside has a cluster, and waits for it.
         var isFirstStart = consensus.IsFresh && env.Folder.DamagedLogs.Length == 0;
         var founds = isFirstStart && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
@@ -92,6 +96,7 @@ internal sealed class ClusterEntry(
         env.Run("the copy of the policy", FollowAdmissionAsync);
         env.Run("former voters", new FormerVoters(group, table, access.Pool, env.Jobs.Pulse, membership.Gossip.AddSeed).RunAsync);
         env.Run("reachability", probe.RunAsync);
+        env.Run("the links to members", _ => consensus.LinkMonitor.RunAsync());
 
         async Task EnterAsync(CancellationToken stop)
         {

@@ -79,7 +79,8 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
         Replicas = new(Self.Node, Loop.Groups, log, _writer, _peerQueues, States, env.Logger) { Damaged = repair.Unrepaired };
 
         Backups = new(Loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, env.Time);
-        Conditions = new(Loop, Group, Links, States.Memory);
+        LinkMonitor = new(Group, access.Pool, Locate, env.Logger, env.Stopping);
+        Conditions = new(Self, Loop, Group, Links, LinkMonitor, States.Memory);
         Health = new(Loop, Conditions, options.LeaveOnStop);
         Census = new(access.Admission, access.Certificate, peer => _members.Members.Any(member => member.Peer == peer), env.Time);
         Certificates = new(Census, Group);
@@ -118,6 +119,8 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
 
     /// <summary>The connections to other members.</summary>
     public RaftLinks Links { get; }
+
+    public LinkMonitor LinkMonitor { get; }
 
     public ConsensusConditions Conditions { get; }
 

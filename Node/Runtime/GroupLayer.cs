@@ -65,6 +65,7 @@ internal sealed class GroupLayer : IAsyncDisposable
         _upkeep = new(env, consensus, replication, Surveyor, _levels);
 
         var monitor = env.Own(new ClusterMonitor(first, Surveyor, env.Jobs));
+        monitor.Missing += consensus.LinkMonitor.SetMissing;
         Admission = new(env.Options.Budget, consensus.States.Memory, monitor.AlarmsOf);
         Readiness = env.Own(new ReadinessMonitor(env.Options.Machines, consensus, replication, this));
         consensus.Health.AddReports(() => monitor.Conditions.Select(one => Machines.Coverage.Explain(one)));

@@ -74,7 +74,8 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             groups.Digests,
             Copy,
             new KnownSenders(consensus.Loop, env.Time),
-            Bootstrap.Answer
+            Bootstrap.Answer,
+            new ClusterHealth(consensus, access.Pool)
         );
         _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip);
         _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
@@ -261,6 +262,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         var admin = new Lazy<MemberAdminServer>(() =>
             new(
                 groups.Members,
+                _peerHandlers.Health,
                 consensus.Loop,
                 _backups,
                 groups.Admin,

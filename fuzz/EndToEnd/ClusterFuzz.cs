@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Wetware.Fuzz.EndToEnd.Drills;
 using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing;
 using Wetware.Testing.Deterministic.Runs;
@@ -41,6 +42,7 @@ internal static class ClusterFuzz
             AllowMultipleArgumentsPerToken = true,
         };
         trials.AcceptOnlyFromAmong(TrialList.Names);
+        var remedies = new Option<bool>("--remedies") { Description = "Only the drills that follow the remedy of a condition, in turn." };
         var replay = new Option<string>("--replay") { Description = "Repeats the run of a report." };
         var level = new Option<LogLevel>("--log")
         {
@@ -61,6 +63,7 @@ internal static class ClusterFuzz
         {
             command.Add(drills);
             command.Add(trials);
+            command.Add(remedies);
             command.Add(coverage);
         }
 
@@ -68,7 +71,8 @@ internal static class ClusterFuzz
             (parsed, stop) =>
             {
                 var named = parsed.GetResult(trials) is { Tokens.Count: 0 } ? TrialList.Names : parsed.GetValue(trials);
-                string[] chosen = [.. parsed.GetValue(drills) ?? [], .. named ?? []];
+                var advised = parsed.GetValue(remedies) ? RemedyTable.Rows.Select(static row => row.Drill).Distinct() : [];
+                string[] chosen = [.. parsed.GetValue(drills) ?? [], .. advised, .. named ?? []];
                 var options = ClusterScenario.Options with
                 {
                     Seed = seed.Of(parsed),

@@ -117,6 +117,45 @@ internal static class DefaultMix
         StopDrills.UnsafeStopAsync,
         StopDrills.FailedHandoverAsync,
         StopDrills.StopDuringRepairAsync,
+        ApplicationDrills.ConsumerWithoutQueueAsync,
+        ApplicationDrills.CrashingSingletonAsync,
+        ApplicationDrills.WrongDeclarationAsync,
+        ApplicationDrills.ScheduleWithoutQueueAsync,
+        BuildDrills.ThrowingBuildAsync,
+        BuildDrills.HangingBuildAsync,
+        BuildDrills.MiscountingBuildAsync,
+        BuildDrills.BuildWithoutSaveAsync,
+        BuildDrills.BuildWithoutLoadAsync,
+        BuildDrills.SlowBuildAsync,
+        BuildDrills.BuildWithoutMachineAsync,
+        BuildDrills.HeldVersionAsync,
+        BuildDrills.StricterBuildAsync,
+        LinkDrills.StoppedVotersAsync,
+        LinkDrills.DeadLinkAsync,
+        LinkDrills.RefusedLinkAsync,
+        LinkDrills.LargePacketLossAsync,
+        LinkDrills.WholeClusterAsync,
+        LinkDrills.RemovedMemberAsync,
+        NodeDrills.StopAndStartAsync,
+        NodeDrills.MissingVoterAsync,
+        NodeDrills.SlowReturnAsync,
+        NodeDrills.ClonedKeyAsync,
+        NodeDrills.OpenClusterAsync,
+        NodeDrills.DeadJobAsync,
+        NodeDrills.LaterReleaseAsync,
+        NodeDrills.FullMemoryAsync,
+        NodeDrills.SkewedClockAsync,
+        NodeDrills.WrongDateAsync,
+        NodeDrills.BlockedOutboxAsync,
+        ProgramDrills.CrashingProgramAsync,
+        ProgramDrills.BlockedProgramAsync,
+        ProgramDrills.FullFolderAsync,
+        StorageDrills.DiskWithoutByteAsync,
+        StorageDrills.FailingDiskAsync,
+        StorageDrills.FailedSnapshotAsync,
+        StorageDrills.SlowRepairAsync,
+        StorageDrills.ForkedLogAsync,
+        StorageDrills.WrongDigestAsync,
     ];
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);
@@ -154,6 +193,7 @@ internal static class DefaultMix
         var drill = new Drill(cluster);
         await s_drills[index](drill);
         await FinalCheck.RunAsync(drill);
+        await RemedyCheck.RunAsync(drill, name);
     }
 
     public static string InTurn(string[] names, ulong turn) => names[turn % (ulong)names.Length];

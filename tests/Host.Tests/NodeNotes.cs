@@ -5,6 +5,6 @@ internal static class NodeNotes
 {
     extension(WetwareNode node)
     {
-        public string Note => node.Consensus.Health.Note ?? "";
+        public string Note => Health.ConditionText.Note(node.Consensus.Health.Read()) ?? "";
     }
 }

@@ -172,6 +172,23 @@ public sealed class MemberClient
     public Task TransferAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         OrderAsync(new MemberOrder(s_group, MemberOrderKind.Transfer, member), timeout, cancellationToken);
 
+    /// <summary>The health of the queried node, which is the first, and of all members. It needs no leader, and takes up to five seconds.</summary>
+    internal Task<List<MemberHealth>> HealthAsync(CancellationToken cancellationToken) =>
+        AskAsync(
+            async members =>
+            {
+                using var answer = members.Health(cancellationToken);
+                List<MemberHealth> reports = [];
+                foreach (var wire in (await answer.ConfigureAwait(false)).Members)
+                {
+                    reports.Add(MemberHealth.Read(wire));
+                }
+
+                return reports;
+            },
+            cancellationToken
+        );
+
     /// <returns>False if the change is not forced, or the node's release lacks the call. It then needs no confirmation.</returns>
     private async Task<bool> TryForceAsync(MemberAdmin.Client members, Action<AdminChange.Builder> write, CancellationToken stop)
     {

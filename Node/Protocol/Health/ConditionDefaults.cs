@@ -10,7 +10,27 @@ internal static class ConditionDefaults
             ConditionKind.Disconnected => (ConditionSeverity.Critical, "check the addresses, and that the nodes run"),
             ConditionKind.Stopping => (ConditionSeverity.Critical, "wait until it has stopped"),
             ConditionKind.ConsensusStopped => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
-            ConditionKind.NoLeader => (ConditionSeverity.Error, "start a majority of the voters; see docs/operate/recovery.md"),
+            ConditionKind.NoLeader => (ConditionSeverity.Error, "wait for an election; if none ends, run 'ww health --cluster'"),
+            ConditionKind.LinkRefused => (
+                ConditionSeverity.Warning,
+                "check the certificates, --namespace and --insecure of both nodes; the member's log has the reason"
+            ),
+            ConditionKind.LinkUnreachable => (
+                ConditionSeverity.Warning,
+                "repair the network or the firewall, or start the member's machine; see docs/operate/monitoring.md"
+            ),
+            ConditionKind.LinkLosesLargePackets => (
+                ConditionSeverity.Warning,
+                "lower the MTU of both machines to that of the path, or let ICMP pass; a restart does not help"
+            ),
+            ConditionKind.MemberStopped => (
+                ConditionSeverity.Warning,
+                "start the member, or open its port if it runs; only if a majority is gone for good, see docs/operate/recovery.md"
+            ),
+            ConditionKind.MemberCannotStore => (
+                ConditionSeverity.Warning,
+                "free space on that member's disk, or repair it; see docs/operate/disks.md"
+            ),
             ConditionKind.NotJoined => (ConditionSeverity.Warning, "check --join and 'ww member ls'"),
             ConditionKind.CatchingUp => (ConditionSeverity.Error, "wait"),
             ConditionKind.LogRepairing => (ConditionSeverity.Error, "keep the other members running"),
@@ -58,7 +78,10 @@ internal static class ConditionDefaults
             ConditionKind.ClockGap => (ConditionSeverity.Warning, "if the date is wrong, correct it now; see docs/operate/clocks.md"),
             ConditionKind.ClockAhead => (ConditionSeverity.Info, "nothing, if the date is right; see docs/operate/clocks.md"),
             ConditionKind.ClockSkew => (ConditionSeverity.Warning, "synchronize the clocks; see docs/operate/clocks.md"),
-            ConditionKind.GroupUnavailable => (ConditionSeverity.Error, "start its members, or see 'ww group recover --help'"),
+            ConditionKind.GroupUnavailable => (
+                ConditionSeverity.Error,
+                "start its members or repair their links, or see 'ww group recover --help'"
+            ),
             ConditionKind.OutboxBlocked => (ConditionSeverity.Warning, "consume that queue, raise its limits, or repair its group"),
             _ => (ConditionSeverity.Warning, "use the node's own release of 'ww'"),
         };

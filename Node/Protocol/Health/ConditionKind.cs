@@ -161,4 +161,19 @@ public enum ConditionKind
 
     /// <summary>The certificate of a node, or of a client that has been seen, has expired. The other nodes refuse that peer.</summary>
     CertificateExpired = 81,
+
+    /// <summary>A voter that a group lacks runs, but one of the two nodes does not let the other in.</summary>
+    LinkRefused = 90,
+
+    /// <summary>No packet comes back from a voter that a group lacks.</summary>
+    LinkUnreachable = 91,
+
+    /// <summary>The link to a member carries small packets, but not large ones.</summary>
+    LinkLosesLargePackets = 92,
+
+    /// <summary>The machine of a voter that a group lacks answers, but its process does not run, or is frozen.</summary>
+    MemberStopped = 93,
+
+    /// <summary>The disk of another member is full or hangs.</summary>
+    MemberCannotStore = 94,
 }

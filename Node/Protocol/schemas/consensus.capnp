@@ -15,12 +15,12 @@ interface Consensus {
   propose @2 (group :UInt64, commands :List(Data)) -> (outcomes :List(Outcome));
   # Asks the leader to replicate commands, each with its own outcome. They enter the log together, in this order.
 
-  join @3 (peer :Text, addrs :List(Data), votes :Bool, node :UInt64, history :UInt64) -> (leader :UInt64, note :Text);
+  join @3 (peer :Text, addrs :List(Data), votes :Bool, node :UInt64, history :UInt64) -> (leader :UInt64, note :Text, isRemoved :Bool);
   # Asks the leader to add a member. It is added as a learner. If it wants a vote, it becomes a voter once it has caught up. Its number is
   # derived from its peer id and its data folder, so that a peer whose disk was wiped is a new member, which replaces the old one. A peer
   # that was a member before sends the history of its log, because logs of different histories must never be mixed. Zero means that it has
   # no log. A node that does not lead only returns the leader, or zero if it knows none. The note says why the peer is not admitted now, and
-  # what to do.
+  # what to do. `isRemoved` says that an operator has removed it.
 
   status @4 (all :Bool) -> (groups :List(Member.GroupStatus));
   # The state of the first group, or of all replicas of the node.
@@ -109,6 +109,12 @@ interface Consensus {
     open @3 () -> (backup :Member.Backup, size :UInt64, index :UInt64, warnings :List(Text));
     # Stores the captured state, and opens it.
   }
+
+  ping @22 (padding :Data, replyBytes :UInt32) -> (padding :Data);
+  # Tests whether large messages pass in each direction. The reply has at most 16 KiB. Releases up to 0.6.3 lack it.
+
+  health @23 () -> (report :Member.MemberReport);
+  # The health of the callee, and of its links to all members, which it probes first. Releases up to 0.6.3 lack it.
 }
 
 struct StoredTerm {

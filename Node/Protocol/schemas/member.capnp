@@ -72,6 +72,9 @@ interface MemberAdmin {
 
   holdings @20 () -> (blobs :List(Data), certificates :List(Data));
   # The pinned blobs that the queried node holds, and the certificates that it knows. Other nodes ask for them to assess a change.
+
+  health @21 () -> (members :List(MemberReport));
+  # The reports of the queried node, which is the first, and of all members. Needs no leader. Releases up to 0.6.3 lack it.
 }
 
 struct CertificateHolder {
@@ -279,6 +282,37 @@ struct GroupStatus {
   # 0 while the node runs, 1 if it stops and may return, 2 if it leaves for good, 3 if it only waits for its removal.
 
   leavesOnStop @21 :Bool;
+}
+
+struct MemberReport {
+  node @0 :UInt64;
+  answered @1 :Bool;
+
+  isMember @2 :Bool;
+  isVoter @3 :Bool;
+  # As the queried node knows it. The other fields are from the member itself.
+
+  isLeader @4 :Bool;
+
+  freeBytes @5 :Int64;
+  # The room on its disk; negative if that is unknown.
+
+  certificateEnd @6 :Int64;
+  # When its certificate expires, in Unix seconds; zero if it has none.
+
+  conditions @7 :List(HealthCondition);
+  links @8 :List(Link);
+
+  struct Link {
+    to @0 :UInt64;
+    state @1 :UInt8;
+    # 0 unknown, 1 up, 2 refused, 3 unreachable, 4 losing large packets, 5 stopped.
+
+    microseconds @2 :UInt32;
+    # The round trip, if it is up.
+
+    detail @3 :Text;
+  }
 }
 
 struct HealthCondition {

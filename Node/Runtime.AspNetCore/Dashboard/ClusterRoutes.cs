@@ -19,6 +19,8 @@ internal static class ClusterRoutes
     public static void Map(HttpApi api)
     {
         api.View("/api/cluster", ReadAsync).WithMetadata(RouteKind.Status);
+        api.View("/api/health", static async (call, stop) => HealthDisplay.Of(await call.Session.Members.HealthAsync(stop)))
+            .WithMetadata(RouteKind.Status);
         api.View("/api/machines", async (call, stop) => Rows.Of((await call.Session.Machines.ListAsync(stop)).Select(MachineDisplay.Row)));
         api.View("/api/members/{member}/can-stop", CanStopAsync).WithMetadata(RouteKind.Status);
         api.Action("/api/members/{member}/transfer", async (call, stop) =>

@@ -249,7 +249,7 @@ internal sealed class RaftGroup
         Fork.Tick();
         Alert.Tick(
             _node.SoftState.Role == Role.Leader,
-            Fork.Others.Count > 0 || _mismatch.Condition is not null || Alarms != MemoryAlarms.None
+            Fork.Others.Count > 0 || _mismatch.Condition is not null || Alarms != MemoryAlarms.None || _members.Quorum.KnowsDiskFault
         );
         _dates?.Tick();
         KeepDate(now);

@@ -23,9 +23,14 @@ internal static class ConditionText
     /// <summary>One condition as the reason for a verdict. The others may explain why there is no leader.</summary>
     public static string Reason(HealthCondition cause, IEnumerable<HealthCondition> all) =>
         NeedsGroup(cause) ? $"{cause.Message} ({cause.Subject})"
-        : cause.Kind == ConditionKind.NoLeader && Note(all) is { } note
-            ? $"{NoLeader}: {note.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"
+        : cause.Kind == ConditionKind.NoLeader && WhyNoLeader(all) is { } why ? why
         : cause.Message;
+
+    /// <summary>That the first group has no leader, with only the conditions that explain it; null if none does.</summary>
+    public static string? WhyNoLeader(IEnumerable<HealthCondition> all) =>
+        Join(NoLeaderCauses.Among(all).Select(static one => one.Message)) is { } causes
+            ? $"{NoLeader}: {causes.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"
+            : null;
 
     /// <summary>The reason for a caller without a login. Other messages can have names, paths and exceptions of the application.</summary>
     public static string PublicReason(HealthCondition cause) =>

@@ -1,5 +1,6 @@
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
@@ -7,7 +8,14 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Health;
 
 /// <summary>The conditions of a node's disk, its membership and its Raft groups. Safe for concurrent use.</summary>
-internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLinks links, StateMemory memory)
+internal sealed class ConsensusConditions(
+    MemberInfo self,
+    RaftLoop loop,
+    RaftGroup first,
+    RaftLinks links,
+    LinkMonitor probes,
+    StateMemory memory
+)
 {
     private volatile HealthCondition? _joining;
     private volatile HealthCondition? _cluster;
@@ -43,6 +51,7 @@ internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLi
             first.Departure == Departure.None ? null : Own(ConditionKind.Stopping, "the node is stopping"),
             .. GroupConditions.Of(first),
             ReadMembership(),
+            .. NoLeaderCauses.IsOutsider(Joining) || loop.Failure is not null ? [] : probes.Conditions,
             .. first.Clocks is { } clocks ? ClockConditions.Of(clocks, first.Topology.Node) : [],
             .. Groups.Skip(1).SelectMany(GroupConditions.Of),
             Unreachable,
@@ -68,12 +77,21 @@ internal sealed class ConsensusConditions(RaftLoop loop, RaftGroup first, RaftLi
             return null;
         }
 
+        var topology = first.Topology;
+        if (!topology.HasMember(topology.Node) && first.Directory.IsRetired(topology.Node) && Cluster is null)
+        {
+            return MemberJoiner.Removal(self);
+        }
+
         return first.Status is { RepairsUpTo.Value: > 0, Voters: [var only], Learners.IsEmpty: true } alone && only == alone.Node
             ? Own(
                 ConditionKind.StateDamaged,
                 $"entry {alone.Applied.Next} or a later one of the log is damaged, and no other member is known to have it; "
                     + "'ww recover' shows what can be saved, and 'ww restore' continues from a backup"
-            )
+            ) with
+            {
+                Subject = new(first.Id),
+            }
             : Cluster ?? Joining;
     }
 

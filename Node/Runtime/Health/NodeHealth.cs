@@ -11,8 +11,8 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     private ImmutableArray<Func<IEnumerable<HealthCondition?>>> _sources = [consensus.Read];
     private ImmutableArray<Func<IEnumerable<HealthCondition>>> _reports = [];
 
-    /// <inheritdoc cref="ConditionText.Note"/>
-    public string? Note => ConditionText.Note(Read());
+    /// <inheritdoc cref="ConditionText.WhyNoLeader"/>
+    public string? WhyNoLeader => ConditionText.WhyNoLeader(Read());
 
     /// <summary>Adds a source. It may return null in place of a condition that does not hold.</summary>
     public void Add(Func<IEnumerable<HealthCondition?>> source) =>
@@ -27,6 +27,7 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     private List<HealthCondition> Collect()
     {
         List<HealthCondition> own = [.. _sources.SelectMany(static source => source()).OfType<HealthCondition>()];
+        NoLeaderCauses.Advise(own);
         return
         [
             .. own,

@@ -95,6 +95,11 @@ internal sealed class PeerPool : IAsyncDisposable
         }
     }
 
+    /// <summary>Opens a connection that is not the pool's, with no timeout but the caller's. The caller owns it.</summary>
+    /// <exception cref="WetwareException">The peer cannot be reached.</exception>
+    public Task<RemoteNode> OpenAsync(PeerId peer, Multiaddr address, CancellationToken limit) =>
+        (_dialer with { Timeout = Timeout.InfiniteTimeSpan }).DialAsync(address, peer, limit);
+
     /// <summary>Closes the connections to peers that are kept out by now.</summary>
     public void CloseRefused(IAdmission admission)
     {
@@ -156,10 +161,10 @@ internal sealed class PeerPool : IAsyncDisposable
         throw last ?? new WetwareException($"peer {peer} has no address that can be dialed");
     }
 
-    private static bool IsDialled(Multiaddr address) => address.TrySplitCircuit(out _) || Endpoints.ToEndPoint(address) is not null;
+    public static bool IsDialled(Multiaddr address) => address.TrySplitCircuit(out _) || Endpoints.ToEndPoint(address) is not null;
 
     /// <summary>The addresses of a peer through other nodes to which this one is connected.</summary>
-    private IEnumerable<Multiaddr> Relayed(PeerId peer) =>
+    public IEnumerable<Multiaddr> Relayed(PeerId peer) =>
         _slots
             .Where(slot => slot.Key != peer && slot.Value.Living is { IsRelayed: false })
             .Take(RelaysMax)

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -105,6 +106,25 @@ internal sealed class ClusterSurvey
             };
         return Places.Select(FindLost).OfType<HealthCondition>().Concat(diverged);
     }
+
+    /// <summary>The members that say that their disks are full or hang, as the others report them.</summary>
+    public IEnumerable<HealthCondition> FindDiskFaults() =>
+        from node in _nodes.Values
+        from one in node.Conditions
+        where one.Kind is ConditionKind.DiskFull or ConditionKind.DiskStalled
+        let fault = one.Kind == ConditionKind.DiskFull ? DiskFault.Full : DiskFault.Stalled
+        select new HealthCondition(
+            ConditionKind.MemberCannotStore,
+            default,
+            $"member {node.Node} stores no commands: {DiskMonitor.Describe(fault)}"
+        )
+        {
+            Replica = node.Node,
+        };
+
+    /// <summary>The members that have not answered, of the groups that have lost their majority.</summary>
+    public IEnumerable<NodeId> FindMissing() =>
+        Places.Where(place => FindLost(place) is not null).SelectMany(static place => place.Holders).Distinct().Where(node => !IsUp(node));
 
     /// <summary>Whether the leader of a group has a step to take towards its place.</summary>
     public bool IsAstray(GroupPlace place)

@@ -142,7 +142,7 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
         }
 
         return Outcome.Dropped(
-            Group.Id == GroupInfo.First ? _health.Note ?? "no leader is known" : $"group {Group.Id} has no leader; see 'ww group ls'"
+            Group.Id == GroupInfo.First ? _health.WhyNoLeader ?? "no leader is known" : $"group {Group.Id} has no leader; see 'ww group ls'"
         );
     }
 }

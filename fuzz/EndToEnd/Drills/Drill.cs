@@ -6,6 +6,7 @@ using Wetware.Core.Identity;
 using Wetware.Host;
 using Wetware.Host.Backup;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Testing;
 
@@ -69,6 +70,11 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     /// <summary>The voters of each placement group.</summary>
     public int Replicas { get; set; } = 3;
+
+    /// <summary>The conditions that the drill has read elsewhere than from a running node.</summary>
+    public HashSet<(ConditionKind Kind, string Remedy)> Seen { get; } = [];
+
+    public void Note(IEnumerable<HealthCondition> conditions) => Seen.UnionWith(conditions.Select(static one => (one.Kind, one.Remedy)));
 
     public bool Coin() => _random.Chance(0.5);
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host;
@@ -14,6 +15,8 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 {
     public const string Folder = "ww-data";
 
+    private const double PollSeconds = 0.05;
+
     public DrillNode(SimulatedCluster cluster, WetwareOptions options)
     {
         Options = options;
@@ -28,6 +31,9 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
     /// <summary>Runs once on its host, before its next start.</summary>
     public Action? BeforeStart { get; set; }
 
+    /// <summary>If it is not null, the next start is that of a .NET host with these declarations. The node must have run before.</summary>
+    public Action<WetwareBuilder>? Application { get; set; }
+
     public string Address => Deployment.AddressOf(Host);
 
     public string Zone => Options.Meta.GetValueOrDefault("zone", "");
@@ -41,6 +47,9 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public List<(LogLevel Level, string Text)> Messages { get; } = [];
 
+    /// <summary>The conditions that the drill has read from it.</summary>
+    public HashSet<(ConditionKind Kind, string Remedy)> Seen { get; } = [];
+
     /// <summary>Its replicas; none while it is down.</summary>
     public IReadOnlyList<GroupStatus> Groups => [.. Host.Node?.Consensus.Loop.Groups.All.Select(static group => group.Status) ?? []];
 
@@ -52,7 +61,22 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public Task<bool> IsReadyAsync() => Host.RunAsync(static node => Task.FromResult(node.IsReady));
 
-    public Task<IReadOnlyList<HealthCondition>> GetConditionsAsync() => Host.RunAsync(static node => Task.FromResult(node.Conditions));
+    public async Task<IReadOnlyList<HealthCondition>> GetConditionsAsync()
+    {
+        var conditions = await Host.RunAsync(static node => Task.FromResult(node.Conditions));
+        Seen.UnionWith(conditions.Select(static one => (one.Kind, one.Remedy)));
+        return conditions;
+    }
+
+    /// <summary>Waits for a condition. It asks often, because some last only for a moment.</summary>
+    public async Task ShowsAsync(ConditionKind kind, double seconds = 20)
+    {
+        for (var waited = 0.0; Host.Node is null || !await HasAsync(kind); waited += PollSeconds)
+        {
+            Violation.Unless(waited < seconds, $"{this} has not shown the condition {kind} within {seconds} s");
+            await Task.Delay(TimeSpan.FromSeconds(PollSeconds));
+        }
+    }
 
     public async Task<bool> SaysAsync(ConditionKind kind, string text) =>
         (await GetConditionsAsync()).Any(one => one.Kind == kind && one.Message.Contains(text, StringComparison.Ordinal));
@@ -125,6 +149,15 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
     {
         BeforeStart?.Invoke();
         BeforeStart = null;
+        if (Application is { } declare)
+        {
+            var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new());
+            builder.Logging.AddProvider(host.Logs);
+            declare(builder.AddWetware(_ => Options with { Listen = [Address] }));
+            await NodePrograms.RunHostAsync(host, builder.Build(), stop);
+            return;
+        }
+
         try
         {
             host.Node = await WetwareNode.StartAsync(Options with { Listen = [Address] }, this, stop);

@@ -48,6 +48,16 @@ public class LostMachineTests
 
         trio.Nodes[1].Kill();
         await Patience.Until(() => Ww.RunAsync(["health", .. join]), static ran => ran.Code == 5, "the loss of the leader");
+        var shown = await Patience.Until(
+            () => Ww.RunAsync(["health", "--cluster", .. join]),
+            static ran => ran.Output.Contains("is stopped (nothing listens", StringComparison.Ordinal),
+            "the reason"
+        );
+        Assert.Equal(5, shown.Code);
+        Assert.Matches(@"voter +no leader +ok, [0-9.]+ \w+ free +none\n", shown.Output);
+        Assert.Matches(@"\n\w+ -> \w+: stopped: nothing listens at ", shown.Output);
+        Assert.Contains("\"state\":\"stopped\"", (await Ww.RunAsync(["health", "--json", .. join])).Output, StringComparison.Ordinal);
+        Assert.Single((await Ww.RunAsync(["health", .. join])).OutputLines);
         var status = await Ww.RunAsync(["status", "--json", .. join]);
         Assert.Equal(5, status.Code);
         Assert.Contains("\"kind\":\"noLeader\",\"severity\":\"critical\"", status.Output, StringComparison.Ordinal);

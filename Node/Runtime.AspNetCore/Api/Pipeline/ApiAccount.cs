@@ -17,6 +17,9 @@ internal sealed class ApiAccount
     /// <summary>The age at which a queue is looked up again, for its options.</summary>
     private static readonly TimeSpan s_queueAgeMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a failed request waits to learn the groups of its queues.</summary>
+    private static readonly TimeSpan s_homesTimeout = TimeSpan.FromSeconds(0.5);
+
     private readonly NodeRun _run;
     private readonly FixedSession _source;
     private readonly Lock _lock = new();
@@ -72,6 +75,19 @@ internal sealed class ApiAccount
             .Where(static one => one.Kind == Protocol.Health.ConditionKind.GroupUnavailable)
             .Select(static one => one.Subject.Group)
             .Distinct();
+
+    /// <summary>The queues outside the first group; none if that group does not answer at once.</summary>
+    public async Task<IReadOnlyList<Protocol.Queues.QueueInfo>> ListHomesAsync()
+    {
+        try
+        {
+            return await Homes.ListAsync().WaitAsync(s_homesTimeout, Ended);
+        }
+        catch (Exception failure) when (failure is WetwareException or TimeoutException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
 
     /// <summary>Returns a queue that was found a moment ago, and may have been deleted since; null if there is none.</summary>
     public PartitionedQueue? RecallQueue(string name)

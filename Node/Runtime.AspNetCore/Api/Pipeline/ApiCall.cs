@@ -17,6 +17,10 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     private Dictionary<string, PartitionedQueue>? _fresh;
     private bool _hasRecalled;
 
+    // The queues that it has asked for. Few requests have more than one.
+    private string? _queue;
+    private HashSet<string>? _otherQueues;
+
     public HttpContext Context => context;
 
     public Operation Operation => operation;
@@ -93,6 +97,11 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
 
     public async ValueTask<PartitionedQueue> QueueAsync(string name)
     {
+        if ((_queue ??= name) != name)
+        {
+            (_otherQueues ??= []).Add(name);
+        }
+
         if ((_fresh is null ? account.RecallQueue(name) : _fresh.GetValueOrDefault(name)) is { } known)
         {
             _hasRecalled = true;
@@ -102,6 +111,30 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         var queue = await account.FindQueueAsync(name, Stop);
         _fresh?.Add(name, queue);
         return queue;
+    }
+
+    /// <summary>The groups that this request needs, and of which the node knows that they have no majority.</summary>
+    public async Task<IEnumerable<GroupId>> FindLostGroupsAsync()
+    {
+        var lost = account.LostGroups.ToList();
+        if (lost.Count == 0)
+        {
+            return [];
+        }
+
+        var named = operation.Pattern.StartsWith("/v1/queues/{name}", StringComparison.Ordinal) ? Name() : _queue;
+        HashSet<string?> queues = [named, .. _otherQueues ?? []];
+        HashSet<GroupId> needed = operation.Parameters.Contains(Parameter.PlacementGroup) ? [Group] : [];
+        if (named is not null)
+        {
+            needed.UnionWith(
+                from home in await account.ListHomesAsync()
+                where queues.Contains(home.Name) || queues.Contains(PartitionNames.QueueOf(home.Name))
+                select home.Id.Group
+            );
+        }
+
+        return lost.Where(needed.Contains);
     }
 
     public async Task<Reply> RunAsync()

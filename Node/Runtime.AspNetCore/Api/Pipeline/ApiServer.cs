@@ -123,7 +123,9 @@ internal sealed class ApiServer(HttpGate gate)
                     ? "the node stops, or your rights have changed"
                     : HttpLimits.Late(timeout)
                         + string.Concat(
-                            call.Account.LostGroups.Take(NamedGroupsMax).Select(static group => $"; group {group} has no majority")
+                            (await call.FindLostGroupsAsync())
+                                .Take(NamedGroupsMax)
+                                .Select(static group => $"; group {group} has no majority")
                         )
                         + (failure.InnerException is WetwareException last ? $"; the last attempt: {last.Message}" : ""),
                 failure

@@ -68,6 +68,58 @@ export const cluster = {
   },
 };
 
+const words = (state) => state.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+const stateBadge = (state) => badge(words(state), { ready: "good", up: "good", ok: "good", unknown: "" }[state] ?? "bad");
+
+function certificate({ certificateEnd, answered }) {
+  if (!certificateEnd) return answered ? "none" : stateBadge("unknown");
+  return [new Date(certificateEnd) < Date.now() ? [badge("expired", "bad"), " "] : "until ", time(certificateEnd)];
+}
+
+export const health = {
+  title: () => "Health",
+  route: () => "health",
+  render({ nodes, links }) {
+    const byEnds = new Map(links.map((one) => [`${one.from} ${one.to}`, one]));
+    const linkCell = (one) => (one ? [stateBadge(one.state), one.roundTripMs !== null && small(`${number(one.roundTripMs)} ms`)] : "–");
+    const conditions = nodes.flatMap(({ name, conditions: all }) => all.filter((one) => one.severity !== "info").map((one) => ({ name, ...one })));
+    return [
+      links.filter((one) => one.detail).map(({ from, to, state, detail }) => notice(`${from} → ${to}: ${words(state)}: ${detail}`, "bad")),
+      table({
+        title: "Members",
+        rows: { items: nodes },
+        key: (node) => node.name,
+        columns: [
+          ["Name", (node) => code(node.name)],
+          ["Role", (node) => badge(node.role, node.role === "leader" ? "accent" : "")],
+          ["State", (node) => stateBadge(node.state)],
+          ["Disk", (node) => [stateBadge(node.disk), node.diskFreeBytes !== null && small(`${bytes(node.diskFreeBytes)} free`)]],
+          ["Certificate", certificate],
+        ],
+      }),
+      table({
+        title: "Links",
+        rows: { items: links.length > 0 ? nodes : [] },
+        key: (node) => node.name,
+        empty: "A single node has no links.",
+        columns: [["From", (node) => code(node.name)], ...nodes.map(({ name }) => [`To ${name}`, (node) => linkCell(byEnds.get(`${node.name} ${name}`))])],
+      }),
+      table({
+        title: "Conditions",
+        rows: { items: conditions },
+        key: (one) => `${one.name} ${one.kind} ${one.subject} ${one.nodeName}`,
+        empty: "No member reports a warning or an error.",
+        columns: [
+          ["Reported by", (one) => code(one.name)],
+          ["Severity", (one) => badge(one.severity, one.severity === "warning" ? "warn" : "bad")],
+          ["Message", (one) => one.message, "long"],
+          ["Remedy", (one) => one.remedy, "long"],
+        ],
+      }),
+    ];
+  },
+};
+
 const retry = ({ name, stats, mayManage }) =>
   mayManage &&
   stats.dead > 0 &&

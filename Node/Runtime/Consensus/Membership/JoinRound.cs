@@ -21,9 +21,13 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     /// <summary>Whether another node answered than the one that an address names.</summary>
     public bool HasMetOther { get; init; }
 
+    /// <summary>Whether the last answer has said that an operator removed this node.</summary>
+    public bool IsRemoved { get; init; }
+
     /// <summary>Adds an answer.</summary>
     /// <param name="why">Why this node is not admitted; null if it is.</param>
-    public JoinRound Heard(string? why) => this with { IsHeard = true, Why = why };
+    /// <param name="isRemoved">Whether that is because an operator removed it.</param>
+    public JoinRound Heard(string? why, bool isRemoved) => this with { IsHeard = true, Why = why, IsRemoved = isRemoved };
 
     /// <summary>Adds a failed question.</summary>
     public JoinRound Failed(WetwareException failure) =>

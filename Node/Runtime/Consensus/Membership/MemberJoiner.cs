@@ -48,6 +48,8 @@ internal sealed class MemberJoiner(
     /// </summary>
     private const int UnledRoundsMax = 5;
 
+    private const string Outside = "not a member of the cluster: ";
+
     private const string Unfounded =
         "the nodes that answer have no leader. If there is no cluster yet, start all with --expected-nodes, or one without --join";
 
@@ -66,6 +68,20 @@ internal sealed class MemberJoiner(
     /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
     private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, time);
     private bool _isVoteTold;
+
+    /// <summary>Returns whether a voter is known not to run. Only then does it help to start voters again.</summary>
+    public Func<bool> IsVoterStopped { get; init; } = static () => true;
+
+    /// <summary>Why a removed node is not admitted.</summary>
+    public static string RemovalNote(PeerId peer) => $"an operator removed this node; 'ww member add {peer}' lets it back in";
+
+    /// <summary>The condition of a removed node. Its cluster is sound, so a recovery would only found a second one.</summary>
+    public static HealthCondition Removal(MemberInfo member) =>
+        new(ConditionKind.NotJoined, new(GroupInfo.First), Outside + RemovalNote(member.Peer))
+        {
+            Replica = member.Node,
+            Remedy = $"stop this node for good, or run 'ww member add {member.Peer}' on a member",
+        };
 
     /// <summary>
     /// Asks until a node answers. If there is no answer, it tries again with a longer timeout. If connections are refused, it gives up.
@@ -174,10 +190,9 @@ internal sealed class MemberJoiner(
                 isExplained() ? null
                 : !IsMember && unled >= UnledRoundsMax ? Unfounded
                 : round.IsRefused || !IsMember ? round.Why
-                : group.Status.Leader == NodeId.None ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
+                : group.Status.Leader == NodeId.None && IsVoterStopped() ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
                 : null;
-            var prefix = IsMember && !round.IsRefused ? "" : "not a member of the cluster: ";
-            report(reason is null ? null : new(ConditionKind.NotJoined, new(group.Id), prefix + reason) { Replica = self.Node });
+            report(reason is null ? null : Describe(reason, round));
             if (reason is not null && (reason != said || time.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
             {
                 said = reason;
@@ -190,6 +205,12 @@ internal sealed class MemberJoiner(
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
+
+    private HealthCondition Describe(string reason, JoinRound round) =>
+        round.IsRemoved ? Removal(self)
+        : IsMember && !round.IsRefused
+            ? new(ConditionKind.NotJoined, new(group.Id), reason) { Remedy = ConditionDefaults.Of(ConditionKind.MemberStopped).Remedy }
+        : new(ConditionKind.NotJoined, new(group.Id), Outside + reason) { Replica = self.Node };
 
     private void Tell(string reason, bool isRefused)
     {
@@ -259,20 +280,20 @@ internal sealed class MemberJoiner(
         {
             try
             {
-                var (leader, note, named) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
+                var (leader, note, isRemoved, named) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
                 if (leader == NodeId.None)
                 {
                     // The node can be reached, and may know more when it is asked again. Another one may know why there is no leader.
-                    round = note is not null || !round.IsHeard ? round.Heard(note) : round;
+                    round = (note is not null && !round.IsRemoved) || !round.IsHeard ? round.Heard(note, isRemoved) : round;
                     round = round with { IsUnled = round.Why is null };
                     continue;
                 }
 
-                round = round.Heard(note) with { IsUnled = false };
+                round = round.Heard(note, isRemoved) with { IsUnled = false };
                 foreach (var other in find(leader).Concat(named))
                 {
-                    (_, note, _) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
-                    return round.Heard(note);
+                    (_, note, isRemoved, _) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
+                    return round.Heard(note, isRemoved);
                 }
 
                 return round;
@@ -299,7 +320,7 @@ internal sealed class MemberJoiner(
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
     /// <summary>Also returns where that node knows its leader to be. Gossip cannot tell a node that others do not reach.</summary>
-    private async Task<(NodeId Leader, string? Note, Multiaddr[] Named)> AskAtAsync(
+    private async Task<(NodeId Leader, string? Note, bool IsRemoved, Multiaddr[] Named)> AskAtAsync(
         Dialer dialer,
         Multiaddr address,
         CancellationToken cancellationToken
@@ -324,9 +345,9 @@ internal sealed class MemberJoiner(
             try
             {
                 await learn(remote, limit.Token).ConfigureAwait(false);
-                var (leader, note) = await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
+                var (leader, note, isRemoved) = await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
                 var named = remote.Directions.Nodes.Where(node => node.Peer != remote.Peer && MemberInfo.IsOf(leader, node.Peer));
-                return (leader, note, [.. named.Select(static node => Endpoints.ToPeer(node.Address, node.Peer))]);
+                return (leader, note, isRemoved, [.. named.Select(static node => Endpoints.ToPeer(node.Address, node.Peer))]);
             }
             catch (OperationCanceledException failure) when (limit.IsCancellationRequested)
             {
@@ -340,7 +361,7 @@ internal sealed class MemberJoiner(
         }
     }
 
-    private async Task<(NodeId Leader, string? Note)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
+    private async Task<(NodeId Leader, string? Note, bool IsRemoved)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
     {
         var request = remote.Consensus.JoinRequest();
         request.Params.SetPeer(self.Peer.Bytes);
@@ -355,6 +376,6 @@ internal sealed class MemberJoiner(
 
         using var answer = request.Send(limit);
         var results = await answer.ConfigureAwait(false);
-        return (new NodeId(results.Leader), results.Note.Utf8.IsEmpty ? null : results.Note.ToString());
+        return (new NodeId(results.Leader), results.Note.Utf8.IsEmpty ? null : results.Note.ToString(), results.IsRemoved);
     }
 }

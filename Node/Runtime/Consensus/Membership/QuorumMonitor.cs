@@ -29,6 +29,9 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>Why no majority of the voters can store commands; null if one can, or on a follower. Safe for concurrent use.</summary>
     public HealthCondition? Hindrance => _hindrance;
 
+    /// <summary>Whether any member has said that its disk is full or hangs.</summary>
+    public bool KnowsDiskFault => _troubles.Count > 0;
+
     /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
     public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
 

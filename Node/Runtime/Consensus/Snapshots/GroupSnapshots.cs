@@ -27,6 +27,13 @@ internal sealed class GroupSnapshots(
     /// <summary>The number of ticks before a snapshot that could not be written is tried again.</summary>
     private const int PauseTicks = 10;
 
+    /// <summary>
+    /// The ticks after which a failed snapshot is tried again although none is due, so that its condition ends once the disk is repaired.
+    /// The time doubles with each failure, from ten seconds to five minutes at the default tick.
+    /// </summary>
+    private const int RetryTicksMin = 200;
+    private const int RetryTicksMax = 6_000;
+
     /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
     private const long FreedBytesMin = 1 << 20;
 
@@ -57,6 +64,8 @@ internal sealed class GroupSnapshots(
     private uint _ticks;
     private bool _isStoring;
     private int _pause;
+    private int _retryTicks;
+    private uint _failedAt;
 
     // The members at the last snapshot. A node to which a placed group returns cannot use a snapshot from before it left.
     private ConfState? _members = node.ConfState;
@@ -72,6 +81,8 @@ internal sealed class GroupSnapshots(
 
     /// <summary>Whether the last snapshot could not be stored. Other threads may read an old value.</summary>
     public bool HasFailed { get; private set; }
+
+    private bool IsRetryDue => HasFailed && log.Trouble == DiskFault.None && _ticks - _failedAt >= _retryTicks;
 
     // The state has become smaller, but the machine still uses the old amount of memory.
     private bool IsSlack =>
@@ -241,6 +252,7 @@ internal sealed class GroupSnapshots(
             && !(_policy.AllowsIdleSnapshot && IsSlack)
             && !IsDue(applied)
             && !FreesRoom
+            && !IsRetryDue
         )
         {
             return;
@@ -267,6 +279,8 @@ internal sealed class GroupSnapshots(
         _policy.CountSnapshot();
         log.StoreSnapshot(id, state.Metadata, state.WriteTo, stored =>
         {
+            _retryTicks = HasFailed && log.Trouble == DiskFault.None ? Math.Min(2 * _retryTicks, RetryTicksMax) : RetryTicksMin;
+            _failedAt = _ticks;
             HasFailed = stored is null;
             var isLatest = _latest == state.Metadata.Index;
             Release(state, isStored: stored is not null);

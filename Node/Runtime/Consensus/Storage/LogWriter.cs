@@ -20,6 +20,9 @@ internal sealed class LogWriter : ILogWriter
     /// <summary>The interval at which the disk space and the presence of the files are checked, in ticks.</summary>
     private const int LookTicks = 20;
 
+    /// <summary>Below this room, the disk is full, however much the current segment can still take. A filled disk keeps some blocks.</summary>
+    private const long FreeBytesMin = 1 << 20;
+
     private readonly WriteAheadLog _log;
     private readonly ILogScheduler _work;
     private readonly ILogger _logger;
@@ -322,7 +325,9 @@ internal sealed class LogWriter : ILogWriter
         _log.Room.SnapshotBytes = largest;
         _log.Room.SnapshotGrowthBytes = growth;
         _log.Room.Look();
-        _disk.Look(_log.Room.Space);
+
+        // A young segment has room for hours of a quiet node. But no snapshot, blob or start fits on a disk without a free byte.
+        _disk.Look(_log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space);
     }
 
     public void Flushed()

@@ -30,6 +30,9 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         }
     }
 
+    /// <summary>Called after each round with the members for lack of which groups have no majority.</summary>
+    public event Action<NodeId[]>? Missing;
+
     public IEnumerable<HealthCondition> Conditions => _first.Alert.IsRaised ? _conditions : [];
 
     /// <summary>What a member of a group has no more memory for. Until a survey has found that member, an alarm counts for all groups.</summary>
@@ -47,6 +50,7 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         {
             _conditions = [];
             _spared = [];
+            Missing?.Invoke([]);
             return isRaised;
         }
 
@@ -54,7 +58,9 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         _conditions =
         [
             .. survey.FindTroubles().Where(one => one.Replica != _first.Topology.Node || one.Kind == ConditionKind.GroupUnavailable),
+            .. survey.FindDiskFaults().Where(one => one.Replica != _first.Topology.Node),
         ];
+        Missing?.Invoke([.. survey.FindMissing()]);
         var full = survey
             .Replicas[GroupInfo.First]
             .Where(static node => node.IsLegacy || node.Conditions.Any(static one => one.Kind == ConditionKind.MemoryFull))

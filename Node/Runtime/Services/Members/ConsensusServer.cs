@@ -182,6 +182,15 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ConsensusLayer 
         return ValueTask.CompletedTask;
     }
 
+    public ValueTask PingAsync(CallContext<Wire.Consensus.PingParams.Reader, Wire.Consensus.PingResults.Builder> call)
+    {
+        call.Results.SetPadding(new byte[Math.Min(call.Params.ReplyBytes, Health.LinkProbe.LargeBytes)]);
+        return ValueTask.CompletedTask;
+    }
+
+    public async ValueTask HealthAsync(CallContext<Wire.Consensus.HealthParams.Reader, Wire.Consensus.HealthResults.Builder> call) =>
+        (await handlers.Health.ReportAsync(call.Cancellation).ConfigureAwait(false)).Write(call.Results.InitReport());
+
     public ValueTask RelayAsync(CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call) =>
         handlers.Groups.RelayAsync(peer, call);
 

@@ -52,6 +52,13 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
             }
 
             call.Results.Leader = status.Leader.Value;
+            if (!IsMember(status, node) && loop.Find(status.Group)!.Directory.IsRetired(node))
+            {
+                call.Results.IsRemoved = true;
+                call.Results.SetNote(MemberJoiner.RemovalNote(peer));
+                continue;
+            }
+
             if (WhyNotAdmitted(status, member) is { } note)
             {
                 call.Results.SetNote(note);
@@ -100,7 +107,6 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
     /// <summary>Why a node that asks will not become a member soon; null if it will, or if it is one.</summary>
     private string? WhyNotAdmitted(GroupStatus status, MemberInfo member)
     {
-        var directory = loop.Find(status.Group)!.Directory;
         if (IsMember(status, member.Node))
         {
             return null;
@@ -111,12 +117,11 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
             // A node that is no member either knows nothing. A voter may know more than the number of voters.
             return status.Voters.IsEmpty
                 ? ""
-                : handler.Health.Note ?? $"the cluster has {QuorumAdvice.WithoutLeader(status.Voters.Length)}";
+                : $"the cluster has {handler.Health.WhyNoLeader ?? QuorumAdvice.NoLeader(status.Voters.Length)}";
         }
 
-        return directory.IsRetired(member.Node) ? $"an operator removed this node; 'ww member add {member.Peer}' lets it back in"
-            : status.Voters.Length + status.Learners.Length >= Raft.Limits.MembersMax
-                ? $"the cluster has {Raft.Limits.MembersMax} members, which is the maximum; 'ww member remove' makes room"
+        return status.Voters.Length + status.Learners.Length >= Raft.Limits.MembersMax
+            ? $"the cluster has {Raft.Limits.MembersMax} members, which is the maximum; 'ww member remove' makes room"
             : null;
     }
 }

@@ -18,6 +18,7 @@ namespace Wetware.Host.Services.Members;
 /// <summary>The members, for operators. <see cref="MemberScope"/> checks the rights of each call.</summary>
 internal sealed class MemberAdminServer(
     MemberHandler handler,
+    ClusterHealth health,
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
@@ -106,6 +107,16 @@ internal sealed class MemberAdminServer(
     {
         GroupStatusCodec.Write(call.Results.InitGroups, loop, handler.Health.Survey(all: true), upgrade.Release);
         return ValueTask.CompletedTask;
+    }
+
+    public async ValueTask HealthAsync(CallContext<MemberAdmin.HealthParams.Reader, MemberAdmin.HealthResults.Builder> call)
+    {
+        var reports = await health.GatherAsync(call.Cancellation).ConfigureAwait(false);
+        var list = call.Results.InitMembers(reports.Count);
+        for (var i = 0; i < reports.Count; i++)
+        {
+            reports[i].Write(list[i]);
+        }
     }
 
     public async ValueTask BackupAsync(CallContext<MemberAdmin.BackupParams.Reader, MemberAdmin.BackupResults.Builder> call)

@@ -159,7 +159,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ConsensusLayer consensu
         var status = Find(order.Group).Status;
         if (status.Leader == NodeId.None)
         {
-            return Verdict.Waits(consensus.Health.Note ?? QuorumAdvice.WithoutLeader(status.Voters.Length));
+            return Verdict.Waits(consensus.Health.WhyNoLeader ?? QuorumAdvice.NoLeader(status.Voters.Length));
         }
 
         using var limit = Limited(cancellationToken);

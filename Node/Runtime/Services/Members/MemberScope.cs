@@ -26,6 +26,12 @@ internal sealed class MemberScope(MemberAdminServer members, SessionRights right
         return members.StatusAsync(call);
     }
 
+    public ValueTask HealthAsync(CallContext<MemberAdmin.HealthParams.Reader, MemberAdmin.HealthResults.Builder> call)
+    {
+        Require(GrantText.Read);
+        return AmongFewAsync(() => members.HealthAsync(call));
+    }
+
     public async ValueTask CanStopAsync(CallContext<MemberAdmin.CanStopParams.Reader, MemberAdmin.CanStopResults.Builder> call)
     {
         Require(GrantText.Read);

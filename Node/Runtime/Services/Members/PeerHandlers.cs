@@ -13,5 +13,6 @@ internal sealed record PeerHandlers(
     DigestExchange Digests,
     AdmissionCopy Admission,
     KnownSenders Senders,
-    Action<Protocol.Wire.Consensus.FoundingResults.Builder> AnswerFounding
+    Action<Protocol.Wire.Consensus.FoundingResults.Builder> AnswerFounding,
+    ClusterHealth Health
 );

@@ -13,6 +13,9 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The directions in which nothing passes. Faults can overlap, so one may be listed twice.</summary>
     public List<(Computer From, Computer To)> Cuts { get; } = [];
 
+    /// <summary>The directions that drop a packet with more than so many bytes, and send no ICMP message about it.</summary>
+    public Dictionary<(Computer From, Computer To), int> PacketBytesMax { get; } = [];
+
     /// <summary>The ends of connections that are not closed.</summary>
     public List<TcpSocket> Connections { get; } = [];
 
@@ -31,6 +34,8 @@ internal sealed class Network(Kernel kernel)
     public Computer? Find(Computer from, Endpoint to) => to.IsLocal ? from : Computers.Find(computer => computer.Address == to.Address);
 
     public bool Passes(Computer from, Computer to) => to.HasPower && !Cuts.Contains((from, to));
+
+    public bool Fits(Computer from, Computer to, int bytes) => !PacketBytesMax.TryGetValue((from, to), out var max) || bytes <= max;
 
     public TimeSpan NextLatency(Computer from, Computer to) => kernel.Around(from == to ? s_loopbackLatency : Latency);
 }

@@ -249,9 +249,15 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
             return;
         }
 
-        _retries = 0;
         while (_sent.TryPeek(out var segment))
         {
+            if (!Kernel.Network.Fits(Computer, _peer.Computer, segment.Bytes.Length))
+            {
+                Retry();
+                return;
+            }
+
+            _retries = 0;
             if (segment.Due > Kernel.Now)
             {
                 Kernel.After(segment.Due - Kernel.Now, Deliver);

@@ -36,7 +36,7 @@ internal sealed class UdpSocket(OsProcess process, bool isV6) : OsSocket(process
             Bind(default);
         }
 
-        var datagram = (bytes.ToArray(), SourceFor(target));
+        var datagram = (Bytes: bytes.ToArray(), From: SourceFor(target));
         var copies = Kernel.Random.Chance(MishapChance) ? 2 * (int)Kernel.Random.Below(2) : 1;
         for (var copy = 0; copy < copies; copy++)
         {
@@ -48,7 +48,11 @@ internal sealed class UdpSocket(OsProcess process, bool isV6) : OsSocket(process
         void Deliver()
         {
             var receiver = computer.Bound.OfType<UdpSocket>().FirstOrDefault(socket => socket.Serves(target));
-            if (receiver is { _received.Count: < QueuedMax } && Kernel.Network.Passes(Computer, computer))
+            if (
+                receiver is { _received.Count: < QueuedMax }
+                && Kernel.Network.Passes(Computer, computer)
+                && Kernel.Network.Fits(Computer, computer, datagram.Bytes.Length)
+            )
             {
                 receiver._received.Enqueue(datagram);
                 receiver.RaiseEvent();

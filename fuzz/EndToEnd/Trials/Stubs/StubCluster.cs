@@ -25,7 +25,11 @@ internal sealed class StubCluster
         _consensus = consensus;
         Net.Loop.Add(First.Group);
         Peers = new(
-            new(Net.Loop, new(Net.Loop, First.Group, consensus.Links, consensus.States.Memory), leaves),
+            new(
+                Net.Loop,
+                new(consensus.Self, Net.Loop, First.Group, consensus.Links, consensus.LinkMonitor, consensus.States.Memory),
+                leaves
+            ),
             First.Group,
             Net.Pool,
             StubNetwork.Find

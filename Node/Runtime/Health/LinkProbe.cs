@@ -1,0 +1,213 @@
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Client;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
+using Wetware.Host.Net;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Health;
+
+/// <summary>
+/// Finds out what happens when this node connects to a member. It opens connections of its own, because a lost packet stalls all that
+/// follows it, and the pool's connections carry Raft. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// The full check logs in, and sends a large message each way. Three faults leave it without an answer: a dead link, a frozen process, and
+/// a link that loses large packets, such as those of the TLS handshake. The small check tells them apart: it connects and at once ends its
+/// side of the stream. On a dead link, it cannot connect. For a frozen process, the kernel accepts, and nothing closes the other side. A
+/// running process closes it, and none of these packets has a payload.
+/// </remarks>
+internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
+{
+    /// <summary>More than a jumbo frame holds, so that the message fills packets of any size.</summary>
+    public const int LargeBytes = 16 << 10;
+
+    /// <summary>The addresses of a member that are tried. A machine with many interfaces announces each.</summary>
+    private const int AddressesMax = 8;
+
+    /// <summary>How many times longer than the small check the full one may take on a sound link: seven round trips against two.</summary>
+    private const int FullChecksPerSmall = 5;
+
+    /// <summary>The time for a verdict.</summary>
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long the full check runs alone. The member logs the small one as a failed handshake.</summary>
+    private static readonly TimeSpan s_headStart = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>The verdicts on single addresses, the most telling one first.</summary>
+    private static readonly LinkState[] s_precedence =
+    [
+        LinkState.Up,
+        LinkState.LosingLargePackets,
+        LinkState.Refused,
+        LinkState.Unknown,
+        LinkState.Stopped,
+        LinkState.Unreachable,
+    ];
+
+    /// <summary>Probes all addresses at once. The link is up if one of them works.</summary>
+    public async Task<LinkHealth> RunAsync(IEnumerable<Multiaddr> addresses, CancellationToken stop)
+    {
+        using var limit = stop.WithTimeout(s_limit, pool.Time);
+        var checks = addresses.Where(PeerPool.IsDialled).Take(AddressesMax).Select(address => CheckAsync(address, limit.Token)).ToList();
+        List<LinkHealth> found = [];
+        await foreach (var check in Task.WhenEach(checks).ConfigureAwait(false))
+        {
+            found.Add(await check.ConfigureAwait(false));
+            if (found[^1].State == LinkState.Up)
+            {
+                break;
+            }
+        }
+
+        await limit.CancelAsync().ConfigureAwait(false);
+        return stop.IsCancellationRequested
+            ? Verdict(LinkState.Unknown, "this node is stopping")
+            : found.MinBy(static one => Array.IndexOf(s_precedence, one.State))
+                ?? Verdict(LinkState.Unreachable, "it has no address that can be dialed");
+    }
+
+    private async Task<LinkHealth> CheckAsync(Multiaddr address, CancellationToken limit)
+    {
+        var at = Endpoints.WithoutPeer(address);
+        var first = new FullCheck(pool, member, peer, address, limit);
+        await ((Task)first.Result.WaitAsync(s_headStart, pool.Time, limit)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var endPoint = address.TrySplitCircuit(out _) ? null : Endpoints.ToEndPoint(address);
+        if (first.Result.IsCompleted || endPoint is not (IPEndPoint or DnsEndPoint))
+        {
+            return await first.Result.ConfigureAwait(false) ?? Verdict(LinkState.Unreachable, $"no answer from {at}");
+        }
+
+        var started = pool.Time.GetTimestamp();
+        var small = CheckSmallAsync(endPoint, at, limit);
+        if (await Task.WhenAny(first.Result, small).ConfigureAwait(false) != small && await first.Result.ConfigureAwait(false) is { } late)
+        {
+            return late;
+        }
+
+        if (await small.ConfigureAwait(false) is { } fault)
+        {
+            return fault;
+        }
+
+        // The link may have been down a moment ago, and TCP waits long before it sends again. So only a new connection counts.
+        var elapsed = pool.Time.GetElapsedTime(started);
+        var second = new FullCheck(pool, member, peer, address, limit);
+        var ended = await Task.WhenAny(first.Result, second.Result).ConfigureAwait(false);
+        return await ended.ConfigureAwait(false)
+            ?? (
+                elapsed * (1 + FullChecksPerSmall) < s_limit - s_headStart
+                    ? Verdict(LinkState.LosingLargePackets, $"{at} answers small packets, but {second.Step} does not arrive")
+                    : Verdict(LinkState.Unknown, $"{at} answers too slowly to be judged")
+            );
+    }
+
+    /// <summary>Returns null if a running process has answered.</summary>
+    private async Task<LinkHealth?> CheckSmallAsync(EndPoint endPoint, Multiaddr at, CancellationToken limit)
+    {
+        var isConnected = false;
+        try
+        {
+            var stream = await pool.Network.ConnectAsync(endPoint, limit).ConfigureAwait(false);
+            await using (stream.ConfigureAwait(false))
+            {
+                if (stream is not NetworkStream { Socket: var socket })
+                {
+                    // The links of a test cluster are either whole or cut.
+                    await Task.Delay(Timeout.InfiniteTimeSpan, pool.Time, limit).ConfigureAwait(false);
+                    return null;
+                }
+
+                isConnected = true;
+                socket.Shutdown(SocketShutdown.Send);
+                _ = await stream.ReadAsync(new byte[1], limit).ConfigureAwait(false);
+                return null;
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            return isConnected
+                ? Verdict(LinkState.Stopped, $"its process at {at} does not answer: it is frozen, or still starting")
+                : Verdict(LinkState.Unreachable, $"no answer from {at}");
+        }
+        catch (Exception failure) when (failure is SocketException or IOException)
+        {
+            // A reset is an answer too.
+            return isConnected ? null : Classify(member, at, failure);
+        }
+    }
+
+    private LinkHealth Verdict(LinkState state, string detail) => new(member, state, detail);
+
+    private static LinkHealth Classify(NodeId member, Multiaddr at, Exception failure) =>
+        (failure is WetwareException ? failure.InnerException as SocketException ?? failure : failure) switch
+        {
+            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => new(
+                member,
+                LinkState.Stopped,
+                $"nothing listens at {at}"
+            ),
+            SocketException when at.TryFind(MultiaddrProtocol.Unix, out _) => new(member, LinkState.Stopped, $"nothing listens at {at}"),
+            SocketException { SocketErrorCode: not SocketError.ConnectionReset } socket => new(
+                member,
+                LinkState.Unreachable,
+                $"{at}: {socket.Message}"
+            ),
+            OtherPeerException => new(member, LinkState.Stopped, $"another node runs at {at}"),
+            _ => new(member, LinkState.Refused, failure.Message),
+        };
+
+    /// <summary>One attempt to log in, and to send a large message each way.</summary>
+    private sealed class FullCheck
+    {
+        public FullCheck(PeerPool pool, NodeId member, PeerId peer, Multiaddr address, CancellationToken limit) =>
+            Result = RunAsync(pool, member, peer, address, limit);
+
+        /// <summary>Null if the time has run out.</summary>
+        public Task<LinkHealth?> Result { get; }
+
+        /// <summary>What it has last waited for.</summary>
+        public string Step { get; private set; } = "the handshake";
+
+        private static async Task PingAsync(RemoteNode remote, int sentBytes, int replyBytes, CancellationToken limit)
+        {
+            try
+            {
+                using var answer = remote.Consensus.Ping(new byte[sentBytes], (uint)replyBytes, limit);
+                await answer.ConfigureAwait(false);
+            }
+            catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
+            {
+                // The request has arrived all the same.
+            }
+        }
+
+        private async Task<LinkHealth?> RunAsync(PeerPool pool, NodeId member, PeerId peer, Multiaddr address, CancellationToken limit)
+        {
+            try
+            {
+                var remote = await pool.OpenAsync(peer, address, limit).ConfigureAwait(false);
+                await using (remote.ConfigureAwait(false))
+                {
+                    var started = pool.Time.GetTimestamp();
+                    await PingAsync(remote, 0, 0, limit).ConfigureAwait(false);
+                    var roundTrip = pool.Time.GetElapsedTime(started);
+                    Step = "a large message to it";
+                    await PingAsync(remote, LargeBytes, 0, limit).ConfigureAwait(false);
+                    Step = "a large message from it";
+                    await PingAsync(remote, 0, LargeBytes, limit).ConfigureAwait(false);
+                    return new(member, LinkState.Up, "") { RoundTrip = roundTrip };
+                }
+            }
+            catch (Exception failure) when (failure is WetwareException or OperationCanceledException or IOException)
+            {
+                return limit.IsCancellationRequested || failure is OperationCanceledException ? null
+                    : address.TrySplitCircuit(out _) ? new(member, LinkState.Unreachable, failure.Message)
+                    : Classify(member, Endpoints.WithoutPeer(address), failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Wetware.Core;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Health;
+
+/// <summary>Picks the conditions that explain why the first group has no leader. A program's crash loop, for example, does not.</summary>
+internal static class NoLeaderCauses
+{
+    /// <summary>The causes that make the advice of all others wrong.</summary>
+    private const int DecisiveRank = 0;
+
+    /// <summary>The causes among some conditions, the most decisive one first.</summary>
+    public static IEnumerable<HealthCondition> Among(IEnumerable<HealthCondition> conditions) =>
+        conditions.Where(static one => RankOf(one) is not null).OrderBy(RankOf);
+
+    /// <summary>Gives the lack of a leader the remedies of its causes. Advice for another cause can lose data.</summary>
+    public static void Advise(List<HealthCondition> conditions)
+    {
+        var index = conditions.FindIndex(static one => one.Kind == ConditionKind.NoLeader && one.Subject.Group == GroupInfo.First);
+        if (index < 0 || Among(conditions).ToList() is not [var first, ..] causes)
+        {
+            return;
+        }
+
+        var remedies = causes.Where(one => RankOf(one) == RankOf(first)).Select(static one => one.Remedy).Distinct(StringComparer.Ordinal);
+        conditions[index] = conditions[index] with
+        {
+            Message = IsOutsider(first) ? "no leader: this node is not a member of the cluster" : conditions[index].Message + Count(causes),
+            Remedy = string.Join("; also ", RankOf(first) == DecisiveRank ? remedies.Take(1) : remedies),
+        };
+    }
+
+    /// <summary>Whether a condition says that the cluster does not have this node as a member.</summary>
+    public static bool IsOutsider(HealthCondition? condition) =>
+        condition is { Kind: ConditionKind.NotJoined } && condition.Replica != NodeId.None;
+
+    /// <summary>Probes show this to callers without a login, so it has no names and no addresses.</summary>
+    private static string Count(List<HealthCondition> causes)
+    {
+        var counts = causes
+            .Select(static one =>
+                one.Kind switch
+                {
+                    ConditionKind.LinkRefused => "refused",
+                    ConditionKind.LinkUnreachable => "unreachable",
+                    ConditionKind.LinkLosesLargePackets => "losing large packets",
+                    ConditionKind.MemberStopped => "stopped",
+                    _ => null,
+                }
+            )
+            .OfType<string>()
+            .CountBy(static word => word, StringComparer.Ordinal)
+            .Select(static count => $"{count.Value} {count.Key}")
+            .ToList();
+        return counts.Count == 0 ? "" : $" ({string.Join(", ", counts)})";
+    }
+
+    /// <summary>Null if a condition has no bearing on the election.</summary>
+    private static int? RankOf(HealthCondition condition) =>
+        condition switch
+        {
+            { Subject.Group: var group } when group > GroupInfo.First => null,
+            { Kind: ConditionKind.Superseded or ConditionKind.LogForked or ConditionKind.DigestMismatch } => condition.Severity
+            == ConditionSeverity.Critical
+                ? DecisiveRank
+                : null,
+            { Kind: ConditionKind.ConsensusStopped or ConditionKind.MajorityLost } => DecisiveRank,
+            _ when IsOutsider(condition) => DecisiveRank,
+            { Kind: ConditionKind.StateDamaged } => condition.Subject.Group == GroupInfo.First ? 1 : null,
+            { Kind: ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.MemberFailed } => 1,
+            { Kind: ConditionKind.LinkRefused or ConditionKind.LinkUnreachable or ConditionKind.LinkLosesLargePackets } => 1,
+            { Kind: ConditionKind.MemberStopped } => 1,
+            { Kind: ConditionKind.CertificateExpired, Severity: >= ConditionSeverity.Error } => DecisiveRank,
+            { Kind: ConditionKind.NotJoined or ConditionKind.OtherCluster } => 2,
+            { Kind: ConditionKind.Unreachable } => condition.Replica == NodeId.None ? null : 2,
+
+            // A node up to release 0.3.3 sends only text.
+            { Kind: ConditionKind.Unknown } => condition.Subject.Group == GroupInfo.First ? 2 : null,
+            _ => null,
+        };
+}

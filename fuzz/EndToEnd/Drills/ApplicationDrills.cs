@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Hosting;
+using Wetware.Client;
+using Wetware.Client.Hosting;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>What an application declares does not work, and its copy says so.</summary>
+internal static class ApplicationDrills
+{
+    private const string Jobs = "jobs";
+
+    public static async Task ConsumerWithoutQueueAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        await DeployAsync(drill, static wetware => wetware.Services.AddQueueConsumer<Handler>(Jobs));
+        await drill.SettleAsync();
+        await drill.Session.Queues.DeleteAsync(Jobs);
+        await drill.Nodes[0].ShowsAsync(ConditionKind.ConsumerFailing, seconds: 60);
+
+        await drill.Session.Queues.OpenAsync(Jobs);
+        await EndAsync(drill);
+    }
+
+    public static async Task CrashingSingletonAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        await DeployAsync(drill, static wetware => wetware.AddSingletonService<Crashing>("job"));
+        await drill.Nodes[0].ShowsAsync(ConditionKind.SingletonFailing, seconds: 60);
+
+        await DeployAsync(drill, static wetware => wetware.AddSingletonService<Working>("job"));
+        await EndAsync(drill);
+    }
+
+    public static async Task WrongDeclarationAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        await drill.Session.Queues.OpenAsync(Jobs);
+        await DeployAsync(drill, static wetware => wetware.AddQueue<int>(Jobs, new(Dedupe: true)));
+        await drill.Nodes[0].ShowsAsync(ConditionKind.QueueNotAsDeclared, seconds: 60);
+
+        await DeployAsync(drill, static wetware => wetware.AddQueue<int>(Jobs));
+        await EndAsync(drill);
+    }
+
+    public static async Task ScheduleWithoutQueueAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        await drill.Session.Queues.OpenAsync(Jobs);
+        await drill.Session.Recurring.SetAsync(
+            new()
+            {
+                Name = "tick",
+                Queue = Jobs,
+                Interval = TimeSpan.FromSeconds(10),
+            }
+        );
+        await drill.Session.Queues.DeleteAsync(Jobs);
+        await drill.Nodes[0].ShowsAsync(ConditionKind.RecurringBlocked, seconds: 120);
+
+        await drill.Session.Queues.OpenAsync(Jobs);
+        await drill.SettleAsync(seconds: 60);
+
+        // A cluster with a schedule does not come to rest.
+        await drill.Session.Recurring.RemoveAsync("tick");
+    }
+
+    private static Task DeployAsync(Drill drill, Action<WetwareBuilder>? application)
+    {
+        drill.Nodes[0].Application = application;
+        return drill.Nodes[0].RestartAsync();
+    }
+
+    /// <summary>The node is healthy with its application, and comes to rest without it.</summary>
+    private static async Task EndAsync(Drill drill)
+    {
+        await drill.SettleAsync(seconds: 90);
+        await DeployAsync(drill, null);
+        await drill.SettleAsync();
+    }
+
+    private sealed class Handler : IQueueHandler
+    {
+        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
+    }
+
+    private sealed class Crashing : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromException(new IOException("the build has a bug"));
+    }
+
+    private sealed class Working : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.Delay(Timeout.Infinite, stoppingToken);
+    }
+}

@@ -1,0 +1,65 @@
+using Wetware.Client;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>A detached program does not run as it should, and is updated.</summary>
+internal static class ProgramDrills
+{
+    private const string Name = "service";
+
+    /// <summary>Without the right to publish, it exits at once.</summary>
+    public static async Task CrashingProgramAsync(Drill drill)
+    {
+        await StartAsync(drill, new(Name) { Arguments = ["beat"] });
+        await UpdateAsync(drill, ConditionKind.ProgramCrashLoop, static spec => spec with { Arguments = [] });
+    }
+
+    /// <summary>Another program has all the room for private folders.</summary>
+    public static async Task BlockedProgramAsync(Drill drill)
+    {
+        drill.Options = drill.Options with { Processes = new() { FolderBytesMax = 128 << 10 } };
+        await StartAsync(drill, new("other") { FolderBytes = 96 << 10 });
+        await drill.Session.Programs.WhenStartedAsync("other");
+        await drill.Session.Programs.StartAsync(new(Name) { FolderBytes = 64 << 10 }, await ReadModuleAsync());
+        await UpdateAsync(drill, ConditionKind.ProgramBlocked, static spec => spec with { FolderBytes = 0 });
+    }
+
+    public static async Task FullFolderAsync(Drill drill)
+    {
+        await StartAsync(drill, new(Name) { Arguments = ["exceed"], FolderBytes = 64 << 10 });
+        await UpdateAsync(drill, ConditionKind.ProgramFolderFull, static spec => spec with { FolderBytes = 32 << 20 });
+    }
+
+    private static async Task StartAsync(Drill drill, ProgramSpec spec)
+    {
+        await drill.StartAsync(1);
+        await drill.Session.Programs.StartAsync(spec, await ReadModuleAsync());
+    }
+
+    private static async Task UpdateAsync(Drill drill, ConditionKind kind, Func<ProgramSpec, ProgramSpec> remedy)
+    {
+        await drill.Leader.ShowsAsync(kind, seconds: 60);
+        await drill.Session.Programs.UpdateAsync(Name, remedy);
+        await Task.Delay(20_000);
+        Expect.Equal(ProgramState.Running, (await drill.Session.Programs.GetAsync(Name)).Instances[0].State);
+        await drill.SettleAsync();
+
+        // A cluster with programs does not come to rest.
+        foreach (var program in await drill.Session.Programs.ListAsync())
+        {
+            await drill.Session.Programs.RemoveAsync(program.Spec.Name);
+        }
+    }
+
+    private static async Task<byte[]> ReadModuleAsync()
+    {
+        using var module = new MemoryStream();
+        await typeof(ProgramDrills).Assembly.GetManifestResourceStream("service.wasm")!.CopyToAsync(module);
+
+        // The simulated disk has no symbolic links, so the one that the program tries goes outside its folder, and fails at once.
+        var bytes = module.ToArray();
+        "/none/l"u8.CopyTo(bytes.AsSpan(bytes.AsSpan().IndexOf("/data/l"u8)));
+        return bytes;
+    }
+}

@@ -1,0 +1,20 @@
+using Wetware.Fuzz.EndToEnd.Drills;
+using Wetware.Fuzz.Mutants;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Fuzz.Tests;
+
+/// <summary>Printed advice is tested. The drills themselves run in <c>fuzz cluster</c>.</summary>
+public sealed class RemedyTableTests
+{
+    [Fact]
+    public void Each_kind_of_condition_has_a_drill() =>
+        Assert.Empty(Enum.GetValues<ConditionKind>().Except(RemedyTable.Rows.Select(static row => row.Kind)));
+
+    [Fact]
+    public void Each_of_these_drills_is_run()
+    {
+        var mix = File.ReadAllText(Path.Combine(Sources.Root(), "fuzz", "EndToEnd", "DefaultMix.cs"));
+        Assert.All(RemedyTable.Rows, row => Assert.Contains($"Drills.{row.Drill}Async,", mix, StringComparison.Ordinal));
+    }
+}
