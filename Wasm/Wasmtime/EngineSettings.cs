@@ -65,6 +65,7 @@ internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages,
 
         var engine = EngineApi.New(config);
         Invariant.Check(engine != 0);
+        DivisionSignal.UseOwnStack();
         return engine;
     }
 }

@@ -1,0 +1,40 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Wasmtime.Interop;
+
+/// <summary>Keeps a division by zero in the application an exception.</summary>
+/// <remarks>
+/// Wasmtime's first engine takes over SIGFPE, runs its handler on the thread's small signal stack, and passes on the signals of other code.
+/// The runtime's handler expects the thread's own stack, on which it throws. It overflows the signal stack, and the process ends.
+/// </remarks>
+internal static partial class DivisionSignal
+{
+    private const int SigFpe = 8;
+    private const int OnSignalStack = 0x08000000;
+
+    /// <summary>Lets the handler run on the thread's own stack again, as it does without Wasmtime. Only x64 has this signal.</summary>
+    public static void UseOwnStack()
+    {
+        if (
+            OperatingSystem.IsLinux()
+            && RuntimeInformation.ProcessArchitecture == Architecture.X64
+            && Read(SigFpe, 0, out var action) == 0
+            && (action.Flags & OnSignalStack) != 0
+        )
+        {
+            _ = Write(SigFpe, action with { Flags = action.Flags & ~OnSignalStack }, 0);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Read(int signal, nint next, out SignalAction current);
+
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Write(int signal, in SignalAction next, nint current);
+
+    /// <summary>The sigaction of glibc and musl: a handler, a mask of 128 bytes, flags and a restorer.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 152)]
+    private readonly record struct SignalAction([field: FieldOffset(136)] int Flags);
+}
