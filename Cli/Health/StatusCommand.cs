@@ -8,7 +8,6 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Health;
 using Wetware.Protocol;
-using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Health;

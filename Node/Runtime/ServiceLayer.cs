@@ -288,7 +288,10 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             {
                 SharesIdempotencyKeys = SharesIdempotencyKeys,
             },
-            new LazyService(ServiceNames.MemberAdmin, session => new MemberScope(admin.Value, session.Rights) { Certificates = certificates }),
+            new LazyService(ServiceNames.MemberAdmin, session => new MemberScope(admin.Value, session.Rights)
+            {
+                Certificates = certificates,
+            }),
             new LazyService(ServiceNames.Machines, session => new MachineServer(
                 Router,
                 groups.Machines.Locator,

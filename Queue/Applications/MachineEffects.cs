@@ -227,7 +227,7 @@ internal sealed class MachineEffects : MachineContext
 
     internal override ArgumentException RefuseOptions(string rule)
     {
-        var thrown = Refuse(new(rule), rule);
+        var thrown = Refuse(base.RefuseOptions(rule), rule);
         HasRefusedOptions = true;
         return thrown;
     }

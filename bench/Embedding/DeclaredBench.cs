@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;

@@ -63,7 +63,9 @@ public partial class DeadCodeTests
     {
         for (var type = method.DeclaringType; type is not null; type = type.DeclaringType)
         {
-            if (type.IsDefined(typeof(CompilerGeneratedAttribute)))
+            if (
+                type.IsDefined(typeof(CompilerGeneratedAttribute)) || type.IsDefined(typeof(System.CodeDom.Compiler.GeneratedCodeAttribute))
+            )
             {
                 return false;
             }

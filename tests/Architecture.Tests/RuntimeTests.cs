@@ -46,7 +46,7 @@ public class RuntimeTests
     {
         string[] folder = ["DataFolder", "FolderHistory", "FolderModes", "SmallFile"];
         string[] sharedWithOfflineTools = ["ConsensusStore", "BlockFolder", "BlockFile", "FolderFiles"];
-        string[] outsideTheFolder = ["AccessLayer", "FileStamp", "PolicyReader", "NodeNetwork"];
+        string[] outsideTheFolder = ["AccessLayer", "CertificateWatch", "FileStamp", "PolicyReader", "NodeNetwork"];
         Assert.Equal(["NodeEnvironment"], FilesWith(@"[oO]ptions\.DataFolder"));
         Assert.Empty(FilesWith(@"[oO]ptions\.DataFolder", "Node/Modules/"));
         Assert.Empty(

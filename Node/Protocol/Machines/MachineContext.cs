@@ -66,6 +66,7 @@ public abstract class MachineContext
     internal virtual void PublishWith(string queue, ReadOnlySpan<byte> payload, in MessageOptions options) => Publish(queue, payload);
 
     /// <summary>Returns the exception for options of a message that break a rule.</summary>
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Usage", "MA0015", Justification = "The rule names the option.")]
     internal virtual ArgumentException RefuseOptions(string rule) => new(rule);
 
     /// <summary>Rejects a command that this build cannot read, and of which the log does not say whether another build could.</summary>

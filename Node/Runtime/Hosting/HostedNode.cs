@@ -60,7 +60,7 @@ internal sealed class HostedNode : HostedConnection
             provider.GetRequiredService<IHostApplicationLifetime>(),
             provider.GetRequiredService<ApplicationConditions>()
         ));
-        services.AddSingleton<RecurringDeclaration.ScheduleCheck>(static (RecurringPublish definition) => _ = new Schedule(definition));
+        services.AddSingleton<RecurringDeclaration.ScheduleCheck>(static definition => _ = new Schedule(definition));
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareRuntime>().Session);
         return services;

@@ -34,9 +34,7 @@ internal static class ChangeDrills
                 static one => one.Instances,
                 static (one, copy) => (one.Spec.Name, Copy: copy)
             );
-            Expect.That(
-                instances.All(one => one.Copy.State == ProgramState.Running && (one.Copy.Node == old.Peer) == (one.Name == "store"))
-            );
+            Expect.That(instances.All(one => one.Copy.State == ProgramState.Running && one.Copy.Node == old.Peer == (one.Name == "store")));
             Expect.Same([old.Id], (await session.Members.ListAsync()).Where(static one => one.IsDrained).Select(static one => one.Node));
             Expect.Same(["program store"], (await session.Members.CanStopAsync(old.Id)).Risks.Select(static risk => risk.Subject.Name));
         });

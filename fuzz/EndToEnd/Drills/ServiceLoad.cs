@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http;
 using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Routing;
 

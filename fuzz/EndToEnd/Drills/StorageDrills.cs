@@ -1,5 +1,4 @@
 using System.Reflection;
-using Wetware.Core;
 using Wetware.Host.Health;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;

@@ -62,11 +62,16 @@ internal sealed class SessionEntry(WetwareSession session) : ProgramEntry
         // The steps of ConsumeAsync, which does not show where a batch ends.
         var (found, leases) = (await FindAsync(queue), new Queue<Lease>());
         using var source = new LeaseSource(found, new() { Prefetch = max, Visibility = visibility });
-        await source.FillAsync(leases, default);
-        while (leases.Count == 0)
+        await source.FillAsync(default);
+        while (source.Waiting.Count == 0)
         {
             await found.RestAsync(default);
-            await source.FillAsync(leases, default);
+            await source.FillAsync(default);
+        }
+
+        while (source.Waiting.TryTake(out var taken))
+        {
+            leases.Enqueue(taken);
         }
 
         Array.ForEach([.. leases], static lease => lease.Abandon());

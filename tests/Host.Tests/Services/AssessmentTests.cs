@@ -1,4 +1,3 @@
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Backup;

@@ -163,8 +163,7 @@ internal sealed class AccessAssessor(
             new(EffectKind.Unchecked, ConditionSeverity.Info, $"key {key}", unseen),
         ];
 
-        bool Ends(PeerId peer, MembershipCertificate? certificate) =>
-            certificate?.Issuer == key && admission.NeedsCertificate(peer);
+        bool Ends(PeerId peer, MembershipCertificate? certificate) => certificate?.Issuer == key && admission.NeedsCertificate(peer);
     }
 
     /// <summary>The best certificate of each peer among those that some nodes know.</summary>
