@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Host.Admission;
 using Wetware.Host.Health;
