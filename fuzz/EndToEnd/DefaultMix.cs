@@ -9,11 +9,6 @@ internal static class DefaultMix
 {
     private static readonly Func<Drill, Task>[] s_drills =
     [
-        CertificateDrills.ExpiringCertificatesAsync,
-        CertificateDrills.ExpiredClusterAsync,
-        CertificateDrills.ExpiredMemberAsync,
-        CertificateDrills.FormerOwnerAsync,
-        CertificateDrills.RenewalsAsync,
         ClientDrills.LostLeaderAsync,
         ClientDrills.LostFollowerAsync,
         ClientDrills.FrozenNodeAsync,
@@ -25,6 +20,11 @@ internal static class DefaultMix
         ClientDrills.OutageAsync,
         ClientDrills.SessionsAsync,
         ClientDrills.EarlyCallsAsync,
+        CertificateDrills.ExpiringCertificatesAsync,
+        CertificateDrills.ExpiredClusterAsync,
+        CertificateDrills.ExpiredMemberAsync,
+        CertificateDrills.FormerOwnerAsync,
+        CertificateDrills.RenewalsAsync,
         ChangeDrills.DrainAsync,
         ChangeDrills.DrainWithoutSpareAsync,
         ChangeDrills.RevocationAsync,

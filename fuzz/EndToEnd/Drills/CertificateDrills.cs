@@ -80,14 +80,16 @@ internal static class CertificateDrills
         await RenewAsync(drill, holder => holder.Peer == admin);
         drill.Client = await drill.ConnectAsync(drill.Pick(drill.Nodes));
 
-        // The cluster has had no command for a month, which is a condition of its own.
+        // The month has passed in one step of the clocks. The cluster reports that as a gap, or as a skew if a leader saw the step.
         foreach (var node in drill.Nodes)
         {
             await Expect.PassesAsync(30, async () =>
                 Expect.Same(
                     [],
                     (await node.GetConditionsAsync())
-                        .Where(static one => one is { Severity: > ConditionSeverity.Info, Kind: not ConditionKind.ClockGap })
+                        .Where(static one =>
+                            one is { Severity: > ConditionSeverity.Info, Kind: not (ConditionKind.ClockGap or ConditionKind.ClockSkew) }
+                        )
                         .Select(static one => one.Message)
                 )
             );
