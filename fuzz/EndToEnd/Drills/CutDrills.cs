@@ -63,8 +63,11 @@ internal static class CutDrills
         var orders = await drill.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("orders");
         await Task.WhenAll(Enumerable.Range(0, Orders).Select(order => orders.PublishAsync(BitConverter.GetBytes((long)order)).AsTask()));
         var billing = BillAsync();
-        var backup = await drill.Pick(drill.Nodes).BackUpAsync();
+
+        // A node that leads all groups needs no other release for a cut.
+        var backup = await drill.PickFollower().BackUpAsync();
         await billing;
+        await drill.ReconnectAsync(drill.PickFollower());
         using (var opened = await drill.Session.OpenBackupAsync())
         {
             Expect.Says("copied at different moments", opened.Warnings.Single());
