@@ -102,7 +102,9 @@ internal sealed class JsonCensus
         }
 
         var name = fewer.Select(_names.GetValueOrDefault).FirstOrDefault(static one => one is not null);
-        return name is null ? "values" : $"the property '{string.Concat(name.Select(static one => char.IsControl(one) ? ' ' : one))}'";
+        return name is null
+            ? "values"
+            : $"the property or key '{string.Concat(name.Select(static one => char.IsControl(one) ? ' ' : one))}'";
     }
 
     /// <summary>A length can look like a bracket, so an object with a property is preferred.</summary>

@@ -59,13 +59,13 @@ internal sealed class SharedStateCheck
     public bool IsTooLarge { get; }
 
     /// <summary>
-    /// Called first. It finds state in the objects that all instances are given, before there is a command that changes it.
+    /// Called first. It finds state in static fields and in the objects that all instances are given, before a command changes it.
     /// </summary>
     /// <exception cref="MachineStoppedException">The instances share state.</exception>
-    public void Probe() => Check(FindsInjectedState);
+    public void Probe() => Check(FindsOutsideState);
 
     /// <summary>
-    /// Called after each load and entry, before a caller learns of it. The first change finds state in static fields too.
+    /// Called after each load and entry, before a caller learns of it. The first change finds the sharing that the probe cannot see.
     /// </summary>
     /// <inheritdoc cref="Probe" path="/exception"/>
     public void Observe()
@@ -99,7 +99,7 @@ internal sealed class SharedStateCheck
         }
     }
 
-    private bool FindsInjectedState(IReplicatedMachine second)
+    private bool FindsOutsideState(IReplicatedMachine second)
     {
         if (_initial!.Digest is not null && TryRead(second)?.Digest != _initial.Digest)
         {
@@ -108,7 +108,7 @@ internal sealed class SharedStateCheck
             return false;
         }
 
-        foreach (var changed in InjectedVariants.Read(second, _running, TrySave).Take(Math.Min(VariantsMax, _comparisonsMax)))
+        foreach (var changed in StateVariants.Read(second, _running, TrySave).Take(Math.Min(VariantsMax, _comparisonsMax)))
         {
             // A timestamp in the snapshot cannot feign this: the one before the load is not older than the changed one.
             if (
@@ -139,8 +139,14 @@ internal sealed class SharedStateCheck
             return fresh.Digest is not null;
         }
 
-        // A timestamp changes a snapshot too. But it does not grow with the running state, and no load turns it back.
-        var hasGrown = fresh.IsLarge || (fresh.Saved.Length != _initial.Saved.Length && fresh.Matches(TryRead(_running)));
+        // A timestamp changes a snapshot too. But it only gains or loses digits, and no load turns it back.
+        var hasGrown =
+            fresh.IsLarge
+            || (
+                fresh.Saved.Length != _initial.Saved.Length
+                && fresh.LengthWithoutDigits != _initial.LengthWithoutDigits
+                && fresh.Matches(TryRead(_running))
+            );
         return hasGrown || (Load(second, _initial) && WithNew(third => _initial.Matches(TryRead(third))));
     }
 
@@ -201,6 +207,8 @@ internal sealed class SharedStateCheck
 
     private sealed record State(ulong? Digest, byte[] Saved, bool IsLarge = false)
     {
+        public int LengthWithoutDigits => Saved.Count(static one => !char.IsAsciiDigit((char)one) && one != '.');
+
         public bool Matches(State? other) =>
             other is not null && Digest == other.Digest && IsLarge == other.IsLarge && Saved.AsSpan().SequenceEqual(other.Saved);
     }

@@ -31,7 +31,7 @@ public sealed class LostPropertyTests
     {
         foreach (var chunkBytes in new[] { 3, 1_000 })
         {
-            Assert.Equal(lost is null ? null : $"the property '{lost}'", Count(stored).FindLoss(Count(loaded)));
+            Assert.Equal(lost is null ? null : $"the property or key '{lost}'", Count(stored).FindLoss(Count(loaded)));
 
             JsonCensus Count(string text)
             {
@@ -60,7 +60,7 @@ public sealed class LostPropertyTests
         var machine = await cluster
             .Nodes[0]
             .Session.UntilAsync(static one => one.Replicas is [{ Condition: ConditionKind.MachineSnapshotInvalid }]);
-        Assert.Contains("has lost the property 'Total'", machine.Replicas[0].Trouble, StringComparison.Ordinal);
+        Assert.Contains("has lost the property or key 'Total'", machine.Replicas[0].Trouble, StringComparison.Ordinal);
 
         await RestartAsync("Total");
         Assert.Equal(count, await cluster.Nodes[0].Session.SumAsync());
@@ -91,7 +91,7 @@ public sealed class LostPropertyTests
 
         var machine = await session.UntilAsync(static one => one.Replicas is [{ Condition: ConditionKind.MachineSnapshotInvalid }]);
 
-        Assert.Contains("has lost the property 'Sum'", machine.Replicas[0].Trouble, StringComparison.Ordinal);
+        Assert.Contains("has lost the property or key 'Sum'", machine.Replicas[0].Trouble, StringComparison.Ordinal);
         Assert.Equal("70", await session.SumAsync());
     }
 

@@ -112,14 +112,14 @@ public sealed class SharedStateTests
     [Fact]
     public void A_part_that_is_shared_is_found_before_a_snapshot_also_if_it_changes_late()
     {
-        // A closure hides it from the probe, as a static field does.
-        var hidden = new Books();
+        // The probe does not look into the types of the base library.
+        var hidden = new Lazy<Books>();
         var check = CheckOf(
             () =>
                 new Stored(
                     new(),
-                    own => new[] { own.Count, hidden.Count },
-                    (own, json) => (own.Count, hidden.Count) = (json[0].GetInt64(), json[1].GetInt64())
+                    own => new[] { own.Count, hidden.Value.Count },
+                    (own, json) => (own.Count, hidden.Value.Count) = (json[0].GetInt64(), json[1].GetInt64())
                 ),
             out var running
         );
@@ -127,9 +127,42 @@ public sealed class SharedStateTests
         running.Books.Count++;
         check.Observe();
 
-        hidden.Count++;
+        hidden.Value.Count++;
 
         Assert.Throws<MachineStoppedException>(check.Verify);
+    }
+
+    [Fact]
+    public void State_in_a_closure_is_found_before_any_change()
+    {
+        var count = 0L;
+        var check = CheckOf(() => new Stored(new(), _ => count, (_, json) => count = json.GetInt64()), out _);
+
+        Assert.Throws<MachineStoppedException>(check.Probe);
+        Assert.Equal(0, count);
+    }
+
+    [Theory]
+    [InlineData(typeof(StaticNumber))]
+    [InlineData(typeof(StaticProperty))]
+    [InlineData(typeof(StaticDictionary))]
+    [InlineData(typeof(SingletonInOwnObject))]
+    public void State_behind_a_static_field_is_found_before_any_change(Type machine) =>
+        Assert.Throws<MachineStoppedException>(CheckOf(machine).Probe);
+
+    [Fact]
+    public void Static_constants_caches_and_counters_are_no_state_and_stay_untouched()
+    {
+        CheckOf(typeof(StaticConstants)).Probe();
+
+        Assert.False(StaticConstants.HasSeenChange);
+    }
+
+    private static SharedStateCheck CheckOf(Type machine)
+    {
+        return new(new("sum", Create), Create());
+
+        IReplicatedMachine Create() => (IReplicatedMachine)Activator.CreateInstance(machine)!;
     }
 
     private static Stored Counting(Books books) => new(books, static one => one.Count, static (one, json) => one.Count = json.GetInt64());
@@ -154,6 +187,87 @@ public sealed class SharedStateTests
         public void Save(Stream output, int version) => JsonSerializer.Serialize(output, save(books));
 
         public void Load(Stream input, int version) => load(books, JsonSerializer.Deserialize<JsonElement>(input));
+    }
+
+    private abstract class Idle : IReplicatedMachine
+    {
+        public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) { }
+
+        public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) { }
+
+        public abstract void Save(Stream output, int version);
+
+        public abstract void Load(Stream input, int version);
+    }
+
+    private sealed class StaticNumber : Idle
+    {
+        private static int s_count;
+
+        public override void Save(Stream output, int version) => output.WriteByte((byte)s_count);
+
+        public override void Load(Stream input, int version) => s_count = input.ReadByte();
+    }
+
+    private sealed class StaticProperty : Idle
+    {
+        private static Books Current { get; set; } = new();
+
+        public override void Save(Stream output, int version) => JsonSerializer.Serialize(output, Current);
+
+        public override void Load(Stream input, int version) => Current = JsonSerializer.Deserialize<Books>(input)!;
+    }
+
+    private sealed class StaticDictionary : Idle
+    {
+        private static readonly Dictionary<string, int> s_orders = [];
+
+        public override void Save(Stream output, int version) => JsonSerializer.Serialize(output, s_orders);
+
+        public override void Load(Stream input, int version)
+        {
+            foreach (var (name, amount) in JsonSerializer.Deserialize<Dictionary<string, int>>(input)!)
+            {
+                s_orders[name] = amount;
+            }
+        }
+    }
+
+    private sealed class SingletonInOwnObject : Idle
+    {
+        private static readonly Books s_books = new();
+        private readonly Stored _own = Counting(s_books);
+
+        public override void Save(Stream output, int version) => _own.Save(output, version);
+
+        public override void Load(Stream input, int version) => _own.Load(input, version);
+    }
+
+    private sealed class StaticConstants : Idle
+    {
+        private static readonly List<string> s_hidden = [];
+        private static readonly List<string> s_scratch = [];
+        private static string[]? s_columns;
+        private static int s_loads;
+
+        public static bool HasSeenChange { get; private set; }
+
+        private static string[] Columns => s_columns ??= ["a", "b"];
+
+        public override void Save(Stream output, int version)
+        {
+            HasSeenChange |= s_hidden.Count > 0 || s_scratch.Count > 0 || Columns.Length != 2;
+            s_scratch.AddRange(Columns.Except(s_hidden));
+            JsonSerializer.Serialize(output, s_scratch);
+            s_scratch.Clear();
+        }
+
+        public override void Load(Stream input, int version)
+        {
+            s_loads++;
+            s_scratch.AddRange(Columns.Except(s_hidden));
+            s_scratch.Clear();
+        }
     }
 
     private sealed class Counter(StrongBox<byte> count, bool hasDigest) : IReplicatedMachine
