@@ -58,7 +58,8 @@ internal static class CutDrills
     /// <summary>Members of an earlier release cannot pause. A handler's writes to the first group are safe nevertheless.</summary>
     public static async Task BackupWithoutCutAsync(Drill drill)
     {
-        drill.Options = drill.Options with { Release = drill.Options.Release with { LevelMax = ClusterLevel.Seventh } };
+        var current = drill.Options.Release;
+        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Seventh } };
         await drill.StartAsync(3, groups: 2);
         var orders = await drill.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("orders");
         await Task.WhenAll(Enumerable.Range(0, Orders).Select(order => orders.PublishAsync(BitConverter.GetBytes((long)order)).AsTask()));
@@ -77,6 +78,11 @@ internal static class CutDrills
         await drill.SettleAsync();
         var billed = await drill.Session.Keys.ListAsync("bills/").Select(static key => BitConverter.ToInt64(key.Value.Span)).ToListAsync();
         Expect.Same(Enumerable.Sequence(0L, Orders - 1, 1), billed.Union(await Effects.ReadAsync(drill.Session, orders.Name)));
+
+        await Task.WhenAll(drill.Nodes.Select(node => node.RestartAsync(node.Options with { Release = current })));
+        await drill.SettleAsync();
+        using var upgraded = await drill.Session.OpenBackupAsync();
+        Expect.Says("is at level 7", upgraded.Warnings.Single());
 
         async Task BillAsync()
         {

@@ -158,6 +158,13 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                     + "be handled again, or lack a write of its handler to a group other than 1; upgrade all members"
             );
         }
+        else if (queues.First.Group.Status.Level is var level and < Protocol.ClusterLevel.Eighth)
+        {
+            warnings.Add(
+                $"the cluster is at level {level}, which admits members of release 0.6.3 and older; this backup is one moment, but none "
+                    + "is while such a member leads a group; upgrade all members, and run 'ww upgrade finalize'"
+            );
+        }
 
         return warnings;
     }
