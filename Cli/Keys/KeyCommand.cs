@@ -34,7 +34,9 @@ internal static class KeyCommand
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
-            var found = await RequestTimeout.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
+            var found = await RequestTimeout
+                .WithinAsync(timeout, limit => keys.GetUnexpiredAsync(name, TimeProvider.System, limit), stop)
+                .ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             if (parsed.GetValue(raw))
             {

@@ -62,7 +62,7 @@ internal static partial class Log
     [LoggerMessage(
         84,
         LogLevel.Warning,
-        "the clock of this machine is {Behind} behind the time of the last start: it is wrong now, or it was wrong then"
+        "the clock of this machine is {Behind} behind the latest time at which this node has started: it is wrong now, or it was wrong then"
     )]
     public static partial void ClockWentBack(ILogger logger, TimeSpan behind);
 

@@ -40,6 +40,9 @@ public sealed class LongStopTests
         Assert.Null(await cache.GetAsync("both", Limit));
         Assert.NotNull(await cache.GetAsync("lasting", Limit));
         Assert.NotNull(await cluster.Nodes[0].Session.Keys.GetAsync("cache/sliding", Limit));
+        var buffer = new System.Buffers.ArrayBufferWriter<byte>();
+        Assert.Equal(0UL, await cluster.Nodes[0].Session.Keys.GetAsync("cache/sliding", buffer, Limit));
+        Assert.Equal(0, buffer.WrittenCount);
         await cache.SetAsync("sliding", [2], new() { SlidingExpiration = brief }, Limit);
         Assert.Equal([2], await cache.GetAsync("sliding", Limit));
         using var configuration = new ConfigurationManager();

@@ -93,8 +93,10 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             value,
             static (value, found) =>
             {
-                value.Write(found.GetValueOrDefault().Value.Span);
-                return found?.Revision ?? 0;
+                // This caller cannot see that a grace period keeps the key.
+                var valid = found is { IsOverdue: false } key ? key : default;
+                value.Write(valid.Value.Span);
+                return valid.Revision;
             },
             stop
         );

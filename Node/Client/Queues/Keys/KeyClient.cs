@@ -56,7 +56,7 @@ public sealed class KeyClient : IKeyClient
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="value">Receives the value, on any thread, before the task ends.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The revision of its last change; 0 if the key does not exist.</returns>
+    /// <returns>The revision of its last change; 0 if the key does not exist, or has expired during a long stop.</returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     [OverloadResolutionPriority(-1)]
     public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken cancellationToken = default)
