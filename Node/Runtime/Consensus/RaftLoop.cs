@@ -25,7 +25,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     private readonly EventLoop<RaftEvent> _loop;
     private readonly RaftGroups _groups = new();
-    private readonly Completions _completions = new();
+    private readonly Completions _completions;
     private readonly ThreadPoolMonitor _pool = new();
     private readonly ServerId _process;
     private readonly TimeSpan _tick;
@@ -42,6 +42,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _logger = logger;
         _pace = new TickPace(tick);
         Jobs = jobs;
+        _completions = new Completions(jobs.Guard);
         Readers = new ReaderPool(jobs.Guard);
         _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
         _clock = new ClockMonitor(calendar, logger);

@@ -59,7 +59,7 @@ public sealed class BusyLeaderTests
 
     private List<Proposal> Propose(int bytes)
     {
-        var (completions, command) = (new Completions(), new byte[bytes]);
+        var (completions, command) = (new Completions(Core.Threading.Guard.Unowned), new byte[bytes]);
         var proposals = Enumerable
             .Range(1, Commands)
             .Select(i => Proposal.Rent(completions, command, new EntryHeader(1, (ulong)i), long.MaxValue, default))

@@ -99,6 +99,19 @@ public sealed class LeaseRenewerTests : IQueueCommands
         Assert.Empty(_extended);
     }
 
+    [Fact]
+    public void A_fault_in_the_timer_is_reported_and_its_leases_are_lost()
+    {
+        var reported = new List<Exception>();
+        var renewer = new LeaseRenewer(this, new QueueId(1), TimeSpan.FromSeconds(30), _time) { Report = reported.Add };
+        var holder = new Holder { Fault = new InvalidOperationException() };
+        renewer.Add(new(1, 1), holder);
+        renewer.Leave();
+        Wait(40);
+        Assert.Equal([holder.Fault], reported);
+        Assert.True(holder.IsLost);
+    }
+
     ValueTask<QueueReply> IQueueCommands.ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         _extended.Add(command.Operations[0].Token.Offset);
@@ -129,8 +142,10 @@ public sealed class LeaseRenewerTests : IQueueCommands
 
         public int Reports { get; private set; }
 
+        public Exception? Fault { get; init; }
+
         public void OnLost() => IsLost = true;
 
-        public void OnOutlived() => Reports++;
+        public void OnOutlived() => Reports += Fault is null ? 1 : throw Fault;
     }
 }

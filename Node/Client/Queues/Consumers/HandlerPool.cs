@@ -48,9 +48,10 @@ internal sealed class HandlerPool : IDisposable
         (Handler, Options, _owner, _asked) = (handler, options, owner, stop);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);
         Stopping = _stop.Token;
-        Guard.Unowned.Register(_changed.Set, Stopping);
+        Guard = new(Fail);
+        Guard.Register(_changed.Set, Stopping);
         var period = Math.Min(options.Visibility.Ticks / 4, (options.Timeout?.Ticks / 8) ?? long.MaxValue);
-        _sweeper = Guard.Unowned.CreateTimer(TimeProvider.System, Sweep);
+        _sweeper = Guard.CreateTimer(TimeProvider.System, Sweep);
         _sweeper.Change(new(period), new(period));
         options.Observe?.Invoke(this);
     }
@@ -58,6 +59,9 @@ internal sealed class HandlerPool : IDisposable
     public Func<QueueMessage, CancellationToken, ValueTask> Handler { get; }
 
     public HandlerOptions Options { get; }
+
+    /// <summary>Stops the consumer, which then throws the exception.</summary>
+    public Guard Guard { get; }
 
     /// <summary>Cancelled when no more handlers start.</summary>
     public CancellationToken Stopping { get; }
@@ -160,7 +164,7 @@ internal sealed class HandlerPool : IDisposable
     public async Task<bool> WaitIdleAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Guard.Unowned.Register(_changed.Set, limit.Token);
+        Guard.Register(_changed.Set, limit.Token);
         limit.CancelAfter(timeout);
         while (Held > 0 && !limit.IsCancellationRequested)
         {
@@ -221,11 +225,7 @@ internal sealed class HandlerPool : IDisposable
         }
         catch (Exception thrown)
         {
-            lock (_gate)
-            {
-                _fault ??= ExceptionDispatchInfo.Capture(thrown);
-                _ = _isClosed ? null : _stop.CancelAsync();
-            }
+            Fail(thrown);
         }
     }
 
@@ -264,6 +264,15 @@ internal sealed class HandlerPool : IDisposable
             _free.Push(slot);
             _changed.Set();
             return !_isClosed;
+        }
+    }
+
+    private void Fail(Exception failure)
+    {
+        lock (_gate)
+        {
+            _fault ??= ExceptionDispatchInfo.Capture(failure);
+            _ = _isClosed ? null : _stop.CancelAsync();
         }
     }
 

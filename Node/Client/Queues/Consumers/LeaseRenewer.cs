@@ -31,6 +31,9 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     /// <summary>Cancelled when no lease can be extended or acked any more. All of them are then lost.</summary>
     public CancellationToken Closed { get; init; }
 
+    /// <summary>Gets an exception of the timer. All leases are then lost.</summary>
+    public Action<Exception> Report { get; init; } = Guard.Report;
+
     /// <summary>Starts to extend a lease that has just been granted.</summary>
     public void Add(LeaseToken token, ILeaseHolder holder, CancellationTokenSource? lost = null)
     {
@@ -118,10 +121,18 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     {
         // The context of the caller could refer to a lease, and its trace would get the extensions.
         using var flow = ExecutionContext.SuppressFlow();
-        _timer = Guard.Unowned.CreateTimer(time, () => _ = OnTimerAsync());
+        var guard = new Guard(Fail);
+        _timer = guard.CreateTimer(time, () => _ = OnTimerAsync(guard));
         _timer.Change(visibility / 3, Timeout.InfiniteTimeSpan);
         held?.Add(this);
         _closing = Guard.Unowned.Register(LoseAll, Closed);
+    }
+
+    /// <summary>Without the timer, no lease is extended. So their holders must not go on.</summary>
+    private void Fail(Exception failure)
+    {
+        Report(failure);
+        LoseAll();
     }
 
     private void LoseAll()
@@ -186,10 +197,15 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    private async Task OnTimerAsync()
+    private async Task OnTimerAsync(Guard guard)
     {
         // Younger leases than the one that is due go with it, so that rounds are few.
         await RenewAsync(visibility / 6).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        guard.Run(ScheduleNext);
+    }
+
+    private void ScheduleNext()
+    {
         lock (_gate)
         {
             StopIfDone(isDone: true);

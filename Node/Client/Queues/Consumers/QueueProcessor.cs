@@ -94,7 +94,7 @@ internal static class QueueProcessor
         var visibility = pool.Options.Visibility;
         using var source = new LeaseSource(queue, new() { Visibility = visibility });
         using var late = new CancellationTokenSource();
-        using var stopping = Guard.Unowned.Register(() => late.CancelAfter(s_lastLeaseMax), pool.Stopping);
+        using var stopping = pool.Guard.Register(() => late.CancelAfter(s_lastLeaseMax), pool.Stopping);
 
         // For how long no lease has ended, while the next message needs an idle consumer.
         var blocked = TimeSpan.Zero;

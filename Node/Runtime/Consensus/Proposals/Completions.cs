@@ -9,7 +9,8 @@ namespace Wetware.Host.Consensus.Proposals;
 /// The completed proposals of one turn. Their waiters continue as their <see cref="Resumption"/> says. Batches are for the case in which a
 /// thousand single work items would cost more than the proposals. Filled by the loop.
 /// </summary>
-internal sealed class Completions
+/// <param name="guard">That of the node. After an exception in a batch, its other waiters would never continue.</param>
+internal sealed class Completions(Guard guard)
 {
     /// <summary>The size of a batch: small enough that a slow waiter delays few others.</summary>
     private const int BatchMax = 32;
@@ -85,6 +86,7 @@ internal sealed class Completions
         {
             _open = null;
             full.Of = this;
+            full.Guard = guard;
             Interlocked.Increment(ref _queued);
             Guard.Queue(full);
         }
@@ -108,6 +110,8 @@ internal sealed class Completions
         /// <summary>The owner of the batch while it waits for the pool.</summary>
         public Completions? Of { get; set; }
 
+        public Guard Guard { get; set; } = Guard.Unowned;
+
         public bool Add(Proposal proposal)
         {
             _proposals[_count++] = proposal;
@@ -130,6 +134,7 @@ internal sealed class Completions
             Turns.Return();
             Array.Clear(_proposals);
             _count = 0;
+            Guard = Guard.Unowned;
             Pool<Batch>.Return(this);
         }
     }
