@@ -20,7 +20,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host;
 
 /// <summary>The node's Raft groups with their log, loop and state machines.</summary>
-internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
+internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposable
 {
     private readonly NodeEnvironment _env;
     private readonly MembershipLayer _membership;
@@ -90,12 +90,10 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
 
     public RaftLoop Loop { get; }
 
-    /// <summary>The first group. It has the state of the cluster itself, and all queues that are not placed elsewhere.</summary>
     public RaftGroup Group { get; }
 
     public GroupFounding Founding { get; }
 
-    /// <summary>This node as a member. Its number depends on the data folder.</summary>
     public MemberInfo Self { get; }
 
     /// <summary>The queues and keys of the first group.</summary>
@@ -106,18 +104,14 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
     /// <summary>The replicas of the other groups. Must be used on the loop.</summary>
     public Replicas Replicas { get; }
 
-    /// <summary>The cluster level that the data folder requires.</summary>
     public FolderLevel Folder { get; }
 
-    /// <summary>Must be used on the loop, except for its parts.</summary>
     public WriteAheadLog StoredLog { get; }
 
     public SnapshotStore Snapshots => StoredLog.Snapshots;
 
-    /// <summary>Provides copies of the state.</summary>
     public Backups Backups { get; }
 
-    /// <summary>The connections to other members.</summary>
     public RaftLinks Links { get; }
 
     public LinkMonitor LinkMonitor { get; }
@@ -128,13 +122,11 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
 
     public CertificateConditions Certificates { get; }
 
-    /// <summary>All conditions of the node. The layers above add theirs.</summary>
     public NodeHealth Health { get; }
 
     /// <summary>The last entry in the folder when the node started.</summary>
     public LogIndex LastAtStart { get; }
 
-    /// <summary>Whether this node has never been a member of a cluster.</summary>
     public bool IsFresh { get; }
 
     public TimeSpan ProposalTimeout => _env.Options.ProposalTimeout;
@@ -182,7 +174,6 @@ internal sealed class ConsensusLayer : IRaftOutputs, IDisposable
         }
     }
 
-    /// <summary>Returns the peer id and the addresses of a member; null if it is unknown.</summary>
     public (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)? Locate(NodeId member) => _membership.Find(member, _members);
 
     /// <summary>Transfers the leadership, so that the cluster needs no election when this node stops.</summary>

@@ -19,7 +19,7 @@ internal sealed class DamageWatch
         _atStart = atStart;
         _replacement = replacement;
         _repair = env.Own(
-            new DamageRepair(consensus, replication.Router, replication.Payloads, env.Logger)
+            new DamageRepair(consensus, consensus.States, replication.Router, replication.Payloads, env.Logger)
             {
                 StaysSuspect = atStart.Condition is not null,
                 FollowsStateRepair = atStart.HasRun,

@@ -91,13 +91,6 @@ internal static partial class Log
     [LoggerMessage(3102, LogLevel.Critical, "the node has failed and cannot restart, so the host stops")]
     public static partial void Failed(ILogger logger, Exception failure);
 
-    [LoggerMessage(
-        3258,
-        LogLevel.Warning,
-        "data folder {Folder}: its file system takes no locks ({Reason}), so nothing keeps a second node from destroying its data"
-    )]
-    public static partial void FolderUnlocked(ILogger logger, string folder, string reason);
-
     [LoggerMessage(1707, LogLevel.Error, "disposing an RPC server, canceling a call or other work without a caller failed")]
     public static partial void CleanupFailed(ILogger logger, Exception failure);
 }

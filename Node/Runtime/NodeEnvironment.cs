@@ -30,7 +30,7 @@ internal sealed class NodeEnvironment : IAsyncDisposable
         Folder = Own(DataFolder.Open(options.DataFolder));
         if (Folder.LockObstacle is { } obstacle)
         {
-            Log.FolderUnlocked(logger, Folder.FullPath, obstacle);
+            Storage.Log.FolderUnlocked(logger, Folder.FullPath, obstacle);
         }
     }
 

@@ -70,7 +70,11 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     /// <summary>Starts the first run. If that fails, there is no other.</summary>
     public async Task StartAsync(RuntimeOptions options, CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _isBegun, 1) != 0, typeof(WetwareRuntime));
+        if (Interlocked.Exchange(ref _isBegun, 1) != 0)
+        {
+            throw new ObjectDisposedException("Wetware.Host.WetwareRuntime");
+        }
+
         try
         {
             PackageVersions.RequireSame();

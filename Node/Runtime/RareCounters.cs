@@ -22,7 +22,7 @@ internal static class RareCounters
         Repair.Metrics.Passes,
         Repair.Metrics.Repaired,
         Repair.Metrics.Scrubbed,
-        Services.Digests.Metrics.Mismatches,
+        Health.DigestMismatches.Count,
     ];
 
     /// <summary>Adds zero to each one. Called at each export, because an exporter can start after the node.</summary>

@@ -17,6 +17,7 @@ internal sealed class ReplicationLayer
         Payloads = new(Peers);
         First = new(first, consensus.Machine, Payloads);
         Commands = new(first, first.Group.Id);
+        Keys = new(First, Commands);
         Directory = new(KeysOf(GroupDirectory.Service), KeysOf(GroupDirectory.Service, isLinear: false));
         Router = new(new(first, First, Application: null), Directory, Peers);
     }
@@ -35,6 +36,8 @@ internal sealed class ReplicationLayer
     /// <summary>Carries out commands of the node itself in the first group, exactly once each.</summary>
     public QueueSender Commands { get; }
 
-    /// <summary>The keys that the node keeps for a service.</summary>
-    public ReservedKeys KeysOf(string service, bool isLinear = true) => new(service, Commands, query => First.QueryAsync(query, isLinear));
+    public FirstGroupKeys Keys { get; }
+
+    /// <inheritdoc cref="FirstGroupKeys.Of"/>
+    public ReservedKeys KeysOf(string service, bool isLinear = true) => Keys.Of(service, isLinear);
 }

@@ -84,7 +84,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         Modules = env.Own(new ModuleSet(env.Jobs));
         foreach (var module in env.Options.BundledModules.Concat(env.Options.Modules))
         {
-            Modules.Add(module.Create(new(node, hosts, Blobs, this, [.. Modules.Instances])));
+            Modules.Add(module.Create(new(PartsOf(node), hosts, Blobs, this, [.. Modules.Instances])));
         }
 
         _changes = new(() => new(node, hosts, Blobs, Revocations, Policies, Modules.Instances.OfType<IDependents>().FirstOrDefault()));
@@ -205,6 +205,18 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         _node.Consensus.Census.NoteAccount(rights.Certificate);
         return rights;
     }
+
+    private static ModuleParts PartsOf(NodeLayers node) =>
+        new(
+            node.Env,
+            node.Access.Peer,
+            node.Access.PeerMemory,
+            node.Membership.Gossip,
+            node.Consensus,
+            node.Replication.Router,
+            node.Replication.Keys,
+            node.Consensus.Machine
+        );
 
     private void StartRecurring(SessionRights rights)
     {

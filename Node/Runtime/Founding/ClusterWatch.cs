@@ -19,7 +19,7 @@ namespace Wetware.Host.Founding;
 /// <param name="table">The announcements.</param>
 /// <param name="folder">The data folder of this node.</param>
 /// <param name="logger">The log.</param>
-internal sealed class ClusterWatch(ConsensusLayer consensus, TableView table, DataFolder folder, ILogger logger)
+internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, DataFolder folder, ILogger logger)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 

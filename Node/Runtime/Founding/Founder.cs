@@ -11,7 +11,7 @@ namespace Wetware.Host.Founding;
 /// <param name="consensus">The consensus of this node, which is not a member yet.</param>
 /// <param name="watch">Knows whether there is a cluster.</param>
 /// <param name="logger">The log.</param>
-internal sealed class Founder(ConsensusLayer consensus, ClusterWatch watch, ILogger logger)
+internal sealed class Founder(IFoundingMember consensus, ClusterWatch watch, ILogger logger)
 {
     /// <param name="listening">How long the node listens.</param>
     /// <param name="stop">Ends the work.</param>

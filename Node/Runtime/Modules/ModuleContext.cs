@@ -19,10 +19,10 @@ namespace Wetware.Host.Modules;
 /// <summary>The run of a node for which a module is created. It is the module's only way into the node. Safe for concurrent use.</summary>
 public sealed class ModuleContext
 {
-    private readonly NodeLayers _node;
+    private readonly ModuleParts _node;
     private readonly IEnumerable<ModuleInstance> _earlier;
 
-    internal ModuleContext(NodeLayers node, IHosts hosts, BlobService blobs, IAccounts accounts, IEnumerable<ModuleInstance> earlier)
+    internal ModuleContext(ModuleParts node, IHosts hosts, BlobService blobs, IAccounts accounts, IEnumerable<ModuleInstance> earlier)
     {
         _node = node;
         _earlier = earlier;
@@ -35,7 +35,7 @@ public sealed class ModuleContext
     public RuntimeOptions Options => _node.Env.Options;
 
     /// <inheritdoc cref="WetwareRuntime.Peer"/>
-    public PeerId Peer => _node.Access.Peer;
+    public PeerId Peer => _node.Peer;
 
     /// <inheritdoc cref="WetwareRuntime.Server"/>
     public ServerId Server => _node.Env.Server;
@@ -50,16 +50,16 @@ public sealed class ModuleContext
     public string DataFolder => _node.Env.Folder.FullPath;
 
     /// <summary>The peers that are believed to run now.</summary>
-    public RoutingSnapshot RoutingTable => _node.Membership.Gossip.Table.Snapshot;
+    public RoutingSnapshot RoutingTable => _node.Gossip.Table.Snapshot;
 
     /// <summary>The node's status in the first group.</summary>
-    public GroupStatus Status => _node.Consensus.Group.Status;
+    public GroupStatus Status => _node.Member.Group.Status;
 
     /// <summary>Completes at the next change of <see cref="Status"/>. To miss none, read this property first.</summary>
-    public Task StatusChanged => _node.Consensus.Group.Changed;
+    public Task StatusChanged => _node.Member.Group.Changed;
 
     /// <summary>Carries out commands in the first group, exactly once each, without a check of rights.</summary>
-    public IQueueCommands Commands => _node.Replication.Commands;
+    public IQueueCommands Commands => _node.First.Commands;
 
     // The types of these follow the wire and the replicated state from release to release, so they cannot be public.
     internal IHosts Hosts { get; }
@@ -68,29 +68,29 @@ public sealed class ModuleContext
 
     internal IAccounts Accounts { get; }
 
-    internal GroupRouter Router => _node.Replication.Router;
+    internal GroupRouter Router => _node.Router;
 
-    internal QueueStateMachine Replica => _node.Consensus.Machine;
+    internal QueueStateMachine Replica => _node.Replica;
 
     internal JobSupervisor Jobs => _node.Env.Jobs;
 
     internal Heap Heap => _node.Env.Heap;
 
-    internal PeerMemory PeerMemory => _node.Access.PeerMemory;
+    internal PeerMemory PeerMemory => _node.PeerMemory;
 
     /// <summary>Returns the instance of a module that is listed before this one; null if there is none.</summary>
     public TInstance? Find<TInstance>()
         where TInstance : ModuleInstance => _earlier.OfType<TInstance>().FirstOrDefault();
 
     /// <summary>Returns the <see cref="ClusterLevel"/> of this node's replica, which <see cref="Status"/> shows a moment later.</summary>
-    public Task<int> GetLevelAsync() => _node.Replication.First.LevelAsync();
+    public Task<int> GetLevelAsync() => _node.First.Queues.LevelAsync();
 
     /// <summary>Returns replicated keys that no session can reach. Nodes without the module store and back them up too.</summary>
     /// <param name="space">Their namespace, with a dot and without a slash, such as "acme.greeter". Names without a dot are Wetware's.</param>
-    public ReservedKeys OpenKeys(string space) => _node.Replication.KeysOf(Checked(space));
+    public ReservedKeys OpenKeys(string space) => _node.First.Of(Checked(space));
 
     /// <summary>Like <see cref="OpenKeys"/>, but reads come from this node's replica without a quorum, and can be old.</summary>
-    public ReservedKeys OpenStaleKeys(string space) => _node.Replication.KeysOf(Checked(space), isLinear: false);
+    public ReservedKeys OpenStaleKeys(string space) => _node.First.Of(Checked(space), isLinear: false);
 
     /// <summary>
     /// Calls an action if a key of <see cref="OpenKeys"/> exists in this node's replica, and after it has changed, until the token is
@@ -110,14 +110,14 @@ public sealed class ModuleContext
     {
         PeerText.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
         TopicName.Check(topic);
-        return _node.Membership.Gossip.PublishAsync(topic, message);
+        return _node.Gossip.PublishAsync(topic, message);
     }
 
     /// <summary>Adds a receiver of the messages of all topics. It runs on the gossip loop, and must not block.</summary>
     public void OnBroadcast(Action<TopicMessage> receive)
     {
         ArgumentNullException.ThrowIfNull(receive);
-        _node.Membership.Gossip.Delivered += message =>
+        _node.Gossip.Delivered += message =>
         {
             try
             {
@@ -134,7 +134,7 @@ public sealed class ModuleContext
     public void AddConditions(Func<IEnumerable<HealthCondition>> read)
     {
         ArgumentNullException.ThrowIfNull(read);
-        _node.Consensus.Health.Add(() =>
+        _node.Member.Health.Add(() =>
         {
             try
             {

@@ -8,6 +8,7 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.State;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -46,7 +47,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private HashSet<string> _loggedPayloads = [];
     private volatile HealthCondition? _condition;
 
-    public DamageRepair(ConsensusLayer consensus, GroupRouter router, PayloadFetcher fetcher, ILogger logger)
+    public DamageRepair(ILocalMember consensus, GroupStates states, GroupRouter router, PayloadFetcher fetcher, ILogger logger)
     {
         _loop = consensus.Loop;
         _log = consensus.StoredLog;
@@ -57,9 +58,9 @@ internal sealed class DamageRepair : IAsyncDisposable
         _entries = new(_loop, _log, router, logger);
         _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, _loop.Jobs);
         Parts.Damaged = _ => _job.Wake();
-        consensus.States.Damaged += _job.Wake;
+        states.Damaged += _job.Wake;
         fetcher.RepairedForQuery += RepairedForQuery;
-        if (Parts.DamagedFiles.Count > 0 || consensus.States.HasFoundDamage)
+        if (Parts.DamagedFiles.Count > 0 || states.HasFoundDamage)
         {
             _job.Wake();
         }

@@ -25,7 +25,7 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     private readonly ReadIndexBatcher _reads;
     private readonly CancellationTokenSource _ended = new();
 
-    public GroupReplica(RaftGroup group, ConsensusLayer consensus, PeerPool pool)
+    public GroupReplica(RaftGroup group, ILocalMember consensus, PeerPool pool)
     {
         Group = group;
         Loop = consensus.Loop;

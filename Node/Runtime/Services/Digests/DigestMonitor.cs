@@ -198,8 +198,8 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
             return;
         }
 
-        Metrics.Mismatches.Add(before == DigestState.Agreed ? 1 : 0);
-        Log.Mismatch(logger, group.Value, verdict.Finding);
+        Health.DigestMismatches.Count.Add(before == DigestState.Agreed ? 1 : 0);
+        Health.DigestMismatches.Log(logger, group.Value, verdict.Finding);
     }
 
     /// <summary>The latest comparison of one replica with each other member.</summary>

@@ -5,9 +5,6 @@ namespace Wetware.Host.Services.Digests;
 /// <summary>The log messages about the comparison of replicas. Event ids are unique in the whole host.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(2110, LogLevel.Error, "group {Group}: {Finding}")]
-    public static partial void Mismatch(ILogger logger, ulong group, string finding);
-
     [LoggerMessage(2111, LogLevel.Information, "group {Group}: no replica is known to differ any more")]
     public static partial void Agreed(ILogger logger, ulong group);
 

@@ -98,8 +98,8 @@ internal sealed class MachineChecks : IDisposable
 
         if (now.Divergence is { } divergence && before.Divergence is null)
         {
-            Digests.Metrics.Mismatches.Add(1);
-            Digests.Log.Mismatch(_logger, Group.Id.Value, $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten");
+            Health.DigestMismatches.Count.Add(1);
+            Health.DigestMismatches.Log(_logger, Group.Id.Value, $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten");
         }
     }
 

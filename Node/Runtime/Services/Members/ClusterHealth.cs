@@ -3,13 +3,14 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Net;
+using Wetware.Host.Replication;
 
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Collects the health of all members, on demand. It needs no leader. Safe for concurrent use.</summary>
 /// <param name="consensus">The groups of this node.</param>
 /// <param name="pool">Opens connections to other nodes.</param>
-internal sealed class ClusterHealth(ConsensusLayer consensus, PeerPool pool)
+internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
 {
     /// <summary>How long a member has for its report, for which it probes its links.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(4.5);

@@ -4,6 +4,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Rpc;
@@ -18,7 +19,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="route">The route to that member over the same connection; null if the member has to offer it.</param>
 /// <param name="consensus">The groups of this node.</param>
 /// <param name="handlers">Answer the calls that are not Raft's own.</param>
-internal sealed class ConsensusServer(PeerId peer, Route? route, ConsensusLayer consensus, PeerHandlers handlers) : Wire.Consensus.IServer
+internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember consensus, PeerHandlers handlers) : Wire.Consensus.IServer
 {
     private volatile Route? _route = route;
 

@@ -7,6 +7,7 @@ using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Health;
 using Wetware.Host.Net;
+using Wetware.Host.Replication;
 using Wetware.Host.Services.Groups;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -23,7 +24,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="hosts">The nodes that gossip knows.</param>
 /// <param name="places">Knows which other groups still need a node.</param>
-internal sealed class MemberHandler(NodeEnvironment env, ConsensusLayer consensus, PeerPool pool, IMemberHosts hosts, GroupDirectory places)
+internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus, PeerPool pool, IMemberHosts hosts, GroupDirectory places)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 

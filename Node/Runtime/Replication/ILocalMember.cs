@@ -1,0 +1,55 @@
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Health;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Replication;
+
+/// <summary>This node as a member of its cluster: the parts of consensus on which replication, the services and the control plane stand.</summary>
+internal interface ILocalMember
+{
+    /// <summary>This node as a member. Its number depends on the data folder.</summary>
+    MemberInfo Self { get; }
+
+    /// <summary>Whether this node has never been a member of a cluster.</summary>
+    bool IsFresh { get; }
+
+    RaftLoop Loop { get; }
+
+    /// <summary>The first group. It has the state of the cluster itself, and all queues that are not placed elsewhere.</summary>
+    RaftGroup Group { get; }
+
+    TimeSpan ProposalTimeout { get; }
+
+    /// <summary>The cluster level that the data folder requires.</summary>
+    FolderLevel Folder { get; }
+
+    /// <summary>The log of all groups. Only its store of parts can be used outside the Raft loop.</summary>
+    WriteAheadLog StoredLog { get; }
+
+    SnapshotStore Snapshots { get; }
+
+    /// <summary>Provides copies of the state.</summary>
+    Backups Backups { get; }
+
+    /// <summary>The connections to other members.</summary>
+    RaftLinks Links { get; }
+
+    LinkMonitor LinkMonitor { get; }
+
+    ConsensusConditions Conditions { get; }
+
+    CertificateCensus Census { get; }
+
+    /// <summary>All conditions of the node. The layers above consensus add theirs.</summary>
+    NodeHealth Health { get; }
+
+    /// <summary>Returns the peer id and the addresses of a member; null if it is unknown.</summary>
+    (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)? Locate(NodeId member);
+}
