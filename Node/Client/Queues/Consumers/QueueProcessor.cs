@@ -8,6 +8,12 @@ namespace Wetware.Client;
 /// <summary>Leases messages for a <see cref="HandlerPool"/> as it has room, through outages, until the consumer stops.</summary>
 internal static class QueueProcessor
 {
+    /// <summary>
+    /// After a lease that got nothing, so many that get less than they ask for are followed by a wait instead of another lease. A consumer
+    /// that keeps up with its queue would otherwise commit an empty lease for each batch. For one that does not, the wait costs a round trip.
+    /// </summary>
+    private const int EarlyWaitsMax = 16;
+
     /// <summary>How long a lease command can go on after the stop. A cancelled one would leave its messages leased.</summary>
     private static readonly TimeSpan s_lastLeaseMax = TimeSpan.FromSeconds(2);
 
@@ -98,6 +104,7 @@ internal static class QueueProcessor
 
         // For how long no lease has ended, while the next message needs an idle consumer.
         var blocked = TimeSpan.Zero;
+        var earlyWaits = 0;
         while (!pool.IsStopping)
         {
             if (pool.Room is not (> 0 and var room))
@@ -125,11 +132,17 @@ internal static class QueueProcessor
             blocked = TimeSpan.Zero;
             if (reply.Messages.Count == 0)
             {
+                earlyWaits = EarlyWaitsMax;
                 await queue.RestAsync(pool.Stopping).ConfigureAwait(false);
             }
             else if (reply.Messages[0].IsAlone)
             {
                 await pool.WaitIdleAsync(visibility, pool.Stopping).ConfigureAwait(false);
+            }
+            else if (reply.Messages.Count < room && earlyWaits > 0)
+            {
+                earlyWaits--;
+                await queue.RestAsync(pool.Stopping).ConfigureAwait(false);
             }
         }
     }
