@@ -20,8 +20,31 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
     private long _crashedAt;
     private long? _runsSince;
     private bool _hasWorked;
+    private bool _hasBuildWorked;
+    private volatile bool _awaitsLock;
 
-    private bool Works => _runsSince is { } since && TimeProvider.System.GetElapsedTime(since) >= WorksAfter;
+    public bool AwaitsLock
+    {
+        get => _awaitsLock;
+        set => _awaitsLock = value;
+    }
+
+    /// <summary>The time since the service has started here; null unless it runs.</summary>
+    public TimeSpan? RunsFor
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _runsSince is { } since ? TimeProvider.System.GetElapsedTime(since) : null;
+            }
+        }
+    }
+
+    /// <summary>Its last failure here, however old; null if it has worked since.</summary>
+    public HealthCondition? LastCrash => Volatile.Read(ref _crash);
+
+    private bool Works => RunsFor >= WorksAfter;
 
     public HealthCondition? Read()
     {
@@ -39,6 +62,16 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         lock (_gate)
         {
             _obstacle = reason is null ? null : Failing(reason, _obstacle);
+        }
+    }
+
+    /// <summary>Notes that the service has worked on some copy of this build. So the build is not the cause of an exception.</summary>
+    public void OnBuildWorks()
+    {
+        lock (_gate)
+        {
+            _hasBuildWorked = true;
+            _crash = _crash is null ? null : _crash with { StopsRollout = false };
         }
     }
 
@@ -73,7 +106,8 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
             {
                 _crashes++;
                 _crashedAt = TimeProvider.System.GetTimestamp();
-                _crash = Failing(ConsumerErrors.Describe(failure), _crash);
+                var crash = Failing(ConsumerErrors.Describe(failure), _crash);
+                _crash = _hasBuildWorked ? crash with { StopsRollout = false } : crash;
             }
         }
     }

@@ -38,6 +38,9 @@ internal sealed partial class SingletonRunner(
     /// <summary>Creates the service in a scope without its lock, and so shows a fault on a copy that does not run it; null for no trial.</summary>
     public Action<IServiceProvider>? Trial { get; init; }
 
+    /// <summary>Moves the service to the first copy of a new build; null to leave it where it is.</summary>
+    public SingletonCanary? Canary { get; init; }
+
     /// <exception cref="InvalidOperationException">The container cannot resolve the service.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -55,7 +58,10 @@ internal sealed partial class SingletonRunner(
         return base.StopAsync(cancellationToken);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(CompeteAsync(stoppingToken), Canary?.RunAsync(stoppingToken) ?? Task.CompletedTask);
+
+    private async Task CompeteAsync(CancellationToken stoppingToken)
     {
         var retry = new Retry(s_delay) { DelayMax = s_delayMax };
         while (_hasFailedTrial && !stoppingToken.IsCancellationRequested)
@@ -66,10 +72,16 @@ internal sealed partial class SingletonRunner(
 
         while (await TryAcquireAsync(stoppingToken).ConfigureAwait(false) is { } held)
         {
-            var (started, hasFailed) = (TimeProvider.System.GetTimestamp(), false);
+            var (started, hasFailed, yields) = (TimeProvider.System.GetTimestamp(), false, false);
             await using (held.ConfigureAwait(false))
             {
-                hasFailed = !await TryRunAsync(held, stoppingToken).ConfigureAwait(false);
+                yields = Canary is not null && await Canary.MustYieldAsync(stoppingToken).ConfigureAwait(false);
+                hasFailed = !yields && !await TryRunAsync(held, stoppingToken).ConfigureAwait(false);
+            }
+
+            if (yields)
+            {
+                await Task.Delay(s_delay, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             if (TimeProvider.System.GetElapsedTime(started) > SingletonHealth.WorksAfter)
@@ -116,7 +128,7 @@ internal sealed partial class SingletonRunner(
             try
             {
                 // A refusal comes at once. A copy that still waits after that has been let in.
-                var acquiring = locks.AcquireAsync(name, options, stop);
+                var acquiring = AcquireAsync(stop);
                 await ((Task)acquiring).WaitAsync(s_refusalMax, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!acquiring.IsFaulted)
                 {
@@ -144,10 +156,24 @@ internal sealed partial class SingletonRunner(
         return null;
     }
 
+    private async Task<LockHandle> AcquireAsync(CancellationToken stop)
+    {
+        health.AwaitsLock = true;
+        try
+        {
+            return await locks.AcquireAsync(name, options, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            health.AwaitsLock = false;
+        }
+    }
+
     /// <summary>Returns false if the service has thrown.</summary>
     private async Task<bool> TryRunAsync(LockHandle held, CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, stop);
+        var watching = Canary?.WatchAsync(end) ?? Task.CompletedTask;
         Exception? thrown = null;
         health.OnStarted();
         try
@@ -175,6 +201,8 @@ internal sealed partial class SingletonRunner(
         finally
         {
             health.OnEnded(thrown);
+            await end.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

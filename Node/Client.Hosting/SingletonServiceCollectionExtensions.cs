@@ -26,7 +26,7 @@ public static class SingletonServiceCollectionExtensions
     >(this IServiceCollection services, string? name = null, LockOptions? options = null)
         where TService : class, IHostedService => services.AddSingletonRunner<TService>(name, options, hasTrial: false);
 
-    /// <summary>With a trial, each copy creates the service at its start, and disposes of it unstarted.</summary>
+    /// <summary>With a trial, each copy creates the service at its start, and disposes of it unstarted. A new build also runs it.</summary>
     internal static IServiceCollection AddSingletonRunner<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
     >(this IServiceCollection services, string? name, LockOptions? options, bool hasTrial)
@@ -57,8 +57,12 @@ public static class SingletonServiceCollectionExtensions
             provider.GetRequiredService<ServiceGraph>().RequireResolvable(typeof(TService), key, part);
             var application = provider.GetRequiredService<ApplicationConditions>();
             var health = new SingletonHealth(key.Name, application);
-            application.Add(health.Read);
             var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware");
+            var canary =
+                hasTrial && provider.GetService<WetwareSession>() is { } session
+                    ? new SingletonCanary(key.Name, SingletonCanary.BuildOf(typeof(TService)), session.Keys, health, logger)
+                    : null;
+            application.Add(() => health.Read() ?? canary?.Condition);
             return new SingletonRunner(
                 locks,
                 key.Name,
@@ -70,6 +74,7 @@ public static class SingletonServiceCollectionExtensions
             )
             {
                 Trial = hasTrial ? Try : null,
+                Canary = canary,
             };
         });
 

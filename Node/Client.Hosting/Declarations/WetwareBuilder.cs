@@ -78,7 +78,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
     /// <summary>
     /// Runs a hosted service on the one copy that holds its lock. It moves when that copy stops, dies or loses the cluster, and when it
     /// throws. Each run gets a new scope, and can take the <see cref="ILockHandle"/>. Unless it does, each copy also creates it once at the
-    /// start, without running it.
+    /// start, without running it. The first copy of a new build takes it over, and is ready when it has run there for 30 s.
     /// </summary>
     /// <param name="name">The name of the lock; by default, the full name of the type.</param>
     /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
