@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Core;
 using Wetware.Host;
@@ -19,6 +20,7 @@ public static class WetwareHostExtensions
     public static WetwareBuilder AddWetware(this IHostApplicationBuilder builder, Func<WetwareOptions, WetwareOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddSingleton(new SectionCheck.Strict(WetwareOptions.Default));
         return new(builder.Services.AddWetware(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
     }
 }

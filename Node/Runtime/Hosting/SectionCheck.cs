@@ -18,12 +18,18 @@ internal static class SectionCheck
         nameof(RuntimeOptions.Discover),
     ];
 
-    /// <summary>Refuses what is certainly a mistake, and warns of what a first or single node may mean.</summary>
+    /// <summary>Refuses what is certainly a mistake. What a released program may mean is refused only for a <see cref="Strict"/> host.</summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
-    /// <exception cref="WetwareOptionsException">The addresses are in a section whose name is misspelt.</exception>
+    /// <exception cref="WetwareOptionsException">An option is in a section whose name is misspelt, or the addresses are empty.</exception>
     public static RuntimeOptions Run(RuntimeOptions options, IServiceProvider host)
     {
+        var strict = host.GetService<Strict>();
+        if (strict is not null && host.GetService<IConfiguration>() is { } configuration)
+        {
+            RequireNoStrays(options, strict.Defaults, configuration);
+        }
+
         if (options is not { Section: IConfigurationSection section, Join: [], Discover: [], ExpectedNodes: 0 })
         {
             return options;
@@ -36,11 +42,11 @@ internal static class SectionCheck
             where path is not null && IsMisspelling(path, section.Path)
             select (pair.Key, Path: path);
         var stray = strays.FirstOrDefault();
+        var isEmpty = section.GetChildren().Any(static child => Setting.IsSame(child.Key, nameof(RuntimeOptions.Join)));
         var doubt =
             stray.Key is not null ? $"the node reads the section '{section.Path}', so '{stray.Key}' has no effect"
             : !section.Exists() ? $"the configuration has no section '{section.Path}'"
-            : section.GetChildren().Any(static child => Setting.IsSame(child.Key, nameof(RuntimeOptions.Join)))
-                ? $"'{section.Path}:Join' is empty"
+            : isEmpty ? $"'{section.Path}:Join' is empty"
             : null;
 
         // Two nodes can read the sections NodeA and NodeB of one file.
@@ -51,12 +57,44 @@ internal static class SectionCheck
             );
         }
 
+        if (strict is not null && isEmpty)
+        {
+            throw new WetwareOptionsException(
+                $"{doubt}, so the node would found a cluster of its own. "
+                    + "Give all copies the same Join and ExpectedNodes; for a single node, set ExpectedNodes to 1"
+            );
+        }
+
         if (doubt is not null)
         {
             Founding.Log.FoundsAlone(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), doubt);
         }
 
         return options;
+    }
+
+    /// <summary>Refuses a key such as Wetwar:Allow or WETWARE_DATAFOLDER, unless its option has a value from elsewhere.</summary>
+    private static void RequireNoStrays(RuntimeOptions options, RuntimeOptions defaults, IConfiguration configuration)
+    {
+        foreach (var (key, value) in configuration.AsEnumerable())
+        {
+            var split = key.AsSpan().IndexOfAny(":_.-");
+            var isOurs = key.StartsWith(Usual + ":", StringComparison.OrdinalIgnoreCase);
+            if (split < 0 || isOurs || string.IsNullOrEmpty(value) || !IsMisspelling(key[..split], Usual))
+            {
+                continue;
+            }
+
+            var name = key[split..].TrimEnd("0123456789:_".ToCharArray());
+            var setting = options.TextSettings.FirstOrDefault(one => Setting.IsSame(one.Name, name));
+            if (setting is not null && setting.Write(options).SequenceEqual(setting.Write(defaults), StringComparer.Ordinal))
+            {
+                throw new WetwareOptionsException(
+                    $"the node reads the section '{Usual}', so '{key}' has no effect; "
+                        + $"write '{Usual}:{setting.Property.Replace('.', ':')}', with '__' for each colon in an environment variable"
+                );
+            }
+        }
     }
 
     private static bool IsUsual(string path) => path.Equals(Usual, StringComparison.OrdinalIgnoreCase);
@@ -76,4 +114,7 @@ internal static class SectionCheck
         || (path.Length > 0 && !Letters(path).SequenceEqual(Letters(read)) && NearestName.Advice(path, [read]).Length > 0);
 
     private static IEnumerable<char> Letters(string path) => path.ToUpperInvariant().Where(static one => !char.IsDigit(one));
+
+    /// <summary>Among the services of a host whose node comes from the builder, which always reads the usual section.</summary>
+    public sealed record Strict(RuntimeOptions Defaults);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Core;
 using Wetware.Host;
@@ -23,6 +24,7 @@ public static class WetwareRuntimeExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddSingleton(new SectionCheck.Strict(RuntimeOptions.Default));
         return new(builder.Services.AddWetwareRuntime(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
     }
 
