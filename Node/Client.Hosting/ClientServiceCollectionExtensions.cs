@@ -48,7 +48,10 @@ public static class ClientServiceCollectionExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(addresses);
-        return services.AddWetwareClient(_ => Read(addresses), (_, options) => configure?.Invoke(options) ?? options);
+        return services.AddWetwareClient(
+            _ => RequireSome(Read(addresses), $" in '{addresses.Path}'"),
+            (_, options) => configure?.Invoke(options) ?? options
+        );
     }
 
     /// <summary>Connects the host to a cluster, with addresses and options that come from other services when the host starts.</summary>
@@ -83,8 +86,8 @@ public static class ClientServiceCollectionExtensions
                 .GetChildren()
                 .Select(static child => child.Value ?? throw new WetwareOptionsException($"{child.Path} is not an address"));
 
-    private static string[] RequireSome(IEnumerable<string> addresses) =>
+    private static string[] RequireSome(IEnumerable<string> addresses, string place = "") =>
         addresses.ToArray() is [_, ..] nodes
             ? nodes
-            : throw new WetwareOptionsException("AddWetwareClient requires the address of a node, such as /ip4/10.0.0.1/tcp/9000");
+            : throw new WetwareOptionsException($"AddWetwareClient requires the address of a node{place}, such as /ip4/10.0.0.1/tcp/9000");
 }

@@ -63,6 +63,11 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
             && type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).All(one => types.Remove(one.FieldType));
     }
 
+    private static string NameOf(Type type) =>
+        type.IsConstructedGenericType
+            ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(NameOf))}>"
+            : type.Name;
+
     private static object? KeyOf(ParameterInfo parameter) => parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key;
 
     /// <summary>Whether it gets the key of the service that takes it, or a service with that key.</summary>
@@ -88,11 +93,14 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
             var (wanted, key) = (parameter.ParameterType, KeyOf(parameter));
             if (!parameter.HasDefaultValue && IsMissing(wanted, key))
             {
-                var name = key is null ? $"{wanted}" : $"{wanted} with the key '{key}'";
+                var name = key is null ? NameOf(wanted) : $"{NameOf(wanted)} with the key '{key}'";
+                var kind = wanted.IsGenericType ? wanted.GetGenericTypeDefinition() : null;
                 var remedy =
-                    wanted.IsGenericType && wanted.GetGenericTypeDefinition() == typeof(IMessageQueue<>)
-                        ? "declare it with AddQueue"
-                        : "add it to the host's services";
+                    kind == typeof(IMessageQueue<>) ? "declare it with AddQueue"
+                    : kind == typeof(MessageQueue<>) ? "declare it with AddQueue, and take an IMessageQueue"
+                    : kind == typeof(IRemoteMachine<,,>) || kind == typeof(RemoteMachine<,,>)
+                        ? "declare it with AddMachine or AddMachineClient"
+                    : "add it to the host's services";
                 throw new InvalidOperationException($"{part} cannot be created: {type.Name} needs {name}; {remedy}");
             }
 
@@ -101,7 +109,7 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
                 if (!allowsScoped && service.Lifetime == ServiceLifetime.Scoped)
                 {
                     throw new InvalidOperationException(
-                        $"{part} has no scope, but {type.Name} takes the scoped service {service.ServiceType}; give it only singletons "
+                        $"{part} has no scope, but {type.Name} takes the scoped service {NameOf(service.ServiceType)}; give it only singletons "
                             + "that never change, and publish a message to a handler for other work"
                     );
                 }

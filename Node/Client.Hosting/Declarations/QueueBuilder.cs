@@ -41,7 +41,7 @@ public sealed class QueueBuilder<T>
         where THandler : class, IQueueHandler<T>
     {
         var consumer = new QueueConsumerOptions { Handling = options ?? HandlerOptions.Default, CreateWith = null };
-        consumer.Handling.Validate();
+        Check($"the handler of queue '{_name}'", consumer.Handling.Validate);
         if (_hasHandler)
         {
             throw new WetwareOptionsException(
@@ -105,14 +105,33 @@ public sealed class QueueBuilder<T>
             configure
         );
 
+    /// <summary>Runs a check, and names the declaration in its failure.</summary>
+    private static void Check(string part, Action check)
+    {
+        try
+        {
+            check();
+        }
+        catch (WetwareException failure)
+        {
+            throw new WetwareOptionsException($"cannot declare {part}: {failure.Message}");
+        }
+    }
+
     private QueueBuilder<T> Add(RecurringPublish definition, T value, Func<RecurringPublish, RecurringPublish>? configure)
     {
         definition = configure?.Invoke(definition) ?? definition;
-        RecurringCodec.Validate(definition);
+        var part = $"recurring publish '{definition.Name}'";
+        Check(part, () => RecurringCodec.Validate(definition));
         var declared = new RecurringDeclaration.Declared(definition.Name);
-        if (definition.Queue != _name || _services.Any(one => !one.IsKeyedService && declared.Equals(one.ImplementationInstance)))
+        if (definition.Queue != _name)
         {
-            throw new WetwareOptionsException($"recurring publish '{definition.Name}' can be declared once, for the queue of its builder");
+            throw new WetwareOptionsException($"{part} belongs to queue '{_name}'; for '{definition.Queue}', add it to that queue");
+        }
+
+        if (_services.Any(one => !one.IsKeyedService && declared.Equals(one.ImplementationInstance)))
+        {
+            throw new WetwareOptionsException($"{part} is declared already; give each its own name");
         }
 
         _services.AddSingleton(declared);
@@ -121,8 +140,8 @@ public sealed class QueueBuilder<T>
             var payload = new ArrayBufferWriter<byte>();
             _serializer(provider).Serialize(value, payload);
             var complete = definition with { Payload = payload.WrittenMemory };
-            RecurringCodec.Validate(complete);
-            provider.GetService<RecurringDeclaration.ScheduleCheck>()?.Invoke(complete);
+            Check(part, () => RecurringCodec.Validate(complete));
+            Check(part, () => provider.GetService<RecurringDeclaration.ScheduleCheck>()?.Invoke(complete));
             return complete;
         });
         return this;

@@ -21,7 +21,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     private Codec? _codec;
     private MachineContext? _context;
 
-    /// <summary>All of the machine's state. What JSON leaves out, such as a private field, is lost with a snapshot.</summary>
+    /// <summary>All of the machine's state. The start fails for a field that JSON would not restore, here or in the machine.</summary>
     public TState State { get; protected set; } = new();
 
     /// <summary>The time, the timers and the version of the current entry.</summary>
@@ -130,6 +130,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
             Types = types;
             Contract = contract;
             State = types.TypeOf<TState>();
+            JsonStateCheck.Run(machine.GetType(), State);
             InitialDigest = JsonDigest.Of(new TState(), State);
         }
 

@@ -19,7 +19,7 @@ public sealed partial class WiringTests : IDisposable
     [Fact]
     public async Task A_handler_or_singleton_lacks_a_service()
     {
-        const string Remedy = "Repository needs Wetware.Host.Tests.Declarations.WiringTests+Database; add it to the host's services";
+        const string Remedy = "Repository needs Database; add it to the host's services";
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddQueue<int>("q").AddHandler<Worker>());
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).Services.AddQueueConsumer<Worker>("q"));
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddSingletonService<Worker>());
@@ -41,7 +41,7 @@ public sealed partial class WiringTests : IDisposable
     [Fact]
     public async Task A_machine_takes_a_scoped_service()
     {
-        const string Remedy = "takes the scoped service Wetware.Host.Tests.Declarations.WiringTests+Database; give it only singletons";
+        const string Remedy = "takes the scoped service Database; give it only singletons";
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddMachine<Dependent>("m").Services.AddScoped<Database>());
         await FailsAsync(Remedy, static wetware =>
             WithRepository(wetware).Services.AddScoped<Database>().AddWetwareMachine<Dependent>("m")
@@ -70,6 +70,27 @@ public sealed partial class WiringTests : IDisposable
         await FailsAsync(Remedy, static wetware => wetware.UseJson(OnlyNumbers.Default).AddQueue<Parcel>("q"));
         await FailsAsync(Remedy, static wetware => wetware.AddMachine<Warehouse>("m").UseJson(OnlyNumbers.Default));
     }
+
+    [Fact]
+    public Task A_handler_takes_a_machine_that_is_not_declared() =>
+        FailsAsync("needs IRemoteMachine<Parcel, String, Int32>; declare it with AddMachine or AddMachineClient", static wetware =>
+            wetware.AddQueue<int>("q").AddHandler<Booker>()
+        );
+
+    [Fact]
+    public async Task A_snapshot_would_lose_a_field()
+    {
+        const string Outside = "is outside the machine's State";
+        await FailsAsync($"Static.s_count {Outside}", static wetware => wetware.AddMachine<Static>("m"));
+        await FailsAsync($"Forgetful._count {Outside}", static wetware => wetware.AddMachine<Forgetful>("m"));
+        await FailsAsync($"Listing._all {Outside}", static wetware => wetware.AddMachine<Listing>("m"));
+        await FailsAsync("JSON does not restore Guarded.Count", static wetware => wetware.AddMachine<Of<Guarded>>("m"));
+        await FailsAsync("JSON does not restore Hidden._count", static wetware => wetware.AddMachine<Of<List<Hidden>>>("m"));
+        await FailsAsync("JSON does not restore Nested.Inner", static wetware => wetware.AddMachine<Of<Dictionary<int, Nested>>>("m"));
+    }
+
+    [Fact]
+    public void A_state_that_comes_back_from_json_is_accepted() => Assert.Equal(0UL, new Of<Sound>().Digest());
 
     [Fact]
     public void A_declaration_that_cannot_work_is_refused_at_once()
@@ -121,6 +142,83 @@ public sealed partial class WiringTests : IDisposable
         public override bool Query(int query) => repository.Database is not null;
 
         protected override bool Apply(int command) => true;
+    }
+
+    private sealed class Booker(IRemoteMachine<Parcel, string, int> stock) : IMessageHandler<int>
+    {
+        public async ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken) =>
+            await stock.ExecuteAsync(new Parcel(message.Headers["item"]), cancellationToken);
+    }
+
+    private class Of<TState> : JsonMachine<TState, int, int, int>
+        where TState : new()
+    {
+        public override int Query(int query) => 0;
+
+        protected override int Apply(int command) => 0;
+    }
+
+    private sealed class Static : Of<int>
+    {
+        private static int s_count;
+
+        protected override int Apply(int command) => ++s_count;
+    }
+
+    private sealed class Forgetful : Of<int>
+    {
+        private int _count;
+
+        protected override int Apply(int command) => ++_count;
+    }
+
+    private sealed class Listing : Of<int>
+    {
+        private readonly HashSet<int> _all = [];
+
+        protected override int Apply(int command) => _all.Add(command) ? 1 : 0;
+    }
+
+    private sealed class Guarded
+    {
+        public int Count { get; private set; }
+    }
+
+    private sealed class Hidden
+    {
+        private int _count;
+
+        public int Next() => ++_count;
+    }
+
+    private sealed class Nested
+    {
+        public Shelves Inner { get; } = new();
+    }
+
+    private sealed class Sound
+    {
+        private int _limit;
+
+        public int Limit
+        {
+            get => _limit;
+            set => _limit = Math.Max(0, value);
+        }
+
+        [JsonInclude]
+        public int Count { get; private set; }
+
+        [JsonIgnore]
+        public int Cached { get; private set; }
+
+        public int Constant { get; } = 5;
+
+        public int Computed => 2 * Count;
+
+        public List<Parcel> Parcels { get; } = [];
+
+        public Dictionary<string, (int Count, DateTimeOffset? At)> Last { get; init; } = [];
     }
 
     [JsonSerializable(typeof(int))]

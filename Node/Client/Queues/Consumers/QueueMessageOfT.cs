@@ -16,6 +16,9 @@ public readonly struct QueueMessage<T>
     /// <summary>Its message, which is valid until the handler returns.</summary>
     public QueueMessage Message { get; }
 
+    /// <inheritdoc cref="QueueMessage.Headers"/>
+    public IReadOnlyDictionary<string, string> Headers => Message.Headers;
+
     /// <inheritdoc cref="QueueMessage.Lease"/>
     public Lease Lease => Message.Lease;
 }
