@@ -4,7 +4,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
@@ -17,7 +16,7 @@ internal sealed partial class HostedConsumer : BackgroundService
     private readonly ConsumerPlan _plan;
     private readonly IServiceProvider _services;
     private readonly IServiceScopeFactory _scopes;
-    private readonly QueueClient _queues;
+    private readonly ConsumerQueue _queue;
     private readonly ILogger _logger;
     private readonly ConsumerHealth _health;
     private object? _shared;
@@ -28,12 +27,18 @@ internal sealed partial class HostedConsumer : BackgroundService
         _plan = plan;
         _services = services;
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
-        _queues = ServiceGraph.SessionOf(services, $"the consumer of queue '{plan.Queue}'").Queues;
+        var session = ServiceGraph.SessionOf(services, $"the consumer of queue '{plan.Queue}'");
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Consumer");
         services.GetRequiredService<ServiceGraph>().RequireResolvable(plan.Handler, key: null, $"the handler of queue '{plan.Queue}'");
         var application = services.GetRequiredService<ApplicationConditions>();
         _health = new(plan.Queue, application);
         application.Add(_health.Read);
+        _queue = new(plan.Queue, plan.Options.CreateWith, session, _logger);
+        application.Add(() => _queue.Condition);
+        if (plan.Options.CreateWith is { } owned && owned != default)
+        {
+            session.Queues.Commands.Owners.Add(plan.Queue, owned);
+        }
     }
 
     /// <exception cref="InvalidOperationException">The container cannot resolve the handler.</exception>
@@ -58,6 +63,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         // The host stops its services one after another. All consumers begin to drain before that.
         var lifetime = _services.GetRequiredService<IHostApplicationLifetime>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
+        var watching = _queue.WatchAsync(stop.Token);
         try
         {
             if (_plan.IsDeclared)
@@ -77,6 +83,11 @@ internal sealed partial class HostedConsumer : BackgroundService
         {
             Ended(_logger, _plan.Queue, failure.Message);
         }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            await watching.ConfigureAwait(false);
+        }
     }
 
     private async Task ProcessAsync(CancellationToken stop)
@@ -84,7 +95,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         var ended = (Exception?)null;
         var handling = _plan.Options.Handling with { OnError = Report, DrainLimit = _shutdownTimeout.Token, Observe = _health.Observe };
         var retry = QueueProcessor.OutageRetry();
-        for (var hasOpened = false; !stop.IsCancellationRequested; )
+        while (!stop.IsCancellationRequested)
         {
             try
             {
@@ -94,9 +105,7 @@ internal sealed partial class HostedConsumer : BackgroundService
                     await TryHandlerAsync().ConfigureAwait(false);
                 }
 
-                // A queue that an operator has deleted stays deleted.
-                var queue = await OpenAsync(hasOpened ? null : _plan.Options.CreateWith, stop).ConfigureAwait(false);
-                hasOpened = true;
+                var queue = await _queue.OpenAsync(stop).ConfigureAwait(false);
                 await RunAsync(queue, handling, stop).ConfigureAwait(false);
                 _health.OnDrained();
             }
@@ -105,7 +114,7 @@ internal sealed partial class HostedConsumer : BackgroundService
                 CannotConsume(_logger, _plan.Queue, failure.Message);
                 if (!QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure))
                 {
-                    var waits = !hasOpened && _plan is { IsDeclared: false, Options.CreateWith: null };
+                    var waits = !_queue.HasOpened && _plan is { IsDeclared: false, Options.CreateWith: null };
                     _health.OnFailed(failure.Message, isAwaited: waits && failure.Reason == FailureReason.NotFound);
                 }
 
@@ -136,31 +145,6 @@ internal sealed partial class HostedConsumer : BackgroundService
             ? (message, token) => _plan.Handle(shared, message, token)
             : (message, token) => HandleInScopeAsync(message, run, token);
         await queue.ProcessAsync(handle, handling, run.Token).ConfigureAwait(false);
-    }
-
-    private async Task<PartitionedQueue> OpenAsync(QueueOptions? createWith, CancellationToken stop)
-    {
-        var name = _plan.Queue;
-        try
-        {
-            var queue = await _queues.FindPartitionedAsync(name, stop).ConfigureAwait(false);
-            if (createWith is { } wanted && wanted != default && queue.Partitions[0].Options is var actual && actual != wanted)
-            {
-                Warning(_logger, $"{QueueUpdate.Differs(name, actual, wanted).Message}; CreateWith changes no queue, but AddQueue does");
-            }
-
-            return queue;
-        }
-        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound && createWith is { } wanted)
-        {
-            var queue = await _queues.OpenPartitionedAsync(name, partitions: 1, wanted, stop).ConfigureAwait(false);
-            foreach (var warning in await _queues.CheckDeadLettersAsync(name, stop).ConfigureAwait(false))
-            {
-                Warning(_logger, warning);
-            }
-
-            return queue;
-        }
     }
 
     /// <summary>Creates a handler without a message.</summary>
@@ -227,9 +211,6 @@ internal sealed partial class HostedConsumer : BackgroundService
 
     [LoggerMessage(3122, LogLevel.Warning, "the consumer of queue '{Queue}' has ended: {Reason}")]
     private static partial void Ended(ILogger logger, string queue, string reason);
-
-    [LoggerMessage(3123, LogLevel.Warning, "{Reason}")]
-    private static partial void Warning(ILogger logger, string reason);
 
     [LoggerMessage(3124, LogLevel.Error, "cannot create the handler of queue '{Queue}', and takes no messages until it can")]
     private static partial void CannotCreate(ILogger logger, string queue, Exception failure);

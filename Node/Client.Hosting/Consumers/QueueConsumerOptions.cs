@@ -13,7 +13,7 @@ public sealed record QueueConsumerOptions
 
     /// <summary>
     /// The options with which the queue is created, if it does not exist when the consumer starts; null to wait for it. An existing queue
-    /// is used as it is, with its partitions.
+    /// is used as it is, with its partitions; if it lacks one of these options, that is a condition. Producers need not repeat them.
     /// </summary>
     public QueueOptions? CreateWith { get; init; } = QueueOptions.Default;
 }

@@ -7,18 +7,32 @@ namespace Wetware.Client.Hosting;
 /// <summary>Gives a queue the options of this build while they hold. Not safe for concurrent use.</summary>
 internal sealed class QueueDeclaration(string name, QueueOptions options, QueueClient queues, KeyClient keys, ILogger logger)
 {
-    private readonly DeclarationKeeper _keeper = new(
-        $"declarations/queues/{name}",
-        $"queue '{name}'",
-        DeclaredOptions.Of(options),
-        keys,
-        logger
-    );
+    private readonly DeclarationKeeper _keeper = new(QueueOwners.KeyOf(name), $"queue '{name}'", DeclaredOptions.Of(options), keys, logger);
+    private bool _hasSeenDeadLetters;
+
+    /// <summary>Tells producers that the options of a queue have an owner, unless this client may not.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    public static async Task MarkOwnedAsync(string name, KeyClient keys, CancellationToken stop)
+    {
+        try
+        {
+            if (await keys.GetAsync(QueueOwners.KeyOf(name), stop).ConfigureAwait(false) is null)
+            {
+                var blank = DeclarationRecord.Read(null).Encode();
+                await keys.PutAsync(QueueOwners.KeyOf(name), blank, new() { ExpectedRevision = 0 }, stop).ConfigureAwait(false);
+            }
+        }
+        catch (WetwareException failure) when (!QueueProcessor.IsOutage(failure))
+        {
+            // Another copy was faster, or the key is refused. A producer then gets a conflict that names the options.
+        }
+    }
 
     /// <summary>Creates the queue.</summary>
     /// <exception cref="WetwareException">Another copy has just created it with other options (a conflict), or the cluster has refused.</exception>
     public async Task CreateAsync(CancellationToken stop)
     {
+        await MarkOwnedAsync(name, keys, stop).ConfigureAwait(false);
         await CreateDeadLettersAsync(queues, stop).ConfigureAwait(false);
         await queues.OpenPartitionedAsync(name, partitions: 1, options, stop).ConfigureAwait(false);
         _keeper.HasCreated = true;
@@ -59,6 +73,38 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
                 await queues.UpdateAsync(name, Change(names), stop).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Creates the queue for the dead letters only at first, like the queue itself.</summary>
+    /// <exception cref="WetwareException">It has been deleted since, or the cluster has refused or not answered.</exception>
+    public async Task RequireDeadLettersAsync(MessageQueue first, CancellationToken stop)
+    {
+        // Another name comes from a later build or an operator.
+        var letters = options.DeadLetters;
+        if (letters.Length == 0 || letters != first.Options.DeadLetters)
+        {
+            return;
+        }
+
+        try
+        {
+            await queues.DescribeAsync(letters, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
+        {
+            // The cluster moves the letters, so this client needs no right there.
+        }
+        catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound)
+        {
+            if (_hasSeenDeadLetters && await queues.CountPartitionsAsync(letters, stop).ConfigureAwait(false) == 0)
+            {
+                throw new WetwareException(FailureReason.NotFound, $"its dead-letter queue '{letters}' has been deleted", absent);
+            }
+
+            await CreateDeadLettersAsync(queues.Placed(QueuePlacement.In(first.Group)), stop).ConfigureAwait(false);
+        }
+
+        _hasSeenDeadLetters = true;
     }
 
     private Func<QueueOptions, QueueOptions> Change(IEnumerable<string> names) => actual => DeclaredOptions.Merge(actual, options, names);

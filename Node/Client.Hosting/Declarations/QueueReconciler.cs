@@ -39,6 +39,11 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         _queues = services.GetService<QueueClient>() ?? session.Queues;
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Queues");
         _declaration = options is { } declared ? new(name, declared, _queues, session.Keys, _logger) : null;
+        if (options is { } owned)
+        {
+            _queues.Commands.Owners.Add(name, owned);
+        }
+
         _recurring = [.. services.GetKeyedServices<RecurringPublish>(name).Select(one => new RecurringDeclaration(one, session, _logger))];
         _condition = ApplicationConditions.Starting(name, $"queue '{name}'");
         _run = new(() => Task.Run(RunAsync));
@@ -108,6 +113,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                         found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
                     }
 
+                    await (_declaration?.RequireDeadLettersAsync(found.Partitions[0], stop) ?? Task.CompletedTask).ConfigureAwait(false);
                     Open(found);
                     foreach (var recurring in _recurring)
                     {

@@ -8,6 +8,9 @@ internal sealed record OpenedQueue(QueueClient Client, MessageQueue Queue)
     /// <summary>Whether this client has deleted the queue. The handles from the cache are older than that, and must not create it again.</summary>
     public bool IsDeleted { get; set; }
 
+    /// <summary>Whether a call without options has opened it, perhaps because it has <see cref="QueueOwners">an owner</see>.</summary>
+    public bool OpensByDefault { get; set; }
+
     /// <summary>How often the cluster was asked for it.</summary>
     public long Lookups { get; set; }
 

@@ -22,13 +22,13 @@ internal sealed class OpenedQueues(TimeProvider time)
         _queues.TryGetValue(name, out var cached)
         && cached.Lookups >= LookupsMin
         && time.GetElapsedTime(cached.SeenAt) < s_timeToLive
-        && cached.Queue.Options == options
+        && (cached.Queue.Options == options || (cached.OpensByDefault && options == default))
         && cached.Client.Placement == placement
             ? new MessageQueue(cached)
             : null;
 
     /// <summary>Learns that the cluster has a queue. A count that a race loses only costs another lookup.</summary>
-    public void Add(QueueClient client, MessageQueue queue)
+    public void Add(QueueClient client, MessageQueue queue, bool opensByDefault = false)
     {
         if (!_queues.TryGetValue(queue.Name, out var cached) || cached.Queue.Id != queue.Id || cached.Queue.Options != queue.Options)
         {
@@ -43,6 +43,7 @@ internal sealed class OpenedQueues(TimeProvider time)
 
         // Only a lookup notices when a warning ends.
         cached.Lookups = queue.Warnings.Count == 0 ? cached.Lookups + 1 : 0;
+        cached.OpensByDefault |= opensByDefault;
         cached.SeenAt = time.GetTimestamp();
     }
 

@@ -33,7 +33,9 @@ public sealed class QueueClient : IQueueClient
     /// in <see cref="MessageQueue.Warnings"/>, and at its creation in the node's log.
     /// </remarks>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
-    /// <param name="options">The options. An existing queue must have the same ones.</param>
+    /// <param name="options">
+    /// The options. An existing queue must have the same ones, but the defaults also open a queue whose options an application declares.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
     /// A queue with this name has other options (a conflict), the name is too long, or there are too many queues.
@@ -44,8 +46,14 @@ public sealed class QueueClient : IQueueClient
         QueueFailures.RequireName(name);
         cancellationToken.ThrowIfCancellationRequested();
         var commands = Commands.Current;
-        return (commands.Session.Owner?.EndReason is null ? commands.Opened.TryOpen(name, options, _placement) : null)
-            ?? await FindOrCreateAsync(name, options, known: null, cancellationToken).ConfigureAwait(false);
+        var cached = commands.Session.Owner?.EndReason is null ? commands.Opened.TryOpen(name, options, _placement) : null;
+        if (cached is not null || options != default)
+        {
+            return cached ?? await FindOrCreateAsync(name, options, known: null, cancellationToken).ConfigureAwait(false);
+        }
+
+        var owned = Commands.Owners.OptionsOf(name);
+        return await FindOrCreateAsync(name, owned, known: null, acceptsOwned: true, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
@@ -75,9 +83,9 @@ public sealed class QueueClient : IQueueClient
         QueueOptions options = default,
         CancellationToken cancellationToken = default
     ) =>
-        options.Dedupe
-            ? throw new WetwareException(FailureReason.Invalid, $"log '{name}' cannot have deduplication; append at an expected offset")
-            : new ReplicatedLog(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false));
+        !options.Dedupe && await OpenAsync(name, options, cancellationToken).ConfigureAwait(false) is { Options.Dedupe: false } queue
+            ? new ReplicatedLog(queue)
+            : throw new WetwareException(FailureReason.Invalid, $"log '{name}' cannot have deduplication; append at an expected offset");
 
     /// <summary>Finds an existing queue.</summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
@@ -360,21 +368,33 @@ public sealed class QueueClient : IQueueClient
     }
 
     private Task<MessageQueue> FindOrCreateAsync(string name, QueueOptions options, QueueId? known, CancellationToken stop) =>
+        FindOrCreateAsync(name, options, known, acceptsOwned: false, stop);
+
+    private Task<MessageQueue> FindOrCreateAsync(
+        string name,
+        QueueOptions options,
+        QueueId? known,
+        bool acceptsOwned,
+        CancellationToken stop
+    ) =>
         Commands.RetryAsync(async commands =>
         {
             var found = await LookUpAsync(commands, name, stop).ConfigureAwait(false);
             var queue =
-                found is not null && (found.Options == options || found.Id == known)
+                found is not null && (found.Options == options || found.Id == known || await AcceptsAsync().ConfigureAwait(false))
                     ? await CheckAsync(commands, name, found.Id, found.Options, stop).ConfigureAwait(false)
-                    : await CreateAsync(commands, name, options, stop).ConfigureAwait(false);
-            commands.Opened.Add(this, queue);
+                    : await CreateAsync(commands, name, options, AcceptsAsync, stop).ConfigureAwait(false);
+            commands.Opened.Add(this, queue, opensByDefault: acceptsOwned);
             return queue;
+
+            async Task<bool> AcceptsAsync() => acceptsOwned && await Commands.Owners.HasOwnerAsync(name, stop).ConfigureAwait(false);
         });
 
     private async Task<MessageQueue> CreateAsync(
         PinnedCommands commands,
         string name,
         QueueOptions options,
+        Func<Task<bool>> acceptsOtherOptions,
         CancellationToken cancellationToken
     )
     {
@@ -393,7 +413,11 @@ public sealed class QueueClient : IQueueClient
 
         if (reply.Status == QueueStatus.QueueDiffers)
         {
-            throw QueueUpdate.Differs(name, (await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false)).Options, options);
+            // Its owner may have created it since the lookup.
+            var found = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+            return await acceptsOtherOptions().ConfigureAwait(false)
+                ? await CheckAsync(commands, name, found.Id, found.Options, cancellationToken).ConfigureAwait(false)
+                : throw QueueUpdate.Differs(name, found.Options, options);
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);

@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Wetware.Client;
+using Wetware.Client.Hosting;
+using Wetware.Core;
 using Wetware.Protocol.Queues;
 using static Wetware.Host.Tests.Declarations.Copies;
 
@@ -48,6 +51,56 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_producer_without_options_opens_a_queue_that_has_an_owner(bool isDeclared)
+    {
+        var options = new QueueOptions(AttemptsMax: 2);
+        await _copies.StartAsync();
+        await _copies.StartReadyAsync(wetware =>
+            _ = isDeclared
+                ? wetware.AddQueue<Parcel>("parcels", options)
+                : (object)wetware.Services.AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = options })
+        );
+
+        // The later ones come from the cache.
+        for (var i = 0; i < 2 * OpenedQueues.LookupsMin; i++)
+        {
+            Assert.Equal(options, (await _copies.Queues.OpenAsync("parcels", default, Stop)).Options);
+        }
+
+        await _copies.Queues.OpenAsync("unowned", options, Stop);
+        foreach (var (name, asked) in new[] { ("parcels", new QueueOptions(AttemptsMax: 3)), ("unowned", default) })
+        {
+            var failure = await Assert.ThrowsAsync<WetwareException>(() => _copies.Queues.OpenAsync(name, asked, Stop));
+            Assert.Equal(FailureReason.Conflict, failure.Reason);
+        }
+    }
+
+    [Fact]
+    public async Task A_producer_that_precedes_the_consumer_of_its_host_creates_the_queue_with_the_options_of_that()
+    {
+        await _copies.StartReadyAsync(static wetware =>
+            wetware.Services.AddHostedService<Producer>().AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = new(AttemptsMax: 2) })
+        );
+        Assert.Equal(2u, (await _copies.Queues.DescribeAsync("parcels", Stop)).Options.AttemptsMax);
+    }
+
+    [Fact]
+    public async Task An_option_of_CreateWith_that_the_queue_lacks_is_a_condition_until_it_has_one()
+    {
+        await _copies.StartReadyAsync();
+        await _copies.Queues.OpenAsync("parcels", default, Stop);
+        var host = await _copies.StartAsync(static wetware =>
+            wetware.Services.AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = new(AttemptsMax: 2) })
+        );
+        await UntilAsync(host, HealthStatus.Degraded, "the limit on attempts is none, not 2");
+
+        await _copies.Queues.UpdateAsync("parcels", static options => options with { AttemptsMax = 3 }, Stop);
+        await UntilAsync(host, HealthStatus.Healthy);
+    }
+
     [Fact]
     public async Task Two_builds_neither_fail_nor_undo_each_other_and_a_rollback_restores_the_options()
     {
@@ -76,6 +129,20 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
 
         Task<Microsoft.Extensions.Hosting.IHost> StartAsync(uint attempts) =>
             _copies.StartReadyAsync(wetware => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = attempts }));
+    }
+
+    [Fact]
+    public async Task A_deleted_dead_letter_queue_is_a_condition_until_a_copy_starts()
+    {
+        var host = await _copies.StartReadyAsync(Declare);
+        await _copies.Queues.DeleteAsync("lost", Stop);
+        await UntilAsync(host, HealthStatus.Degraded, "its dead-letter queue 'lost' has been deleted");
+
+        await _copies.StartReadyAsync(Declare);
+        await _copies.Queues.FindAsync("lost", Stop);
+        await UntilAsync(host, HealthStatus.Healthy);
+
+        static void Declare(WetwareBuilder wetware) => wetware.AddQueue<Parcel>("parcels", new() { AttemptsMax = 2, DeadLetters = "lost" });
     }
 
     [Fact]
@@ -127,10 +194,13 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public Task An_invalid_cron_expression_fails_the_start_of_a_node() =>
-        Assert.ThrowsAnyAsync<Core.WetwareException>(() =>
+    public async Task An_invalid_cron_expression_fails_the_start_of_a_node()
+    {
+        var failure = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             _copies.StartAsync(static wetware => wetware.AddQueue<Parcel>("parcels").AddRecurring("tea", "0 25 * * *", new("tea")))
         );
+        Assert.StartsWith("cannot declare recurring publish 'tea': ", failure.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_transaction_waits_for_a_queue_that_is_not_open()
@@ -216,5 +286,17 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
             seen.Enqueue(this);
             return default;
         }
+    }
+
+    private sealed class Ignorer : IQueueHandler
+    {
+        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
+    }
+
+    private sealed class Producer(WetwareSession session) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => session.Queues.OpenAsync("parcels", default, cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

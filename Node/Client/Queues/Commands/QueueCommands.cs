@@ -17,7 +17,14 @@ public sealed class QueueCommands : IQueueCommands
     private readonly ISessionSource _source;
     private PinnedCommands _current;
 
-    internal QueueCommands(ISessionSource source) => (_source, _current) = (source, new(new(source)));
+    internal QueueCommands(ISessionSource source)
+    {
+        _source = source;
+        _current = new(new(source));
+        Owners = new(this);
+    }
+
+    internal QueueOwners Owners { get; }
 
     /// <summary>The commands for the current incarnation of the cluster.</summary>
     internal PinnedCommands Current
