@@ -79,7 +79,8 @@ public static class Limits
     public const int StrangersPerSecondMax = 200;
 
     /// <summary>
-    /// How many processes a node tells per second that another one has replaced their record. Each costs a connection. Others ask again.
+    /// How many notices a node sends per second to processes whose record another process with the same key has replaced. Each notice costs
+    /// a connection. Beyond the limit, a process is notified when it sends again.
     /// </summary>
     internal const int CorrectionsPerSecondMax = 1;
 

@@ -9,6 +9,6 @@ public enum BootPacketKind
     /// <summary>Asks all members of a multicast group within a distance.</summary>
     Survey = 1,
 
-    /// <summary>Answers either.</summary>
+    /// <summary>Answers a request or a survey.</summary>
     Response = 2,
 }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Wetware.Membership.Boot;
 
-/// <summary>A question that a search sends.</summary>
+/// <summary>A boot packet that a search for peers wants to send.</summary>
 /// <param name="Kind">A request or a survey.</param>
 /// <param name="Distance">For a survey: the largest distance at which a peer must answer.</param>
 /// <param name="To">The destination.</param>

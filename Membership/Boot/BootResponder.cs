@@ -29,7 +29,7 @@ public sealed class BootResponder : IDisposable
     private ReadOnlyMemory<byte> _certificate;
 
     /// <summary>Creates a responder without advertisements.</summary>
-    /// <param name="key">The node's.</param>
+    /// <param name="key">The node's key, which signs the answers.</param>
     /// <param name="now">The present, in milliseconds.</param>
     /// <param name="admission">Decides which peers get an answer; null for all.</param>
     public BootResponder(PeerKey key, ulong now, IAdmission? admission = null)
@@ -60,7 +60,7 @@ public sealed class BootResponder : IDisposable
         _sealed.Clear();
     }
 
-    /// <summary>Answers questions about a namespace until the TTL ends.</summary>
+    /// <summary>Answers boot requests and surveys for a namespace until the TTL ends.</summary>
     /// <returns>For how long, in milliseconds.</returns>
     /// <exception cref="MembershipException">The node has no addresses, or advertises too many namespaces.</exception>
     public ulong Advertise(string ns, ulong now, ulong ttlMs = AdvertiseMsDefault)
@@ -127,7 +127,7 @@ public sealed class BootResponder : IDisposable
         return packet.Kind == BootPacketKind.Survey ? BootSend.ToGroup : BootSend.ToSender;
     }
 
-    /// <summary>A sealed question.</summary>
+    /// <summary>Returns a signed request or survey, ready to send as a datagram.</summary>
     public byte[] Ask(BootPacketKind kind, string ns, byte distance) =>
         _codec.Seal(_key, new BootPacket(kind, ns, _key.Peer, distance, []));
 

@@ -29,7 +29,9 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
     /// <summary>The survey of the local networks.</summary>
     public const string Lan = "lan";
 
-    /// <summary>The <see cref="Interface"/> that stands for each on which a node listens, and for all of a client.</summary>
+    /// <summary>
+    /// The wildcard value of <see cref="Interface"/>: every interface on which the node listens, or all interfaces for a client.
+    /// </summary>
     public const string AllInterfaces = "*";
 
     /// <summary>Parses a target. Returns false and a reason of one line if the text is not a target.</summary>
@@ -71,7 +73,10 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
         return true;
     }
 
-    /// <summary>Besides multiaddrs, reads a network such as 10.0.1.0/24 and a peer such as host:2020. A bare name can be a typing error.</summary>
+    /// <summary>
+    /// Besides multiaddrs, reads a network such as 10.0.1.0/24 and a peer such as host:2020. A name without a port is not accepted, because
+    /// it may be a typing error.
+    /// </summary>
     private static bool TryRead(string text, [NotNullWhen(true)] out Multiaddr? address, [NotNullWhen(false)] out string? error)
     {
         if (text.Split('/') is [var network, var bits] && AddressText.IpOf(network) is { } ip && bits.Length > 0)

@@ -9,7 +9,10 @@ namespace Wetware.Membership.Boot;
 /// </summary>
 public sealed class FoundingRule
 {
-    /// <summary>Windows for which others can delay the decision. An asker that has founded no cluster by then is a client.</summary>
+    /// <summary>
+    /// The limit, in listening windows, for how long peers with lower ids can postpone this node's decision. A peer that has not founded a
+    /// cluster by then is assumed to be a client.
+    /// </summary>
     private const ulong WindowsMax = 4;
 
     private readonly ulong _decideAtMax;
@@ -50,7 +53,8 @@ public sealed class FoundingRule
         }
         else if (packet.Peer < _self && packet.Distance < SurveyRule.OtherClusters)
         {
-            // That node founds the cluster and then answers. If it stops instead, the other nodes decide again.
+            // The sender has a lower id, so it should found the cluster and then answer. Wait for it; if it stops, the decision falls due
+            // again.
             _decideAt = Math.Clamp(now + _windowMs, _decideAt, _decideAtMax);
         }
     }

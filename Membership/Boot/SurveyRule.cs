@@ -13,10 +13,15 @@ public static class SurveyRule
     /// <summary>From this distance on, every peer answers.</summary>
     public const byte AllPeers = 32;
 
-    /// <summary>The distance with which a cluster looks for others with its name. Peers that know the asker need not answer.</summary>
+    /// <summary>
+    /// A special distance that marks a survey for other clusters with the same name. Peers in the sender's own cluster do not answer.
+    /// </summary>
     public const byte OtherClusters = 254;
 
-    /// <summary>The distance with which a client asks all peers. It will not found a cluster, so nobody waits for that.</summary>
+    /// <summary>
+    /// A special distance that marks a client's survey of all peers. A client never founds a cluster, so starting nodes do not wait for it
+    /// to do so.
+    /// </summary>
     public const byte FromClient = 255;
 
     /// <summary>Whether a peer answers a survey.</summary>

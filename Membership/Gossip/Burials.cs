@@ -2,11 +2,11 @@ namespace Wetware.Membership.Gossip;
 
 /// <summary>
 /// Removes members from the view: those that this node's detector or other members declared dead, those that left, and those whose records
-/// expired while this node was isolated. It also calls dead members from time to time, because they may only have been disconnected.
+/// expired while this node was isolated. It also contacts dead members from time to time, because they may only have been disconnected.
 /// </summary>
 internal sealed class Burials(NodeState state, OwnRecord own)
 {
-    /// <summary>If all others were silent for less than this time in milliseconds, no record can have expired.</summary>
+    /// <summary>If all other members were silent for less than this many milliseconds, no record can have expired.</summary>
     private const ulong AloneMsMin = 1_000;
 
     private readonly List<ulong> _lost = [];
@@ -27,7 +27,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         Bury(record, Fate.Died);
     }
 
-    /// <summary>Called when a member's observers declared it dead.</summary>
+    /// <summary>Handles a report that a member's observers declared it dead.</summary>
     internal void Condemned(ulong from, in Word word)
     {
         if (!state.View.TryGet(word.Subject, out var record) || record.Record.Seq > word.Seq)
@@ -38,7 +38,8 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         var age = state.Contacts.Age(word.Subject, state.Now);
         if (age <= (ulong)state.Options.ContactMs)
         {
-            // This node heard from the member too recently: the declaration is wrong, and the member should refute it.
+            // This node heard from the member recently, so the report is wrong. Vouch for the member to the reporter, and forward the
+            // report to the member so that it can refute it.
             state.Outbox.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
             state.Outbox.Say(word.Subject, word);
             return;
@@ -98,7 +99,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         }
     }
 
-    /// <summary>Calls a dead member. It may only have been disconnected, together with a part of the cluster.</summary>
+    /// <summary>Contacts a random dead member, if that is due. The member may be alive on the other side of a network partition.</summary>
     internal void Seek()
     {
         if (state.Now < _seekAt || !state.Tombstones.TryRandomDead(ref state.Random, out var dead))

@@ -18,7 +18,7 @@ internal sealed class Contacts
         Vouched(tail, now);
     }
 
-    /// <summary>Records that another member heard from a member.</summary>
+    /// <summary>Records indirect evidence: another member heard from <c>tail</c> at the given time.</summary>
     internal void Vouched(ulong tail, ulong at)
     {
         if (!_heardAt.TryGetValue(tail, out var before) || before < at)
@@ -52,7 +52,9 @@ internal sealed class Contacts
         return false;
     }
 
-    /// <summary>Ignores the silence until now, because this node was stopped.</summary>
+    /// <summary>
+    /// Resets the time of the last frame after this process was paused, so that the pause does not count as silence of the other members.
+    /// </summary>
     internal void Excuse(ulong now) => LastFrame = now;
 
     internal void Forget(ulong tail) => _heardAt.Remove(tail);

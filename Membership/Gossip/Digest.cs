@@ -1,7 +1,7 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>Identifies a record in twelve bytes, instead of the three hundred of the record itself.</summary>
-/// <param name="Tail">The short name of the peer.</param>
+/// <param name="Tail">The peer's short name: the last 64 bits of its peer id that identify it in frames.</param>
 /// <param name="SeqLow">The low half of the record's number, which is enough to distinguish successive records.</param>
 public readonly record struct Digest(ulong Tail, uint SeqLow)
 {

@@ -1,15 +1,15 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>A member that did not answer and is suspected to be dead.</summary>
+/// <summary>A suspicion, as in SWIM: the state of a member that missed a probe and may be dead.</summary>
 internal sealed class Doubt(ulong seq, ulong since)
 {
-    /// <summary>The number of the suspected record. A newer record ends the doubt.</summary>
+    /// <summary>The sequence number of the suspected member's record. A newer record ends the suspicion.</summary>
     internal ulong Seq { get; } = seq;
 
     /// <summary>The time of the last evidence that the member was alive.</summary>
     internal ulong Since { get; set; } = since;
 
-    /// <summary>Milliseconds since then in which this node did not run, so it could not receive anything.</summary>
+    /// <summary>The milliseconds after <c>Since</c> in which this node did not run and so could not receive anything.</summary>
     internal ulong MissedMs { get; set; }
 
     /// <summary>Whether another member reported the death. Then one last probe decides, instead of a vote.</summary>

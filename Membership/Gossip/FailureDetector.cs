@@ -10,7 +10,10 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 internal sealed class FailureDetector
 {
-    /// <summary>The highest awareness of a node's own trouble. Each step extends its timeouts by a half.</summary>
+    /// <summary>
+    /// The upper limit of the local health multiplier (Lifeguard), which rises when this node itself seems to be at fault. Each step
+    /// extends the node's timeouts by a half.
+    /// </summary>
     private const int AwarenessMax = 8;
 
     /// <summary>
@@ -34,7 +37,7 @@ internal sealed class FailureDetector
     private int _awareness;
     private ulong _missedMs;
 
-    // Grows by the time that this node missed, and shrinks half as fast as time passes.
+    // Extra time for timeouts. It grows by the time that this node ran late, and shrinks by half a tick interval at each tick.
     private ulong _graceMs;
 
     internal FailureDetector(
@@ -120,7 +123,7 @@ internal sealed class FailureDetector
         }
     }
 
-    /// <summary>A probe was answered.</summary>
+    /// <summary>Called when a probe was answered. This is evidence that this node is healthy, so its timeouts shrink by one step.</summary>
     internal void Answered() => _awareness = Math.Max(0, _awareness - 1);
 
     /// <summary>Called when a probe was not answered in time.</summary>
@@ -174,7 +177,7 @@ internal sealed class FailureDetector
         }
     }
 
-    /// <summary>Called when another member heard from a member.</summary>
+    /// <summary>Called when another member reports that it has heard from the subject of <c>word</c>.</summary>
     internal void Vouched(in Word word, ulong now)
     {
         var at = now - Math.Min(now, word.AgeMs);
@@ -211,7 +214,7 @@ internal sealed class FailureDetector
         return doubt;
     }
 
-    /// <summary>Ends a doubt that was wrong, and notifies the observers that shared it.</summary>
+    /// <summary>Ends a suspicion that proved wrong, and notifies the observers that shared it.</summary>
     private void End(ulong tail, ulong now)
     {
         if (!_doubts.Remove(tail, out var doubt) || !_view.Contains(tail))
@@ -276,7 +279,7 @@ internal sealed class FailureDetector
             return false;
         }
 
-        // IsObserver has just filled the list.
+        // IsObserver has just filled _observers. The count starts with this node's own vote.
         var votes = 1;
         foreach (var observer in _observers)
         {
@@ -303,6 +306,6 @@ internal sealed class FailureDetector
 
     private ulong Scaled(int ms) => (ulong)(ms + (ms * _awareness / (2 * AwarenessMax)));
 
-    /// <summary>Ends the doubt about a member that was removed from the view.</summary>
+    /// <summary>Ends the suspicion of a member that was removed from the view.</summary>
     internal void Forget(ulong tail) => _doubts.Remove(tail);
 }

@@ -8,7 +8,7 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 public sealed class Frame
 {
-    /// <summary>The short name of the sender.</summary>
+    /// <summary>The sender's short name: the last 64 bits of its peer id.</summary>
     public ulong From { get; init; }
 
     /// <summary>The number of a probe that asks for an answer.</summary>
@@ -29,10 +29,13 @@ public sealed class Frame
     /// <summary>Asks the receiver to send records again, because the sender missed something.</summary>
     public bool Graft { get; set; }
 
-    /// <summary>Asks for a page of the receiver's view, which starts with the member at this place, counted from one.</summary>
+    /// <summary>Requests a page of the receiver's view. The value is the position of the page's first member, counted from one.</summary>
     public uint PullAt { get; set; }
 
-    /// <summary>This frame is a page, and the next one starts at this place. <see cref="uint.MaxValue"/> marks the last page.</summary>
+    /// <summary>
+    /// Marks this frame as a page of a view. The value is the position at which the next page starts, or <see cref="uint.MaxValue"/> on the
+    /// last page.
+    /// </summary>
     public uint PageNext { get; set; }
 
     /// <summary>Whole records.</summary>
@@ -70,7 +73,7 @@ public sealed class Frame
     /// <summary>The estimated size in bytes, used to end a frame before it exceeds a datagram.</summary>
     internal int SizeEstimate { get; set; }
 
-    /// <summary>Whether it has more than the probes and samples that an idle cluster exchanges.</summary>
+    /// <summary>Whether the frame has more content than the probes and samples that an idle cluster exchanges.</summary>
     internal bool HasNews =>
         Records.Count + Words.Count + Have.Count + Want.Count + Sync.Count + Messages.Count + MessagesHave.Count + MessagesWant.Count > 0;
 }

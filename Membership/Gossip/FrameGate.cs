@@ -95,7 +95,10 @@ internal sealed class FrameGate : IDisposable
         }
     }
 
-    /// <summary>Decrypts a frame; null, having counted it, if no secret opens it.</summary>
+    /// <summary>
+    /// Decrypts a frame and returns the secret that it was encrypted with. If no secret fits, counts the frame as rejected and returns
+    /// null.
+    /// </summary>
     private SecurityAssociation? Unseal(in SealHeader header, ReadOnlySpan<byte> bytes, ulong now)
     {
         var association = header.Kind == SealHeader.Introducing ? _seal.FindIntroduced(header) : _seal.Find(header, Known(header.From));
@@ -131,7 +134,10 @@ internal sealed class FrameGate : IDisposable
         return null;
     }
 
-    /// <summary>Whether a sealed frame is from the member it names, has not come before, and is not one too many.</summary>
+    /// <summary>
+    /// Whether a decrypted frame comes from the member that it names, is not a replay, is well formed, and is within the sender's rate
+    /// limit.
+    /// </summary>
     private bool IsAuthentic(Frame frame, SecurityAssociation association, in SealHeader header, bool isWhole, ulong now)
     {
         var sender = isWhole ? Introduced(frame.From, now) : null;
@@ -145,7 +151,7 @@ internal sealed class FrameGate : IDisposable
         {
             if (!header.Session.SequenceEqual(sender.Session.Span))
             {
-                // The signer of the record did not seal the frame, or the record is old.
+                // The frame's session key differs from the one in the sender's record: the frame is forged, or the record is out of date.
                 Counters.Forged += isWhole ? 1 : 0;
                 return false;
             }
@@ -242,7 +248,8 @@ internal sealed class FrameGate : IDisposable
     }
 
     /// <summary>
-    /// A process whose record another process has replaced cannot open what is sealed for its peer, so it must be told in the open.
+    /// Notifies a process whose record was replaced by another process with the same key. Frames for that peer are encrypted for the newer
+    /// process, so the older one must be told in an unencrypted frame.
     /// </summary>
     private void CorrectIfReplaced(ReadOnlySpan<byte> envelope, SignedRecord known, ServerId server, ulong now)
     {
@@ -278,7 +285,7 @@ internal sealed class FrameGate : IDisposable
         return frame;
     }
 
-    /// <summary>Opens the records that are new. For the others, it only records that they arrived.</summary>
+    /// <summary>Verifies the signed records of a frame, and adds those that are accepted to <c>Frame.Records</c>.</summary>
     private void OpenRecords(Frame frame)
     {
         foreach (var envelope in _parts.Records)
@@ -319,7 +326,7 @@ internal sealed class FrameGate : IDisposable
         }
         else if (!record.IsAdmitted)
         {
-            // No offence: who passes it on may not know yet that the peer was revoked.
+            // The sender's score does not fall: it may not know yet that the record's peer was revoked.
             Counters.Strangers++;
             return null;
         }
@@ -339,7 +346,7 @@ internal sealed class FrameGate : IDisposable
             }
             else if (_node.IsSeen(in id))
             {
-                // The tree only needs to know that the message arrived again.
+                // A duplicate. The broadcast tree needs only its id, so the signature is not checked.
                 frame.Messages.Add(new TopicMessage(id, "", default, default));
             }
             else if (_topics.TryOpen(envelope.Span, out var message, out var publisher))
@@ -360,7 +367,9 @@ internal sealed class FrameGate : IDisposable
         }
     }
 
-    /// <summary>Opens the samples that contain a record. Those are samples of peers that are not members.</summary>
+    /// <summary>
+    /// Verifies the records in the samples of peers that are not in the view. Removes each sample whose record is rejected.
+    /// </summary>
     private void OpenSamples(Frame frame)
     {
         for (var i = frame.Samples.Count - 1; i >= 0; i--)

@@ -100,7 +100,7 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
                 burials.Condemned(from, in word);
                 break;
             case WordKind.Buried when state.View.TryGet(word.Subject, out var record) && record.Record.Seq <= word.Seq:
-                // If the member is alive, it will publish a newer record, which both sides then accept.
+                // Tell the member that it is considered dead. If it is alive, it publishes a newer record, which both views then accept.
                 state.Outbox.Say(word.Subject, word);
                 state.Detector.Verify(word.Subject, state.Now);
                 break;

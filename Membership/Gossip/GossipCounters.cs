@@ -3,16 +3,16 @@ namespace Wetware.Membership.Gossip;
 /// <summary>Counters of a node since its start.</summary>
 public sealed class GossipCounters
 {
-    /// <summary>Frames taken in.</summary>
+    /// <summary>Frames received.</summary>
     public long FramesIn { get; set; }
 
-    /// <summary>Frames given out.</summary>
+    /// <summary>Frames sent.</summary>
     public long FramesOut { get; set; }
 
     /// <summary>Frames or records dropped because they were not authentic.</summary>
     public long Forged { get; set; }
 
-    /// <summary>Frames dropped because they were repetitions.</summary>
+    /// <summary>Frames dropped because they were replays.</summary>
     public long Replayed { get; set; }
 
     /// <summary>Frames dropped because they were malformed.</summary>

@@ -170,7 +170,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// <summary>Leaves the cluster. Send the frames of <see cref="TryTakeOutgoing"/> and stop.</summary>
     public void Leave(ulong now) => Node.Leave(now);
 
-    /// <summary>Moves time on.</summary>
+    /// <summary>Advances the time.</summary>
     public void Tick(ulong now)
     {
         _now = Math.Max(_now, now);
@@ -182,7 +182,8 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         }
         else if (!_certificate.Equals(_key.Certificate))
         {
-            // The other members would drop this one when the certificate in its last record expires.
+            // Publish the new certificate. Otherwise the other members would drop this node when the certificate in its last record
+            // expires.
             Node.Refresh(_now);
         }
 
@@ -226,7 +227,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
 
                 if (!_seal.TrySeal(next.To, Introduces(next.Frame), _plain.WrittenSpan, _now, _output))
                 {
-                    // Nothing can be said to a member whose keys cannot agree on a secret.
+                    // Key agreement with this member failed, so the frame cannot be encrypted and is dropped.
                     continue;
                 }
             }
@@ -258,10 +259,12 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         _seal.Dispose();
     }
 
-    /// <summary>Whether a frame is not sealed. Such frames may come over connections only, which are secure by themselves.</summary>
+    /// <summary>
+    /// Whether a frame is unencrypted. Such frames must arrive over a connection, which has its own security, and never as a datagram.
+    /// </summary>
     public static bool IsOpen(ReadOnlySpan<byte> frame) => !frame.IsEmpty && frame[0] == SealHeader.Open;
 
-    /// <summary>This node's seal, for tests that speak in its name.</summary>
+    /// <summary>Encrypts this node's frames. Tests use it to send frames in this node's name.</summary>
     internal FrameSeal Seal => _seal;
 
     private bool Introduces(Frame frame)

@@ -25,7 +25,7 @@ public sealed class GossipNode
     private ulong _activeAt;
     private int _idleSpan = 1;
 
-    /// <summary>The ticks that the caller was allowed to skip since the last one.</summary>
+    /// <summary>The number of ticks that the caller was allowed to skip since the last tick.</summary>
     private int _skipped;
 
     /// <summary>Creates a node that knows only itself.</summary>
@@ -66,10 +66,12 @@ public sealed class GossipNode
     /// <summary>The counters of the node.</summary>
     public GossipCounters Counters => _state.Counters;
 
-    /// <summary>The neighbours of this node, by short name. It forwards new records to them.</summary>
+    /// <summary>
+    /// The neighbours of this node, to which it forwards new records. Each is given by its short name: the last 64 bits of its peer id.
+    /// </summary>
     public IReadOnlyList<ulong> Neighbours => _state.Rings.Neighbours;
 
-    /// <summary>A member of the view, which includes this node, by place. The order is arbitrary and changes with the view.</summary>
+    /// <summary>The member at an index of the view, which includes this node. The order is arbitrary and changes with the view.</summary>
     public SignedRecord Member(int at) => _state.View[at];
 
     /// <summary>Returns the latest record of a member; false if it is not in the view.</summary>
@@ -99,8 +101,8 @@ public sealed class GossipNode
     }
 
     /// <summary>
-    /// Returns the number of intervals from the last tick to the next one that is needed. An idle node needs fewer ticks. A caller that
-    /// skips some must ask again after each other call.
+    /// Returns how many tick intervals may pass between the last tick and the next: one, or more if the node is idle. A caller that skips
+    /// ticks must call this again after every other call to the node, because that call may end the idle period.
     /// </summary>
     public int PlanTickSpan()
     {
@@ -228,7 +230,9 @@ public sealed class GossipNode
         return true;
     }
 
-    /// <summary>Sends a process the record that has replaced its own, so that it can answer with a newer one or give way.</summary>
+    /// <summary>
+    /// Tells a process that another process with the same key has replaced its record. It can then publish a newer record, or yield.
+    /// </summary>
     internal void Correct(SignedRecord replaced, SignedRecord known)
     {
         Invariant.Check(replaced.Tail == known.Tail && known.Supersedes(replaced));
@@ -300,7 +304,8 @@ public sealed class GossipNode
             return;
         }
 
-        // The first tick after a stop is late. The expected answers may still be in the queue.
+        // A long gap between ticks means that this process was paused. Answers to its probes may still be queued, so they must not count as
+        // missed.
         var passed = now - _state.Now;
         if (passed >= (ulong)_state.Options.PauseMs)
         {

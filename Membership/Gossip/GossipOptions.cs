@@ -19,12 +19,14 @@ public sealed record GossipOptions
     public int Rings { get; init; } = 3;
 
     /// <summary>
-    /// The interval at which a member probes one of its subjects. Each observer probes each subject once in <see cref="Rings"/> times this
-    /// interval.
+    /// The interval at which a member probes one of its subjects, the members that it observes. Each observer probes each subject once in
+    /// <see cref="Rings"/> times this interval.
     /// </summary>
     public int ProbeMs { get; init; } = 667;
 
-    /// <summary>One of this many probes goes to a random member instead of a subject, so that a wrong view cannot hide a member.</summary>
+    /// <summary>
+    /// Every n-th probe goes to a random member instead of an observed one, so that a wrong view cannot hide a member. This is n.
+    /// </summary>
     public int RandomProbeEvery { get; init; } = 12;
 
     /// <summary>A member that does not answer a probe for this long is suspected.</summary>
@@ -36,16 +38,18 @@ public sealed record GossipOptions
     /// <summary>The number of members through which a suspected member is probed each time.</summary>
     public int DoubtRelays { get; init; } = 2;
 
-    /// <summary>After this time, a doubt is reported to the subject's other observers.</summary>
+    /// <summary>After this time, an observer reports its suspicion of a member to that member's other observers.</summary>
     public int AlertMs { get; init; } = 700;
 
-    /// <summary>After this time, a doubt that all observers share means death.</summary>
+    /// <summary>After this time, a suspected member is declared dead if all its observers suspect it.</summary>
     public int UnanimousMs { get; init; } = 1_800;
 
-    /// <summary>After this time, a doubt that two observers share means death.</summary>
+    /// <summary>After this time, a suspected member is declared dead if two of its observers suspect it.</summary>
     public int MajorityMs { get; init; } = 2_400;
 
-    /// <summary>After this time, a doubt that no member contradicts means death, even with a single observer.</summary>
+    /// <summary>
+    /// After this time, a suspected member is declared dead if no member has vouched for it, even if only one observer suspects it.
+    /// </summary>
     public int AloneMs { get; init; } = 6_000;
 
     /// <summary>When a comparison of views reports a death, the member is probed for this long before the report is accepted.</summary>
@@ -86,21 +90,25 @@ public sealed record GossipOptions
     /// <summary>The longest interval between two comparisons of differing views, even if this node's view keeps changing.</summary>
     public int SyncAnywayMs { get; init; } = 8_000;
 
-    /// <summary>How long a dead member is remembered. In this time, its old records are rejected, and the node calls it.</summary>
+    /// <summary>
+    /// How long a dead member is remembered. In this time, its old records are rejected, and the node tries to contact it.
+    /// </summary>
     public int TombstoneMs { get; init; } = 600_000;
 
     /// <summary>How many dead members are remembered.</summary>
     public int TombstonesMax { get; init; } = 4_096;
 
-    /// <summary>The initial interval at which the node calls dead members. It grows with time.</summary>
+    /// <summary>The initial interval at which the node tries to contact dead members. It grows with time.</summary>
     public int SeekMs { get; init; } = 2_000;
 
-    /// <summary>The interval at which a node without members calls its seeds. It doubles up to <see cref="SeedMsMax"/>.</summary>
+    /// <summary>
+    /// The interval at which a node that knows no other member contacts its seed addresses. It doubles up to <see cref="SeedMsMax"/>.
+    /// </summary>
     public int SeedMs { get; init; } = 250;
 
     /// <summary>
-    /// The interval at which a node calls a seed that is not in its view. This never ends, so that separate parts of a cluster find each
-    /// other.
+    /// The interval at which a node contacts a seed that is not in its view. It never stops, so that the parts of a partitioned cluster
+    /// find each other.
     /// </summary>
     public int SeedMsMax { get; init; } = 15_000;
 
@@ -111,8 +119,8 @@ public sealed record GossipOptions
     public int FrameBytes { get; init; } = 1_200;
 
     /// <summary>
-    /// How long a session key is used, in milliseconds. The last one is kept as long again: by then nothing that was sent before can be
-    /// read any more, whatever is stolen.
+    /// How long a session key is used, in milliseconds. The previous key is kept for one more period and then destroyed, for forward
+    /// secrecy.
     /// </summary>
     public int SessionKeyMs { get; init; } = 3_600_000;
 
@@ -120,7 +128,7 @@ public sealed record GossipOptions
     public PexOptions Pex { get; init; } = PexOptions.Default;
 
     /// <summary>Checks the values.</summary>
-    /// <exception cref="MembershipException">They do.</exception>
+    /// <exception cref="MembershipException">A value is out of range, or two values contradict each other.</exception>
     public void Validate()
     {
         Require(TickMs is > 0 and <= 250, "TickMs must be from 1 to 250");

@@ -4,8 +4,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Loads a new node's first view: it calls a seed, and then requests the seed's view page by page. Seeds that are not in the view are
-/// called forever, at growing intervals.
+/// Loads a new node's first view: it contacts a seed address, and then requests the seed's view page by page. Seeds that are not in the
+/// view are contacted again and again, at growing intervals.
 /// </summary>
 internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outbox)
 {
@@ -23,7 +23,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     {
         if (!_seeds.Contains(seed))
         {
-            // The new seed is the next one.
+            // Move the cursor so that the new seed is contacted next.
             _cursor = _seeds.Count - 1;
             _seeds.Add(seed);
             _retryAt = 0;
@@ -143,7 +143,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outb
     {
         foreach (var own in record.Record.Profile.Addresses)
         {
-            // A record can add its peer id to the address.
+            // An address in a record can have the peer id appended, so a prefix also matches, except in a relay (circuit) address.
             if (own.Equals(address) || (own.Bytes.StartsWith(address.Bytes) && !own.TrySplitCircuit(out _)))
             {
                 return true;

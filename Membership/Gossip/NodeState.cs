@@ -33,7 +33,7 @@ internal sealed class NodeState
 
     internal GossipOptions Options { get; }
 
-    /// <summary>This node's short name.</summary>
+    /// <summary>This node's short name: the last 64 bits of its peer id, which identify it in frames.</summary>
     internal ulong Tail { get; }
 
     /// <summary>The current time, which never goes back.</summary>

@@ -166,7 +166,7 @@ internal sealed class Outbox(ulong self, GossipOptions options)
         return frame;
     }
 
-    /// <summary>A frame to a node that is known only by its address.</summary>
+    /// <summary>Starts a frame to a node that is known only by its address.</summary>
     internal Frame Stranger(Multiaddr address)
     {
         var frame = New();

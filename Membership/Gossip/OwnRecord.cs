@@ -9,7 +9,8 @@ namespace Wetware.Membership.Gossip;
 internal sealed class OwnRecord
 {
     /// <summary>
-    /// After this many higher numbers from another process, that process is not an earlier run but one that is running now.
+    /// How often this node outbids a record that another process signed with the same key. If that happens more often, the other process is
+    /// not an earlier run: it is running now.
     /// </summary>
     private const int JumpsMax = 3;
 
@@ -28,7 +29,7 @@ internal sealed class OwnRecord
 
     internal SignedRecord Latest { get; private set; }
 
-    /// <summary>When the latest was sealed.</summary>
+    /// <summary>The time at which the latest record was signed.</summary>
     internal ulong Since { get; private set; }
 
     /// <summary>Whether this node has given way to another process with the same key.</summary>
@@ -50,7 +51,7 @@ internal sealed class OwnRecord
         _state.Changes.Enqueue(new MemberChange(MemberChangeKind.Updated, Latest));
     }
 
-    /// <summary>Says goodbye to the neighbours.</summary>
+    /// <summary>Sends the neighbours a record that announces that this node leaves.</summary>
     internal void Leave()
     {
         var goodbye = _self.Seal(Latest.Record.Seq + 1, leave: true);
@@ -72,7 +73,8 @@ internal sealed class OwnRecord
 
         if (!record.IsLeave && ++_jumps > JumpsMax)
         {
-            // The one that started later gives way. Otherwise, they would replace each other forever.
+            // Two running processes use the same key. The one with the higher server id yields; otherwise they would replace each other's
+            // records forever.
             _state.Counters.Conflicts++;
             HasYielded |= Latest.Record.Server > record.Record.Server;
         }

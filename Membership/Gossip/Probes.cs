@@ -45,7 +45,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
     /// <summary>Probes a member for this node.</summary>
     internal void Ping(ulong to, ulong now) => Ping(to, self, now);
 
-    /// <summary>Probes a member for another one that cannot reach it.</summary>
+    /// <summary>Probes a member on behalf of <c>asker</c>, which cannot reach it (an indirect probe).</summary>
     internal void Ping(ulong to, ulong asker, ulong now)
     {
         Invariant.Check(to != self);
@@ -102,7 +102,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
         }
     }
 
-    /// <summary>The subjects in turn, and from time to time a random member.</summary>
+    /// <summary>Chooses the member to probe: the observed members in turn, and from time to time a random member.</summary>
     private ulong? Next(ref Prng prng)
     {
         if (view.Count < 2)

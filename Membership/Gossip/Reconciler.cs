@@ -16,7 +16,7 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
     private ulong _changedAt;
     private ulong _comparedAt;
 
-    /// <summary>The view changed just now.</summary>
+    /// <summary>Records that the view has just changed.</summary>
     internal void Changed(ulong now) => _changedAt = now;
 
     /// <summary>Handles another node's fingerprint. Starts a comparison if the views have differed for long enough.</summary>
@@ -47,7 +47,7 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
 
         if (range.Prints.Count == SyncRange.FanOut)
         {
-            // Describing a part measures again, so the differences are collected first.
+            // Describe calls Measure, which overwrites _prints. So collect the differing sub-parts before describing any of them.
             Measure(range.Depth, range.Prefix);
             _differing.Clear();
             for (var child = 0; child < SyncRange.FanOut; child++)

@@ -12,7 +12,10 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 internal sealed class Rings
 {
-    /// <summary>In larger views, a member with a single observer is too rare (one in n squared) to search for others.</summary>
+    /// <summary>
+    /// The largest view in which further observers are searched for when rings share a predecessor. In a larger view of n members, only
+    /// about one member in n squared has a single observer.
+    /// </summary>
     private const int SmallMax = 64;
 
     private readonly ulong _self;
@@ -43,7 +46,7 @@ internal sealed class Rings
     internal void Add(ulong tail)
     {
         Invariant.Check(tail != _self && _view.Contains(tail));
-        // One more than a small view: the last size at which all observers are counted.
+        // In a small view, any new member can change the observers. The extra 1 covers the change from a small view to a large one.
         var changed = _view.Count <= SmallMax + 1;
         for (var ring = 0; ring < _after.Length; ring++)
         {

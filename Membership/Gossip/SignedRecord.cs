@@ -15,16 +15,18 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     /// <summary>The key that sealed the record; null only in simulations, which do not seal records.</summary>
     public PublicKey? Signer { get; init; }
 
-    /// <summary>The key for secrets with a peer whose identity is not a P-256 key; empty for others.</summary>
+    /// <summary>The public key for key agreement with a peer whose identity key is not a P-256 key; empty for other peers.</summary>
     internal ReadOnlyMemory<byte> Exchange { get; init; }
 
-    /// <summary>Whether the peer may be a member of the cluster. If not, nothing is taken from the record.</summary>
+    /// <summary>Whether the peer may be a member of the cluster. If not, the record is ignored.</summary>
     internal bool IsAdmitted { get; init; } = true;
 
-    /// <summary>The peer's session key with its number; empty only where nothing is sealed, in simulation.</summary>
+    /// <summary>
+    /// The peer's public session key, preceded by the key's number. Empty only in simulations, which do not encrypt frames.
+    /// </summary>
     internal ReadOnlyMemory<byte> Session { get; init; }
 
-    /// <summary>The peer's short name in frames.</summary>
+    /// <summary>The peer's short name: the last 64 bits of its peer id, which identify it in frames.</summary>
     public ulong Tail { get; } = Record.Peer.Tail;
 
     /// <summary>

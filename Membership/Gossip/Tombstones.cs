@@ -5,7 +5,7 @@ namespace Wetware.Membership.Gossip;
 
 /// <summary>
 /// The members that died or left, with their last records. Their old records are rejected, returning members are recognised, and members
-/// that died are called from time to time. Limited in number and time; the oldest are deleted first.
+/// that died are contacted from time to time. Limited in number and time; the oldest are deleted first.
 /// </summary>
 internal sealed class Tombstones(int countMax, ulong keepMs)
 {
@@ -34,7 +34,7 @@ internal sealed class Tombstones(int countMax, ulong keepMs)
             LastDeath = now;
         }
 
-        // Every entry has its place in the order, so that each is deleted eventually.
+        // Every tombstone is also in the expiry queue, so that it is deleted eventually.
         Invariant.Check(_graves.Count <= countMax && _graves.Count <= _order.Count && _sought.Count <= _graves.Count);
     }
 

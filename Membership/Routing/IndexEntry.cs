@@ -44,7 +44,8 @@ internal readonly struct IndexEntry
             return left.Neck < right.Neck ? -1 : 1;
         }
 
-        // A key that ends inside the neck is contained completely in the row. Its last byte is then zero, which no key contains.
+        // Neck holds bytes 8 to 15 of the key. If its last byte is zero, the key is shorter than 16 bytes (keys contain no zero byte), so
+        // the row holds the whole key.
         if ((byte)left.Neck == 0 && left.PeerHead != right.PeerHead)
         {
             return left.PeerHead < right.PeerHead ? -1 : 1;

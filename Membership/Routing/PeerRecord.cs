@@ -33,7 +33,7 @@ public readonly record struct PeerRecord(Profile Profile, ServerId Server, ulong
     }
 
     /// <summary>
-    /// Whether another record has the same content for the same run of the same peer. The number of the heartbeat may differ.
+    /// Whether another record has the same content for the same run of the same peer. The heartbeat's sequence number may differ.
     /// </summary>
     public bool SaysTheSame(in PeerRecord other) =>
         Server == other.Server && TtlMs == other.TtlMs && (ReferenceEquals(Profile, other.Profile) || Profile.SaysTheSame(other.Profile));

@@ -52,7 +52,7 @@ public sealed class Profile
     /// <summary>The addresses where the peer can be dialed, in its order of preference.</summary>
     public ReadOnlySpan<Multiaddr> Addresses => _addresses;
 
-    /// <summary>From which cluster the peer's replicated data comes; null if the peer does not say.</summary>
+    /// <summary>Identifies the cluster that the peer's replicated data comes from; null if the peer does not publish it.</summary>
     public Lineage? Lineage { get; private init; }
 
     /// <summary>The version of the peer's software; empty if the peer does not say.</summary>
@@ -118,7 +118,7 @@ public sealed class Profile
     /// <summary>The same profile with another lineage.</summary>
     public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
 
-    /// <summary>The same profile with another version. Anything but a short text counts as none.</summary>
+    /// <summary>The same profile with another version. A version that is not a short text is treated as absent.</summary>
     public Profile WithVersion(ReadOnlySpan<byte> version) =>
         new(Peer, Host, _meta, _addresses)
         {

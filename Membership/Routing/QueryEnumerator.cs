@@ -83,7 +83,7 @@ public struct QueryEnumerator
         return _sorted is not null && _sorted.TryDequeue(out _slot);
     }
 
-    /// <summary>Walks to the end, and sorts what it finds.</summary>
+    /// <summary>Enumerates all remaining matches, and returns their slots in sorted order.</summary>
     private Queue<int> Sort(Condition order)
     {
         var (limit, found) = ((int)Math.Min(_left, int.MaxValue), new List<(decimal? Number, int Slot)>());

@@ -14,6 +14,6 @@ public readonly struct QueryResults
         _query = query;
     }
 
-    /// <summary>Starts a walk, without allocation.</summary>
+    /// <summary>Starts an enumeration, without allocation.</summary>
     public QueryEnumerator GetEnumerator() => new(_snapshot, _query);
 }

@@ -53,7 +53,7 @@ public readonly struct RoutingSnapshot
         return TryFirst(Query.Match(IndexKey.Create(IndexKind.Peer, text[..Base58.Encode(peer.Bytes, text)])), out record);
     }
 
-    /// <summary>Whether no table was written to between the two snapshots.</summary>
+    /// <summary>Whether both snapshots have the same records, because the table did not change between them.</summary>
     public bool IsSameAs(in RoutingSnapshot other) => SlotStore.NextDifference(Records, other.Records, 0) < 0;
 
     internal IndexNode? Root(IndexKind kind) =>

@@ -11,10 +11,15 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// </summary>
 internal sealed class BroadcastTree(GossipOptions options, MemberView view, Tombstones tombstones, Rings rings, Links links, Outbox outbox)
 {
-    /// <summary>The most announced records that a node waits for. Beyond it, the comparison of views finds them.</summary>
+    /// <summary>
+    /// The maximum number of announced records that a node waits for. Records beyond the limit are found later, when views are compared.
+    /// </summary>
     private const int MissingMax = 4_096;
 
-    /// <summary>How many records between two ticks are forwarded at once. Further ones wait for the tick, to be sent together.</summary>
+    /// <summary>
+    /// The number of records that are forwarded immediately between two ticks. Further records wait for the next tick and are sent
+    /// together.
+    /// </summary>
     private const int HastyMax = 8;
 
     private readonly List<(ulong DueAt, ulong To, Digest Digest)> _held = [];

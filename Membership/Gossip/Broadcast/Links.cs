@@ -7,12 +7,12 @@ internal sealed class Links(PeerScores scores)
 
     internal bool IsLazy(ulong to) => _lazy.Contains(to) || scores.IsLazy(to);
 
-    /// <summary>Makes a link lazy. Returns false if it was lazy.</summary>
+    /// <summary>Makes a link lazy. Returns false if it was already lazy.</summary>
     internal bool Prune(ulong to) => _lazy.Add(to);
 
     /// <summary>
-    /// Called when a peer sent something that was known. The link becomes lazy. If the peer continues although it was asked to stop, that
-    /// lowers its score.
+    /// Called when a peer sent a duplicate. The link to it becomes lazy. If the peer keeps sending duplicates although it was asked to
+    /// stop, its score falls.
     /// </summary>
     internal void Repeated(ulong from)
     {

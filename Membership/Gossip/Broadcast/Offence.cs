@@ -3,15 +3,15 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// <summary>The reasons for which a peer's score falls.</summary>
 internal enum Offence
 {
-    /// <summary>It forwarded something with an invalid signature. Correct peers check first.</summary>
+    /// <summary>The peer forwarded data with an invalid signature. A correct peer verifies signatures before it forwards.</summary>
     BadSignature,
 
-    /// <summary>It sent malformed data under its own seal.</summary>
+    /// <summary>The peer sent malformed data in a frame that is authenticated as its own.</summary>
     Malformed,
 
-    /// <summary>It sent more frames than allowed.</summary>
+    /// <summary>The peer sent more frames than the rate limit allows.</summary>
     Excess,
 
-    /// <summary>It repeated something that it had been asked not to send.</summary>
+    /// <summary>The peer sent a duplicate after it had been asked to stop.</summary>
     Duplicate,
 }

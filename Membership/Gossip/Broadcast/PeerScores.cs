@@ -32,7 +32,8 @@ internal sealed class PeerScores
             Offence.Excess => 0.1,
             _ => 0.2,
         };
-        // A correct peer may repeat itself for a long time if the request to stop was lost. So duplicates alone never silence a peer.
+        // A correct peer keeps sending duplicates if the request to stop was lost. So duplicates alone can make the link lazy, but never
+        // lower the score so far that the peer is ignored.
         var floor = offence == Offence.Duplicate ? Math.Min(score.Value, Limits.StandingLazy - 1) : Limits.StandingMin;
         score.Value = Math.Max(floor, score.Value - cost);
         score.IsIgnored |= score.Value <= Limits.StandingIgnored;
@@ -58,7 +59,7 @@ internal sealed class PeerScores
     /// <summary>The score of a peer: zero or less.</summary>
     internal double Of(ulong tail) => _peers.TryGetValue(tail, out var score) ? score.Value : 0;
 
-    /// <summary>Moves time on.</summary>
+    /// <summary>Advances the time.</summary>
     internal void Tick(ulong now)
     {
         var passed = now - Math.Min(now, _now);

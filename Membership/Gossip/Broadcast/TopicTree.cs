@@ -64,7 +64,7 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
         }
     }
 
-    /// <summary>A neighbour has a message.</summary>
+    /// <summary>Handles a neighbour's announcement that it has a message.</summary>
     internal void Announced(ulong from, in MessageId id, ulong now)
     {
         if (_seen.IsSeen(in id))
@@ -82,7 +82,7 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
         }
     }
 
-    /// <summary>A neighbour wants a message.</summary>
+    /// <summary>Handles a neighbour's request for a message.</summary>
     internal void Wanted(ulong from, in MessageId id)
     {
         if (_seen.TryGet(in id, out var message))

@@ -2,8 +2,8 @@ namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
 /// Peer sampling for a member of a cluster. The node remembers a random sample of peers, including unreachable ones, and across restarts.
-/// It calls them from time to time, so that separated parts of a cluster find each other again after any time. A node without reachable
-/// members calls all of them. Exchanges are sent in frames between members, as digests where possible. If the sample has room, random
+/// It contacts them from time to time, so that separated parts of a cluster find each other again after any time. A node without reachable
+/// members contacts all of them. Exchanges are sent in frames between members, as digests where possible. If the sample has room, random
 /// members are added.
 /// </summary>
 internal sealed class MemberSampling(NodeState state, OwnRecord own)
@@ -109,7 +109,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         }
     }
 
-    /// <summary>Calls all remembered peers repeatedly, a few at a time, because this node has no reachable members.</summary>
+    /// <summary>Contacts all remembered peers repeatedly, a few at a time, because this node has no reachable members.</summary>
     private void CallAll()
     {
         if (state.Now < _callAt)

@@ -11,7 +11,8 @@ namespace Wetware.Membership.Gossip.Pex;
 internal sealed class PeerSampler
 {
     /// <summary>
-    /// How many times as often as usual a peer may start exchanges. A request that arrives sooner counts as a repetition.
+    /// How many times more often than the usual interval a peer may start exchanges. A request that arrives sooner counts as a
+    /// retransmission.
     /// </summary>
     private const int HasteMax = 4;
 
@@ -87,7 +88,9 @@ internal sealed class PeerSampler
         return given is not null;
     }
 
-    /// <summary>Waits for a sign of life from a peer that was called, before calling the next one.</summary>
+    /// <summary>
+    /// Records that a peer was contacted. The next peer is contacted only after this one has responded, or after the timeout.
+    /// </summary>
     internal void Await(ulong to, ulong now)
     {
         Invariant.Check(to != _self);
@@ -169,7 +172,9 @@ internal sealed class PeerSampler
     private static List<PexEntry> WithOwn(List<PexEntry> entries, SignedRecord own) =>
         own.Envelope.Length <= Limits.PexRecordBytesMax ? [.. entries, new PexEntry(own, 0)] : [.. entries];
 
-    /// <summary>Forgets old answers, so that their receivers can start new exchanges.</summary>
+    /// <summary>
+    /// Removes cached answers once the minimum interval between exchanges has passed, so that their receivers can start new exchanges.
+    /// </summary>
     private void Calm(ulong now)
     {
         _calm.Clear();

@@ -34,17 +34,17 @@ public sealed record PexOptions
     /// <summary>The interval at which an unanswered request is repeated, until the timeout.</summary>
     public int RepeatMs { get; init; } = 500;
 
-    /// <summary>The interval at which a node without members calls some of the peers that it remembers.</summary>
+    /// <summary>The interval at which a node that knows no other member contacts some of the peers that it remembers.</summary>
     public int AloneMs { get; init; } = 1_000;
 
-    /// <summary>How many peers it calls each time.</summary>
+    /// <summary>How many peers such a node contacts in each interval.</summary>
     public int AloneCalls { get; init; } = 4;
 
     /// <summary>The most records in one exchange: half a sample.</summary>
     public int ExchangeMax => View / 2;
 
     /// <summary>Checks the values.</summary>
-    /// <exception cref="MembershipException">They do.</exception>
+    /// <exception cref="MembershipException">A value is out of range, or two values contradict each other.</exception>
     public void Validate()
     {
         Require(View is >= 4 and <= 256, "View must be from 4 to 256");

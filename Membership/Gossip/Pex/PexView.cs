@@ -22,7 +22,7 @@ internal sealed class PexView(PexOptions options, ulong self)
 
     internal PexEntry this[int at] => _entries[at];
 
-    /// <summary>How many are protected.</summary>
+    /// <summary>The number of records that are protected from removal.</summary>
     private int Kept => Math.Min(options.Protect, _entries.Count);
 
     internal bool Contains(ulong tail) => IndexOf(tail) >= 0;
@@ -61,9 +61,9 @@ internal sealed class PexView(PexOptions options, ulong self)
     }
 
     /// <summary>
-    /// Chooses the next partner. Usually this is the oldest unprotected record, so that each peer is tested in turn and dead ones are
-    /// removed. As often as there are protected records, it is one of those, because their peers may have returned. Returns false if the
-    /// sample is empty.
+    /// Chooses the peer for the next exchange. Usually this is the oldest unprotected record, so that each peer is tested in turn and dead
+    /// ones are removed. With a probability of protected records / all records, it is a protected one, because that peer may have returned.
+    /// Returns false if the sample is empty.
     /// </summary>
     internal bool TryPartner(ref Prng prng, [NotNullWhen(true)] out SignedRecord? partner)
     {

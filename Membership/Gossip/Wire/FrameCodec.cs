@@ -311,7 +311,9 @@ internal sealed class FrameCodec : IDisposable
         }
     }
 
-    /// <summary>Checks the length of a list. A list of empty elements costs its sender nothing, whatever its length.</summary>
+    /// <summary>
+    /// Checks the length of a list. Elements of size zero take no bytes, so a tiny frame could otherwise claim a huge list.
+    /// </summary>
     private static int Bounded(int count) =>
         count <= Limits.FrameItemsMax ? count : throw new DecodeException("a list in a frame is too long");
 }

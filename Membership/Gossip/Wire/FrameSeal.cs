@@ -6,22 +6,25 @@ using Wetware.Core.Identity;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// Encrypts frames, for one member each, and proves who they are from. The secret of two members follows from their session keys, which
-/// their signed records carry and which are replaced now and then. A frame to a member that may not know the sender carries the sender's
-/// session key, and is sealed for the receiver's identity.
+/// Encrypts and authenticates frames, each for one receiver. Two members derive their shared secret from their session keys, which their
+/// signed records carry and which are rotated periodically. An introduction is a frame to a member that may not know the sender: it carries
+/// the sender's session key, and is encrypted for the receiver's identity key.
 /// </summary>
 internal sealed class FrameSeal : IDisposable
 {
     /// <summary>The length of a tag, in bytes: 128 bits.</summary>
     internal const int TagBytes = 16;
 
-    /// <summary>A session key with its number.</summary>
+    /// <summary>The size in bytes of a public session key and its one-byte number.</summary>
     internal const int SessionBytes = 1 + SessionKey.PublicBytes;
 
     /// <summary>The highest number of a session key. The next key has number one again.</summary>
     internal const byte EpochMax = 15;
 
-    /// <summary>How long after a change the last key is used with members that know it, until all have the new one. Milliseconds.</summary>
+    /// <summary>
+    /// How long after a key rotation the previous key is still used with members that know it, in milliseconds. The new key spreads in this
+    /// time.
+    /// </summary>
     private const ulong SettleMs = 30_000;
 
     private readonly PeerKey _key;
@@ -48,7 +51,7 @@ internal sealed class FrameSeal : IDisposable
     /// <summary>This peer's session key with its number, as its record must carry it.</summary>
     internal byte[] Session { get; private set; }
 
-    /// <summary>Replaces the session key. The last one is kept until the next change, the one before it is gone.</summary>
+    /// <summary>Rotates the session key. The previous key is kept until the next rotation; the key before it is destroyed.</summary>
     internal void Renew(ulong now)
     {
         _last?.Dispose();
@@ -83,14 +86,18 @@ internal sealed class FrameSeal : IDisposable
             return false;
         }
 
-        // One count for all members that follows the clock: a secret that is forgotten and made again meets no number twice.
+        // The frame number is part of the nonce. All members share one counter, which never falls behind the clock, so a secret that is
+        // evicted and derived again never reuses a nonce.
         _sent = Math.Max(_sent + 1, now);
         SealHeader.Write(output, Keys(theirs, mine), theirs == 0 ? Session : default, _self, _sent);
         association.Seal(_sent, _self > to.Tail, plain, output);
         return true;
     }
 
-    /// <summary>A member that counts as dead may have replaced the secret. So the next introduction to it does not rely on that.</summary>
+    /// <summary>
+    /// Marks the secret shared with a dead member as unconfirmed. The member may have changed its keys, so the next introduction must not
+    /// rely on the secret.
+    /// </summary>
     internal void Doubt(SignedRecord dead, ulong now)
     {
         var (mine, theirs) = KeysFor(dead, now);
@@ -104,15 +111,17 @@ internal sealed class FrameSeal : IDisposable
         return sender is null || mine == 0 || theirs == 0 ? null : Find(sender, mine, theirs);
     }
 
-    /// <summary>The secret of an introduction that came before from the same sender; null if there was none.</summary>
+    /// <summary>The cached secret of an earlier introduction with the same sender and session key; null if there is none.</summary>
     internal SecurityAssociation? FindIntroduced(in SealHeader header) =>
         _associations.TryGetValue((header.From, header.Keys), out var known) && known.Theirs.SequenceEqual(header.Session) ? known : null;
 
-    /// <summary>Computes the secret of an introduction, which takes a third of a millisecond; null if its key is none.</summary>
+    /// <summary>
+    /// Derives the secret of an introduction, which takes a third of a millisecond; null if the header's session key is invalid.
+    /// </summary>
     internal SecurityAssociation? Meet(in SealHeader header) =>
         _key.Agree(header.Session[1..], _purpose) is { } secret ? new SecurityAssociation(header.Session.ToArray(), secret) : null;
 
-    /// <summary>Remembers the secret of an introduction that was believed, and with it which frames came.</summary>
+    /// <summary>Caches the secret of an authenticated introduction, together with its replay window.</summary>
     internal void Keep(in SealHeader header, SecurityAssociation association) => Keep((header.From, header.Keys), association);
 
     public void Dispose()
@@ -128,7 +137,10 @@ internal sealed class FrameSeal : IDisposable
 
     private static byte Before(byte epoch) => epoch == 1 ? EpochMax : (byte)(epoch - 1);
 
-    /// <summary>The newest keys, or for a while after a change those that were used before it.</summary>
+    /// <summary>
+    /// The numbers of the session keys for a frame to a member: the newest ones or, for a while after a rotation, the pair that was in use
+    /// before it.
+    /// </summary>
     private (byte Mine, byte Theirs) KeysFor(SignedRecord to, ulong now)
     {
         var theirs = to.Session.IsEmpty ? (byte)0 : to.Session.Span[0];

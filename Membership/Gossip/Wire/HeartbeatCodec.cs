@@ -88,7 +88,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
         }
         catch (DecodeException)
         {
-            // A malformed heartbeat has no name.
+            // A malformed heartbeat has no peer id or number to return.
             return false;
         }
         finally

@@ -8,7 +8,7 @@ namespace Wetware.Membership.Gossip.Wire;
 /// <summary>The readable part of a frame: its sender, the keys and its number. It is authenticated, but not encrypted.</summary>
 internal readonly ref struct SealHeader
 {
-    /// <summary>Not sealed: only for connections, which are secure by themselves.</summary>
+    /// <summary>The kind of an unencrypted frame. It is allowed only on connections, which have their own security.</summary>
     internal const byte Open = 1;
 
     /// <summary>Sealed with the session keys of both peers.</summary>
@@ -21,7 +21,10 @@ internal readonly ref struct SealHeader
 
     internal byte Kind { get; private init; }
 
-    /// <summary>The receiver's key in the upper four bits, the sender's in the lower four. Zero is an identity.</summary>
+    /// <summary>
+    /// The numbers of the keys that were used: the receiver's in the upper four bits, the sender's in the lower four. Zero means the
+    /// identity key instead of a session key.
+    /// </summary>
     internal byte Keys { get; private init; }
 
     /// <summary>The sender's session key, if the frame introduces it.</summary>
@@ -66,7 +69,7 @@ internal readonly ref struct SealHeader
         output.Advance(length + Varint.Write(span[length..], number));
     }
 
-    /// <summary>Reads a header; false if there is none, or nothing after it.</summary>
+    /// <summary>Reads a header. Returns false if the bytes do not start with a valid header, or if no payload follows it.</summary>
     internal static bool TryRead(ReadOnlySpan<byte> bytes, out SealHeader header)
     {
         header = default;

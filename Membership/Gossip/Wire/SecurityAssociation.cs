@@ -6,7 +6,8 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// What two peers share, seen from one of them: a secret of one key of each, and the numbers of the frames that came. Owns its cipher.
+/// One peer's state for encrypted frames to and from another: the secret derived from one key of each peer, and the replay window. Owns its
+/// cipher.
 /// </summary>
 /// <param name="theirs">The other peer's session key; empty if its identity was used.</param>
 /// <param name="secret">32 bytes.</param>
@@ -17,12 +18,14 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
 
     internal ReadOnlySpan<byte> Theirs => theirs;
 
-    /// <summary>Whether a frame came that the secret opened: then the other peer has it too.</summary>
+    /// <summary>Whether a received frame was decrypted with this secret, which proves that the other peer has the secret too.</summary>
     internal bool IsMutual { get; set; }
 
     /// <summary>Encrypts a frame behind its header.</summary>
     /// <param name="number">Never used before with this secret by this peer.</param>
-    /// <param name="isUpper">Whether the sender's short name is the higher one: the two do not share their numbers.</param>
+    /// <param name="isUpper">
+    /// Whether the sender's short name is the higher one. It is part of the nonce, so the two directions never use the same nonce.
+    /// </param>
     /// <param name="plain">The frame.</param>
     /// <param name="output">Holds the header.</param>
     internal void Seal(ulong number, bool isUpper, ReadOnlySpan<byte> plain, ArrayBufferWriter<byte> output)
@@ -35,7 +38,7 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
         output.Advance(plain.Length + FrameSeal.TagBytes);
     }
 
-    /// <summary>Decrypts a frame; false if it is not the other peer's.</summary>
+    /// <summary>Decrypts a frame. Returns false if authentication fails.</summary>
     internal bool TryOpen(in SealHeader header, bool isUpper, ReadOnlySpan<byte> bytes, Span<byte> plain)
     {
         Span<byte> nonce = stackalloc byte[12];
