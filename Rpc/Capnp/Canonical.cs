@@ -13,7 +13,7 @@ public static class Canonical
     /// <exception cref="DecodeException">The struct is malformed or contains a capability, which has no canonical form.</exception>
     public static byte[] Encode(StructReader root) => Encode(root, WireMeasure.Words(root) + 1);
 
-    /// <summary>The same for a struct whose words, with its pointer, are measured already.</summary>
+    /// <summary>The canonical form of a struct whose size is already known. <c>words</c> includes the root pointer.</summary>
     internal static byte[] Encode(StructReader root, long words)
     {
         if (words > Limits.SegmentWordsMax)

@@ -49,7 +49,7 @@ internal static class CanonicalCopier
             WireCopier.CopyList(source, segment, position);
         }
 
-        // The canonical position of a list without content is that of the next object.
+        // In canonical form, the pointer to an empty list points to where the next object will be allocated.
         var pointer = WirePointer.Load(segment.Bytes, position);
         if (WireBuilder.WordsOf(pointer) == 0)
         {

@@ -22,12 +22,14 @@ public static class Limits
     public const int SegmentsMax = 512;
 
     /// <summary>
-    /// Bytes of the text or JSON of one message, and of a message that is made of such text: as many as a received message can have. More
-    /// throw, because few bytes of one form can stand for many of the other. The caller of a codec can name another limit.
+    /// Bytes of the text or JSON form of one message, and of a message that is parsed from text: the same as for a received message.
+    /// Exceeding it throws, because a few bytes in one form can expand to many in the other. A codec's caller can pass another limit.
     /// </summary>
     public const long TextBytesMax = TraversalWordsMax * 8;
 
-    /// <summary>Bytes of the highest limit for a codec. Its output is one array. Naming a higher one throws.</summary>
+    /// <summary>
+    /// The highest limit in bytes that a codec's caller can pass, because the output is one array. Passing a higher one throws.
+    /// </summary>
     public const long CodecBytesMax = 1_000_000_000;
 
     /// <summary>Bytes of the first segment of a new message. Most calls fit. A larger message gets further segments.</summary>

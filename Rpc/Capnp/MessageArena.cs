@@ -83,7 +83,7 @@ public abstract class MessageArena : IDisposable
 
     private void Exhausted()
     {
-        // Stays just below zero, so that further reads fail too and the counter cannot wrap.
+        // Reset the budget to zero, so that further reads fail too and the counter cannot wrap around.
         _budgetWords = 0;
         throw new DecodeException("reading the message exceeds its traversal limit");
     }

@@ -35,7 +35,7 @@ public sealed class MessageBuilder : MessageArena
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nextSegmentWordsMax);
         _firstSegmentBytes = firstSegmentWords * 8;
         _nextSegmentBytesMax = nextSegmentWordsMax * 8;
-        // Tiny segments are made as asked for: the pool would round them up.
+        // Tiny segments get exactly the requested size. The array pool would round it up.
         _isExact = nextSegmentWordsMax < firstSegmentWords || firstSegmentWords < Limits.FirstSegmentBytes / 8;
         _last = SegmentAt(0);
         Start(_firstSegmentBytes);

@@ -173,14 +173,14 @@ public sealed class MessageReader : MessageArena
     /// <summary>Resets the number of words that can be read.</summary>
     public void ResetBudget() => RemainingWords = SegmentCount == 0 ? 0 : _limits.TraversalWordsMax;
 
-    /// <summary>Memory of the reader's own, kept for the next message.</summary>
+    /// <summary>Returns a buffer that the reader owns and keeps for the next message.</summary>
     internal Memory<byte> OwnMemory(int length)
     {
         _ = Own(length);
         return _owned.AsMemory(0, length);
     }
 
-    /// <summary>Grows that memory, keeping its beginning.</summary>
+    /// <summary>Grows the reader's own buffer, and keeps its first <c>keep</c> bytes.</summary>
     internal void GrowOwned(int keep, int length)
     {
         if (_owned is { } old && old.Length < length)
@@ -192,7 +192,7 @@ public sealed class MessageReader : MessageArena
         }
     }
 
-    /// <summary>Opens the message that was put into that memory.</summary>
+    /// <summary>Opens the message that was written to the reader's own buffer.</summary>
     internal void OpenOwned(FrameHeader header) => OpenFrame(_owned.AsMemory(0, (int)header.TotalBytes), header);
 
     /// <inheritdoc/>

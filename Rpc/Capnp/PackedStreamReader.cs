@@ -86,7 +86,7 @@ public sealed class PackedStreamReader
         };
 
     /// <summary>Continues with the next part when the current memory is full.</summary>
-    /// <returns>Whether that was the last.</returns>
+    /// <returns>Whether the message is complete.</returns>
     private bool Advance(MessageReader message)
     {
         switch (_phase)
@@ -124,7 +124,7 @@ public sealed class PackedStreamReader
             var first = input.FirstSpan;
             if (first.Length < _joined.Length && first.Length < input.Length)
             {
-                // A group may span two buffers.
+                // A packed group (a tag and its bytes) may span two buffers.
                 var length = (int)Math.Min(_joined.Length, input.Length);
                 input.Slice(0, length).CopyTo(_joined);
                 first = _joined.AsSpan(0, length);

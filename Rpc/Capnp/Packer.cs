@@ -15,7 +15,7 @@ internal static class Packer
 {
     private const ulong LowBits = 0x0101_0101_0101_0101UL;
 
-    // A tag, its word, the length of a run and the longest run, and the excess bytes of a word's store.
+    // The most output of one step: a tag, its word, the run length, the longest run, and 8 spare bytes because whole words are stored.
     private const int StepBytesMax = 1 + 8 + 1 + (255 * 8) + 8;
     private const int SpanBytes = 8 * 1024;
 

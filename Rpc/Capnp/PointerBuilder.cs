@@ -34,7 +34,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
 
     internal Segment Segment => Live;
 
-    // After a reset or disposal, the message has returned its arrays. Old builders must not write to their new owners' data.
+    // After a reset or disposal, the message's arrays may belong to another message. So every access checks that this builder is not stale.
     private Segment Live
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -20,7 +20,9 @@ internal sealed class Segment(MessageArena arena, int id)
     public int End;
     public int Capacity;
 
-    /// <summary>Counts the messages that have ended here. Readers and builders keep a copy in their padding.</summary>
+    /// <summary>
+    /// Increases each time a message stops using this segment. Readers and builders keep a copy, to detect that they are stale.
+    /// </summary>
     public ushort Generation;
 
     /// <summary>Bytes in use.</summary>
@@ -29,7 +31,9 @@ internal sealed class Segment(MessageArena arena, int id)
     /// <summary>The bytes in use.</summary>
     public ReadOnlyMemory<byte> Memory => new(Bytes, Start, End - Start);
 
-    /// <summary>Refuses a reader or builder of an earlier message. Its bytes may belong to another one now.</summary>
+    /// <summary>
+    /// Throws if a reader or builder belongs to an earlier message. The segment's bytes may belong to another message by now.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Check(ushort generation)
     {

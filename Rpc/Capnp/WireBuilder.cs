@@ -179,8 +179,8 @@ internal static class WireBuilder
     public static MessageBuilder BuilderOf(Segment segment) =>
         segment.Arena as MessageBuilder ?? throw new InvalidOperationException("the message cannot be changed");
 
-    // A pointer to an object without content refers to its own word, which exists as long as the pointer. The end of the segment may be cut
-    // off. With an offset of zero, a struct's pointer would be the null pointer. An offset of -1 also works for lists.
+    // A pointer to an empty object gets the offset -1, so it points to itself. That position stays valid even if the segment is truncated
+    // later. The offset 0 would make the pointer to an empty struct equal to the null pointer. -1 also works for lists.
     private static void PointAtNothing(Segment segment, int position, WirePointer pointer) => pointer.At(-1).Store(segment.Bytes, position);
 
     /// <summary>Like <see cref="Allocate"/>, but the words are not cleared.</summary>

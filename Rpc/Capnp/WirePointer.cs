@@ -28,7 +28,7 @@ internal readonly struct WirePointer(ulong word)
     /// <summary>The number of elements. For inline composites, the number of words without the tag.</summary>
     public int ListCount => (int)(word >> 35);
 
-    // A call would take the address of the pointer, and so keep it out of a register.
+    // Inlined, because a call would take the address of this struct and so prevent the JIT from keeping it in a register.
     public bool IsByteList
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

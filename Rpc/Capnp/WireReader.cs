@@ -254,7 +254,7 @@ internal static class WireReader
         return start;
     }
 
-    // Also check the length of the array: it keeps a reader in bounds that is used after its message.
+    // The array's length is checked too, so that a reader which is wrongly used after its message was closed still stays in bounds.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Bound(Segment segment, byte[] bytes, long target, int words)
     {

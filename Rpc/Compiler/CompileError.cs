@@ -3,7 +3,7 @@ namespace Wetware.Compiler;
 /// <summary>An error in a schema. Lines and columns count from 1.</summary>
 internal sealed record CompileError(string Path, int Line, int Column, string Message)
 {
-    /// <summary>Whether the schema compiles in spite of it.</summary>
+    /// <summary>Whether this is only a warning, which does not stop the compilation.</summary>
     public bool IsWarning { get; init; }
 
     /// <summary>One line, in the form that MSBuild and editors recognize.</summary>

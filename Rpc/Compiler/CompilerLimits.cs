@@ -3,30 +3,40 @@ namespace Wetware.Compiler;
 /// <summary>The limits of the schema compiler. A schema that exceeds one gets an error.</summary>
 internal static class CompilerLimits
 {
-    /// <summary>Bytes of a schema or an embedded file. A device or a wrong path must not fill the memory.</summary>
+    /// <summary>
+    /// The maximum size of a schema or an embedded file in bytes, so that a path to a device or a huge file cannot exhaust memory.
+    /// </summary>
     public const int FileBytesMax = 32 << 20;
 
     /// <summary>Bytes of the input of a conversion, which is held in memory.</summary>
     public const int InputBytesMax = 1 << 30;
 
-    /// <summary>Levels of blocks and expressions. The compiler uses the stack for them.</summary>
+    /// <summary>The maximum nesting depth of blocks and expressions. The compiler recurses into them, so this protects its stack.</summary>
     public const int NestingMax = 128;
 
-    /// <summary>Parts inside the types of all uses, after aliases are replaced. Each alias can double their number.</summary>
+    /// <summary>
+    /// The maximum total number of parts in all uses of types, after aliases are expanded. Each alias can double the number.
+    /// </summary>
     public const int TypePartsMax = 4 << 20;
 
-    /// <summary>Levels of a type, after aliases are replaced. The compiler uses the stack for them.</summary>
+    /// <summary>
+    /// The maximum nesting depth of a type after aliases are expanded. The compiler recurses into types, so this protects its stack.
+    /// </summary>
     public const int TypeDepthMax = 1024;
 
-    /// <summary>Characters of the arguments of one C# type. Generated code repeats them, and each level can double them.</summary>
+    /// <summary>
+    /// The maximum length in characters of the type arguments of one C# type. Generated code repeats them, and each level can double them.
+    /// </summary>
     public const int TypeCharactersMax = 64 << 10;
 
-    /// <summary>Interfaces that one extends, also through others. Its C# repeats all their methods, so more are refused.</summary>
+    /// <summary>The maximum number of direct and indirect base interfaces. The generated C# repeats all their methods.</summary>
     public const int SuperclassesMax = 256;
 
-    /// <summary>Bytes of all lists and structs in values. Each constant can double the size of another.</summary>
+    /// <summary>
+    /// The maximum total size in bytes of all list and struct values. Each constant can be twice as large as one that it refers to.
+    /// </summary>
     public const long ValueBytesMax = 256 << 20;
 
-    /// <summary>Errors that are reported. Later ones are mostly their consequences.</summary>
+    /// <summary>The maximum number of errors that are reported. Later errors are mostly consequences of earlier ones.</summary>
     public const int ErrorsMax = 100;
 }

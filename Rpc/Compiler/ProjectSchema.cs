@@ -14,7 +14,8 @@ internal sealed record ProjectSchema(string FullPath, string Namespace, string A
 {
     public bool IsOwn => Access.Length > 0;
 
-    // A root namespace is the name of its project, such as my-app. The templates of the SDK make the same of it.
+    // A root namespace defaults to the project's name, such as my-app, which may not be a valid identifier. It is converted as the SDK's
+    // templates convert it.
     private string CSharpNamespace =>
         Namespace.Length == 0
             ? Identifiers.NamespaceOf(FullPath)

@@ -50,7 +50,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The container calls this once for each of the two registrations.
+    // The container calls this twice, because the server is registered twice.
     public void Dispose()
     {
         _stop.Cancel();
@@ -90,7 +90,8 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         }
     }
 
-    // Only a connection can close a transport. A call that it answers before that must fail like one that it does not answer.
+    // A transport can only be closed through a connection, so start one. Its bootstrap capability fails calls as disconnected, so the
+    // client gets the same type of error whether or not a call is answered before the close.
     private static RpcConnection Refuse(FrameTransport transport)
     {
         using var refusal = Capability.Broken(new RpcException(RpcErrorType.Disconnected, "the server refused the connection"));
@@ -126,7 +127,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         }
     }
 
-    // Without the lock, a second server would take the name from the first one in silence.
+    // The lock file makes a second server on the same pipe name fail. Otherwise it would silently take the name from the first.
     private Task ListenOnPipe(Uri address)
     {
         var path = Path.Combine(Path.GetTempPath(), $"capnp-pipe-{Uri.EscapeDataString(address.LocalPath.TrimStart('/'))}.lock");
@@ -136,7 +137,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         return AcceptPipesAsync(address, RpcAddress.AcceptPipeAsync(address, _stop.Token));
     }
 
-    // The next instance of the pipe exists before a connection can close the last one.
+    // Create the next instance of the pipe before handing over the accepted one, so that the pipe never ceases to exist.
     private Task AcceptPipesAsync(Uri address, Task<FrameTransport>? pending) =>
         AcceptAllAsync(async () =>
         {
@@ -167,7 +168,9 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         }
     }
 
-    /// <summary>Hides that a server is disposable. The container disposes it, not its last reference.</summary>
+    /// <summary>
+    /// Wraps a server to hide that it is disposable. The DI container must dispose it, not the release of its last reference.
+    /// </summary>
     private sealed class Borrowed(ICapabilityServer server) : ICapabilityServer
     {
         public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call) =>

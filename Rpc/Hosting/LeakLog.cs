@@ -4,7 +4,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Hosting;
 
-/// <summary>Logs failed cleanups, and lost references: the first, second, fourth and so on, because leaks come in loops.</summary>
+/// <summary>
+/// Logs failed cleanups and leaked references. Only the 1st, 2nd, 4th, 8th and so on of the leaks are logged, because leaks often occur in
+/// loops.
+/// </summary>
 internal sealed class LeakLog(ILogger<LeakLog> logger) : BackgroundService
 {
     private long _count;

@@ -93,7 +93,7 @@ public readonly struct Answer : IDisposable
             }
         }
 
-        // A task knows all the rules for contexts.
+        // Await a task here, so that the task's awaiter applies the usual rules for synchronization contexts and schedulers.
         private ConfiguredTaskAwaitable.ConfiguredTaskAwaiter Arrival()
         {
             var arrived = new TaskCompletionSource();

@@ -60,8 +60,8 @@ public abstract class CallContext
     }
 
     /// <summary>
-    /// Whether the call has come over a connection. Then the end of its handler only sends the results. Otherwise, it can run the caller's
-    /// code on the same thread.
+    /// Whether the call arrived over a connection. If so, completing the handler only sends the results. If not, completing the handler can
+    /// run the caller's code on the same thread.
     /// </summary>
     public bool IsRemote => this is IncomingCall;
 
@@ -75,9 +75,9 @@ public abstract class CallContext
     public CapabilityTable? ResultCapabilities => ResultsMessage?.Content.Message.Capabilities;
 
     /// <summary>
-    /// Whether the answer can wait for another message to the caller. Then it does not need a packet of its own. Set this only if such
-    /// messages are frequent. Otherwise, the answer may take a quarter of <see cref="RpcOptions.SilenceMax"/>. Without that option, it
-    /// never waits.
+    /// Whether the answer may be delayed until another message is sent to the caller, so that both share a packet. Set this only if such
+    /// messages are frequent: otherwise the answer may be delayed by a quarter of <see cref="RpcOptions.SilenceMax"/>. If that option is
+    /// not set, answers are never delayed.
     /// </summary>
     public bool AnswerCanWait { get; set; }
 
@@ -102,7 +102,7 @@ public abstract class CallContext
     /// <summary>The call's node in the queue of a local object, kept for reuse.</summary>
     internal LinkedListNode<CallContext> Place => _place ??= new LinkedListNode<CallContext>(this);
 
-    /// <summary>Guards the state of this call that several threads use. When both are taken, the connection's gate comes first.</summary>
+    /// <summary>Guards the state of this call that several threads use. When both are taken, the connection's lock comes first.</summary>
     internal Lock Gate => _gate;
 
     /// <summary>Whether the results of this call are those of another call (a tail call).</summary>
@@ -170,7 +170,7 @@ public abstract class CallContext
     /// </summary>
     public void LetLaterCallsStart() => _run?.LetLaterCallsStart();
 
-    /// <summary>Tells the call that it waits for its turn at a local object.</summary>
+    /// <summary>Records that the call is about to wait in the queue of a local object.</summary>
     /// <returns>False if the call was canceled and does not need to wait.</returns>
     internal bool BeginsToWait(CallQueue calls)
     {
@@ -182,7 +182,7 @@ public abstract class CallContext
         }
     }
 
-    /// <summary>Tells the call that its wait has ended: it starts, or it never will.</summary>
+    /// <summary>Records that the call has left the queue of a local object, either to start or because it will never start.</summary>
     internal void EndsToWait()
     {
         lock (_gate)
@@ -212,7 +212,7 @@ public abstract class CallContext
     /// Like <see cref="GetPipelined"/>, for callers that do not own the call or that hold a lock. The call may be reused at any moment.
     /// After releasing their locks, they call <see cref="ForwardPipelined"/>.
     /// </summary>
-    /// <param name="path">Where in the results.</param>
+    /// <param name="path">The path to the capability within the results.</param>
     /// <param name="version">The expected <see cref="Version"/> of this object.</param>
     /// <returns>The caller owns one reference. Null if the object has another version.</returns>
     internal ClientHook? FindPipelined(PipelinePath path, uint version)
@@ -226,7 +226,7 @@ public abstract class CallContext
     /// <summary>Forwards waiting pipelined calls to the source of the results, if it is known. Must not be called under a lock.</summary>
     internal void ForwardPipelined()
     {
-        // A chain of tail calls can be longer than any stack.
+        // A loop instead of recursion, because a chain of tail calls can be long enough to overflow the stack.
         for (var tail = ForwardOwnPipelined(); tail is not null; )
         {
             tail = tail.ForwardOwnPipelined();
@@ -275,7 +275,7 @@ public abstract class CallContext
     internal abstract void Fail(RpcException error);
 
     /// <summary>Completes the call with results that another call produced.</summary>
-    /// <param name="results">Ownership passes.</param>
+    /// <param name="results">Ownership passes to this method.</param>
     internal abstract void CompleteWith(RpcMessage results);
 
     /// <summary>Called when the tail call has ended. Its outcome counts once the handler has returned too.</summary>
@@ -327,7 +327,7 @@ public abstract class CallContext
     /// <summary>A message for the results.</summary>
     private protected virtual RpcMessage NewResults() => RpcMessage.NewReturn();
 
-    /// <summary>The capability at a path, if the outcome is known. The caller owns one reference. Runs under the call's gate.</summary>
+    /// <summary>The capability at a path, if the outcome is known. The caller owns one reference. Runs under the call's lock.</summary>
     private protected abstract ClientHook? SettledAt(PipelinePath path);
 
     /// <summary>
@@ -335,7 +335,7 @@ public abstract class CallContext
     /// </summary>
     private protected virtual ClientHook? RouteTo(PipelinePath path) => null;
 
-    /// <summary>All capabilities that were pipelined so far. Must be called under the gate.</summary>
+    /// <summary>All capabilities that were pipelined so far. Must be called under the call's lock.</summary>
     private protected Pipelined.Entry[] PipelinedSoFar() => _pipelined.ToArray();
 
     /// <summary>Forwards the pipelined calls to their targets, in order. Must not be called under a lock.</summary>
@@ -350,7 +350,7 @@ public abstract class CallContext
         }
     }
 
-    /// <summary>The number of capabilities that were pipelined so far. Must be called under the gate.</summary>
+    /// <summary>The number of capabilities that were pipelined so far. Must be called under the call's lock.</summary>
     private protected int PipelinedCount => _pipelined.Count;
 
     /// <summary>Clears the object for its next use.</summary>
@@ -361,7 +361,7 @@ public abstract class CallContext
         ResultsMessage?.Release();
         ResultsMessage = null;
         _tail = null;
-        // A cancellation can still be on its way to the source.
+        // Do not reuse the token source of a canceled call: another thread may still be about to cancel it.
         _cancellation = !_canceled && _cancellation?.TryReset() == true ? _cancellation : null;
         _canceled = false;
         AnswerCanWait = false;

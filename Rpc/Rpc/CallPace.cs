@@ -3,33 +3,37 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Slows down a peer whose calls do it no good: calls that fail or are canceled, and calls that only add to a pile of more than 1,024 open
-/// ones. Beyond their rate, the connection pauses after every few of them, so the peer waits and loses nothing. Other calls are not
-/// limited. It belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
+/// Throttles a peer's wasteful calls: those that fail or are canceled, and those that raise its number of open calls to a new peak above
+/// 1,024. When such calls exceed their rate, the connection pauses its reads, so the peer waits and no call is lost. Other calls are not
+/// limited. An instance belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
 /// </summary>
 public sealed class CallPace
 {
-    /// <summary>Open calls that cost nothing. A peer that needs more pays once for each.</summary>
+    /// <summary>The number of open calls that are not charged. Above it, each call that sets a new peak is charged once.</summary>
     private const int FreeCalls = 1024;
 
-    /// <summary>A call on the pile counts once for so many bytes, because the garbage collector pauses all threads to move them.</summary>
+    /// <summary>
+    /// Open calls are also charged by size, as one call per this many bytes, because the garbage collector pauses all threads to move them.
+    /// </summary>
     private const int CallBytes = 2048;
 
-    /// <summary>A shorter pause is put off, because waking a thread for each call would cost more than the call.</summary>
+    /// <summary>
+    /// The shortest pause. Shorter ones are deferred, because waking a thread for each call would cost more than the call.
+    /// </summary>
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(4);
 
-    /// <summary>The connection notices its end after this time at the latest, and answers checks.</summary>
+    /// <summary>The longest pause, so that a throttled connection still notices that it was closed, and answers liveness checks.</summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(0.5);
 
     private readonly TokenBucketLimiter _rate;
     private int _failed;
 
-    // Only the receiver uses these.
+    // The peaks of open calls and of their memory. Only the receiving thread uses these fields.
     private int _openMost = FreeCalls;
     private long _bytesMost;
 
-    /// <summary>A pace with a rate of its own.</summary>
-    /// <param name="callsPerSecond">The rate of such calls. As many pass at once.</param>
+    /// <summary>Creates a throttle with its own rate limit.</summary>
+    /// <param name="callsPerSecond">The allowed rate of wasteful calls, which is also the size of a burst.</param>
     /// <param name="time">The clock.</param>
     public CallPace(int callsPerSecond, TimeProvider time)
     {
@@ -38,8 +42,11 @@ public sealed class CallPace
         _rate = new TokenBucketLimiter(callsPerSecond, burst: callsPerSecond, time);
     }
 
-    /// <summary>A pace for a further connection of the same peer. Both share one rate. Each has its own free calls.</summary>
-    /// <param name="other">The pace of an earlier connection.</param>
+    /// <summary>
+    /// Creates a throttle for another connection of the same peer. Both share one rate limit, but each has its own 1,024 uncharged open
+    /// calls.
+    /// </summary>
+    /// <param name="other">The throttle of an earlier connection.</param>
     public CallPace(CallPace other)
     {
         ArgumentNullException.ThrowIfNull(other);
@@ -55,7 +62,7 @@ public sealed class CallPace
     /// <param name="open">The number of open calls.</param>
     internal bool IsDue(int open) => Volatile.Read(ref _failed) > 0 || open > _openMost;
 
-    /// <summary>Returns how long not to read.</summary>
+    /// <summary>Charges the wasteful calls since the last check, and returns how long the connection must pause its reads.</summary>
     /// <param name="open">The number of open calls.</param>
     /// <param name="bytes">The memory that the peer holds.</param>
     internal TimeSpan NextPause(int open, long bytes)

@@ -128,7 +128,7 @@ public sealed class Capability : ICapability
         return request;
     }
 
-    /// <summary>Gives the reference back.</summary>
+    /// <summary>Releases the reference.</summary>
     public void Dispose()
     {
         if (!ReferenceEquals(this, s_null) && Interlocked.Exchange(ref _hook, null) is { } hook)
@@ -164,7 +164,7 @@ public sealed class Capability : ICapability
 
     private void ReportLeak()
     {
-        // An error holds nothing, and neither does a reference whose connection has ended.
+        // Do not report a broken capability, or one whose connection has ended: neither holds any resources.
         if (_hook?.Innermost() is not (null or BrokenHook or RemoteHook { Link.HasEnded: true }))
         {
             LeakDetector.Lost(this, Origin);

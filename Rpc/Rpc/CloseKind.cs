@@ -9,7 +9,7 @@ public enum CloseKind
     /// <summary>The peer closed it between two frames.</summary>
     PeerClosed,
 
-    /// <summary>The stream ended inside a frame: the peer stopped or was disconnected while it sent.</summary>
+    /// <summary>The stream ended inside a frame: the peer stopped or was disconnected while it was sending.</summary>
     EndInsideFrame,
 
     /// <summary>A frame was larger than allowed, or had too many segments.</summary>

@@ -1,8 +1,8 @@
 namespace Wetware.Rpc;
 
 /// <summary>Why a connection ended: a kind for programs and a sentence for people. A connection keeps its first reason.</summary>
-/// <param name="Kind">The word.</param>
-/// <param name="Text">The sentence.</param>
+/// <param name="Kind">The category of the reason.</param>
+/// <param name="Text">The reason as a sentence for people.</param>
 public sealed record CloseReason(CloseKind Kind, string Text)
 {
     /// <summary>The reason for an unexpected exception, which is a bug.</summary>

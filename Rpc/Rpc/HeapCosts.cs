@@ -1,8 +1,8 @@
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Bytes of heap that a peer takes with each object that it makes this side hold, besides the arrays of messages. The test HeapCostTests
-/// compares them with the heap.
+/// The heap memory in bytes that is charged to a peer for each object that it makes this side hold, not counting the arrays of messages.
+/// HeapCostTests compares these estimates with the real heap.
 /// </summary>
 internal static class HeapCosts
 {
@@ -15,7 +15,7 @@ internal static class HeapCosts
     /// <summary>The entry of a call that has returned, until the peer finishes it.</summary>
     public const int Answer = 512;
 
-    /// <summary>The error of such a call, without its text. It has a stack trace.</summary>
+    /// <summary>The error of a call that has returned, with its stack trace but without its text.</summary>
     public const int Error = 512;
 
     /// <summary>A capability in a received message.</summary>
@@ -30,6 +30,6 @@ internal static class HeapCosts
     /// <summary>A call of this side that the peer has not answered.</summary>
     public const int Question = 768;
 
-    /// <summary>A call or disembargo in the queue of those that wait.</summary>
+    /// <summary>A call or disembargo that waits in a queue.</summary>
     public const int Waiting = 128;
 }

@@ -25,7 +25,7 @@ public sealed class Inflow<T>(int itemsMax)
     /// <exception cref="RpcException">The reader has stopped.</exception>
     public ValueTask TakeAsync(CallContext call, T item)
     {
-        // If these calls waited, their items would be lost with the connection.
+        // Let later calls deliver their items now. If they waited in the queue, their items would be lost when the connection ends.
         call.LetLaterCallsStart();
         TaskCompletionSource? room = null;
         lock (_gate)
@@ -67,7 +67,7 @@ public sealed class Inflow<T>(int itemsMax)
         }
     }
 
-    /// <summary>Ends the sequence after the received items. With an error, the reader gets that after them.</summary>
+    /// <summary>Ends the sequence. The reader first gets the items already received, and then the error, if there is one.</summary>
     public void Complete(Exception? error = null) => _items.Writer.TryComplete(error);
 
     /// <summary>The items. Can be read once.</summary>

@@ -16,14 +16,14 @@ public static class Limits
     internal const int PipelinedPathsMax = 1024;
 
     /// <summary>
-    /// Calls on local objects, and code that continues after their answers, that run inside each other on one stack. Deeper ones continue
-    /// on another thread. A level takes a few hundred bytes and what the handler uses, of a stack that may have only 256 KiB.
+    /// The maximum nesting of local calls and their continuations on one stack. Deeper ones continue on another thread. Each level takes a
+    /// few hundred bytes plus what the handler uses, and a stack may have only 256 KiB.
     /// </summary>
     internal const int NestedCallsMax = 32;
 
     /// <summary>
-    /// Promises of peers in a row, each resolved to the next one. A reference keeps them all, and its calls pass them on one stack. The
-    /// next resolution breaks the promise.
+    /// The maximum length of a chain of remote promises, each resolved to the next. A reference keeps the whole chain alive, and its calls
+    /// recurse through it. A resolution beyond the limit breaks the promise.
     /// </summary>
     internal const int PromisesInRowMax = 256;
 
@@ -42,8 +42,8 @@ public static class Limits
     public const int FrameSegmentsMax = 512;
 
     /// <summary>
-    /// Bytes that are still read after this side has closed a connection. A socket that is closed with unread bytes tells the peer of an
-    /// error, and the reason that was sent is lost. A peer that sends more does not wait for it.
+    /// The maximum number of bytes that are read and discarded after this side has closed a connection. Closing a socket with unread bytes
+    /// resets the connection, so the peer would lose the close reason. If the peer sends more, the socket is closed anyway.
     /// </summary>
     public const long UnwantedBytesMax = 4 * 1024 * 1024;
 
@@ -59,32 +59,49 @@ public static class Limits
     /// <summary>Bytes reserved for the headers and tags of the records of one write. A record has 22; the buffer grows for more.</summary>
     internal const int TlsOverheadBytes = 512;
 
-    /// <summary>Milliseconds before a handshake tries a full socket again. Only a huge chain of certificates fills one.</summary>
+    /// <summary>
+    /// Milliseconds before a TLS handshake retries a write to a full socket. Only a huge certificate chain fills the send buffer.
+    /// </summary>
     internal const int HandshakePauseMilliseconds = 10;
 
-    /// <summary>Milliseconds for which the thread of a full socket waits for more work. Then it ends, so idle sockets have none.</summary>
+    /// <summary>
+    /// Milliseconds for which the extra thread that sends for a full socket waits for more work. Then it ends, so idle sockets have no such
+    /// thread.
+    /// </summary>
     internal const int SendThreadIdleMilliseconds = 1000;
 
     /// <summary>Outside Linux, the milliseconds until a thread that waits for a silent peer notices that this side has closed.</summary>
     internal const int ShutdownCheckMilliseconds = 250;
 
-    /// <summary>Milliseconds in one receiver after which a poller gets a new thread. A batch of calls takes about one.</summary>
+    /// <summary>
+    /// Milliseconds for which one receiver may block a poller's thread before a new thread takes over. A batch of calls takes about 1 ms.
+    /// </summary>
     internal const int PollerBlockedMilliseconds = 20;
 
     /// <summary>Milliseconds without an event after which a poller without sockets ends. It outlasts the pauses of a handshake.</summary>
     internal const int PollerIdleMilliseconds = 2_000;
 
-    /// <summary>Milliseconds between keep-alives while one frame arrives. After a second, a client looks for another leader.</summary>
+    /// <summary>
+    /// Milliseconds between keep-alives while a long frame is arriving. It is under a second, after which a cluster client looks for
+    /// another leader.
+    /// </summary>
     internal const int KeepAliveMilliseconds = 500;
 
-    /// <summary>Calls in flight from which new ones form bursts. Fewer are written one by one, for the lowest latency.</summary>
+    /// <summary>
+    /// With at least this many calls in flight, new calls are written in batches. With fewer, each is written at once, for the lowest
+    /// latency.
+    /// </summary>
     internal const int BurstCallsMin = 4;
 
-    /// <summary>Microseconds after a write in which calls join its burst. A later caller writes itself: the pool may be busy.</summary>
+    /// <summary>
+    /// Microseconds after a write in which further calls are left to the thread pool, to be written together. After this time, a caller
+    /// does the write itself, because the pool may be busy.
+    /// </summary>
     internal const int BurstMicroseconds = 200;
 
     /// <summary>
-    /// Answers that wait for another message to the same peer (<see cref="CallContext.AnswerCanWait"/>). Then they are all sent.
+    /// The maximum number of answers that wait for another message to the same peer (<see cref="CallContext.AnswerCanWait"/>). At the
+    /// limit, all are sent.
     /// </summary>
     internal const int AnswersWaitingMax = 64;
 
@@ -102,7 +119,10 @@ public static class Limits
     /// </summary>
     public const int FrameBytesFirst = 2 * ReceiveBytes;
 
-    /// <summary>Like <see cref="FrameBytesFirst"/>, after a frame of at least this size has arrived completely.</summary>
+    /// <summary>
+    /// The most bytes that are allocated when a large frame begins. The first allocation grows from <see cref="FrameBytesFirst"/> up to
+    /// this size with the size of the previous large frame.
+    /// </summary>
     public const int FrameBytesFirstMax = 1024 * 1024;
 
     /// <summary>Bytes of the largest array that a pooled frame keeps. Most calls fit; larger frames use the shared array pool.</summary>
@@ -161,8 +181,8 @@ public static class Limits
     public const long SendQueueBytesMax = 256L * 1024 * 1024;
 
     /// <summary>
-    /// Unsupported messages that are sent back and wait for the peer to read. One more ends the connection. More arrive at once only from a
-    /// peer that sends nothing else.
+    /// The maximum number of unsupported messages that were echoed to the peer and that it has not read. One more ends the connection. Only
+    /// a peer that sends nothing else reaches the limit.
     /// </summary>
     internal const int UnsupportedMessagesMax = 16 * 1024;
 
@@ -173,8 +193,8 @@ public static class Limits
     public const long WaitingCallBytesMax = 64L * 1024 * 1024;
 
     /// <summary>
-    /// Memory that a peer takes in all, unless the options set another quota: more than the other limits allow together, except that a peer
-    /// can continue after refusals. Then its connection ends.
+    /// The total memory in bytes that a peer may make this side hold, unless the options set another quota. Exceeding it ends the
+    /// connection. It is above the sum of the other limits, so only a peer that continues after refusals reaches it.
     /// </summary>
     public const long PeerBytesMax = 1024L * 1024 * 1024;
 
@@ -210,16 +230,22 @@ public static class Limits
     /// <summary>Bytes of the largest congestion window: 100 Gbit/s over 80 ms. A stream never has more in flight.</summary>
     public const long WindowBytesMax = 1L << 30;
 
-    /// <summary>Threads that each receive for one socket. With more, switching costs more than polling.</summary>
+    /// <summary>
+    /// The maximum number of threads that are each dedicated to one socket. With more, context switches cost more than polling.
+    /// </summary>
     internal const int ReceiveThreadsMax = 16;
 
     /// <summary>Ready sockets that a shared thread takes from the system at once. The others come first in its next round.</summary>
     internal const int PolledSocketsPerRound = 256;
 
-    /// <summary>Milliseconds between two looks at a draining connection. Looking keeps all cost away from the path of calls.</summary>
+    /// <summary>
+    /// Milliseconds between two checks of whether a draining connection is idle. Polling adds no cost to the path of calls.
+    /// </summary>
     internal const int DrainPauseMilliseconds = 10;
 
-    /// <summary>Milliseconds of silence after which a drain takes a peer's streams as ended. Idle peers delay a stop so long.</summary>
+    /// <summary>
+    /// Milliseconds of silence after which a drain assumes that a peer's streams have ended. An idle peer can delay a stop by this time.
+    /// </summary>
     internal const int DrainQuietMilliseconds = 2000;
 
     /// <summary>Milliseconds before the next accept after one has failed. Without free descriptors, it would fail again at once.</summary>

@@ -26,10 +26,14 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
         set => Volatile.Write(ref _bytesMax, value);
     }
 
-    /// <summary>Returns whether the connection can use the reserve of the shared quota. Called under a lock, when that is full.</summary>
+    /// <summary>
+    /// Returns whether the connection may use the reserve of the shared quota. Called under a lock when the shared quota is exceeded.
+    /// </summary>
     public Func<bool> IsPreferred { get; init; } = static () => false;
 
-    /// <summary>Who has the connection. In the shared quota, those with equal owners count together. Null if it counts alone.</summary>
+    /// <summary>
+    /// The owner of the connection. The shared quota adds up the connections of equal owners. Null if the connection is counted alone.
+    /// </summary>
     public object? Owner { get; init; }
 
     /// <summary>The bytes that the peer holds, to the nearest 64 KiB. After the end of its connection, those that it held then.</summary>
@@ -46,12 +50,13 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
             throw new InvalidOperationException("a memory quota belongs to one connection; several connections use a shared quota");
         }
 
-        // Another connection's thread must not run what ends with this one.
+        // The shared quota may end this connection from another connection's thread. Queue the work, so that this connection's cleanup does
+        // not run there.
         _part = reason => guard.Queue(End, reason);
         shared?.Add(_part, IsPreferred, Owner);
     }
 
-    /// <summary>The connection has ended.</summary>
+    /// <summary>Removes the connection from the shared quota after it has ended.</summary>
     internal void Leave()
     {
         _hasLeft = true;

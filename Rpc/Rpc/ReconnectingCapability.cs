@@ -22,7 +22,7 @@ public sealed class ReconnectingCapability : IDisposable
     /// <summary>The capability to call. Borrowed; <see cref="Capability.AddRef"/> keeps it.</summary>
     public Capability Capability { get; }
 
-    /// <summary>Lets go.</summary>
+    /// <summary>Releases the reference.</summary>
     public void Dispose() => Capability.Dispose();
 
     private sealed class Relay(Func<Task<Capability>> connect) : ICapabilityServer, IDisposable
@@ -89,7 +89,7 @@ public sealed class ReconnectingCapability : IDisposable
         {
             try
             {
-                // Runs on another thread, because the caller holds the gate.
+                // Runs on another thread, because the caller holds the lock.
                 return await Task.Run(connect).ConfigureAwait(false);
             }
             catch (Exception failure) when (failure is not RpcException)

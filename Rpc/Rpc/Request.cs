@@ -33,7 +33,7 @@ public readonly struct Request : IDisposable
         call.Origin = LeakDetector.Origin();
         if (cancellationToken.IsCancellationRequested)
         {
-            // No object starts a canceled call, and no connection sends it.
+            // Cancel the call before sending it, so that no local object starts it and no connection transmits it.
             call.Cancel();
         }
 
@@ -82,7 +82,7 @@ public readonly struct Request : IDisposable
         return new Request(call);
     }
 
-    /// <summary>Puts the request into the trace of a call that it passes on, even without a listener in this process.</summary>
+    /// <summary>Makes the request part of the trace of the call that it forwards, even if this process has no trace listener.</summary>
     internal void Continue(CallContext outer) => Live.Continue(outer);
 
     internal void SendTail(CallContext outer) => Live.SendFor(outer);

@@ -8,7 +8,7 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// A connection to one peer over the Cap'n Proto RPC protocol. The transport's loop receives the peer's messages and runs handlers and
-/// continuations. Safe for concurrent use. One gate guards the state of the protocol, and no foreign code runs under it.
+/// continuations. Safe for concurrent use. One lock guards the state of the protocol, and no foreign code runs under it.
 /// </summary>
 public sealed class RpcConnection : IAsyncDisposable, IDisposable
 {
@@ -72,7 +72,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     public static RpcConnection Start(FrameTransport transport, RpcOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(transport);
-        // A connection outlives the request that opens it. Its handlers must not see the AsyncLocal values of that one.
+        // A connection outlives the request that opens it, so its handlers must not inherit that request's AsyncLocal values.
         using var flow = ExecutionContext.SuppressFlow();
         var connection = new RpcConnection(transport, options ?? RpcOptions.Default);
         connection._core.Quota.Enter(connection.EndWithAbort, connection._core.Guard);
@@ -127,7 +127,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         {
             await WhenQuietAsync(time).ConfigureAwait(false);
 
-            // A peer that has sent no message, such as a check of the port, waits for no answer and would give none.
+            // A peer that has sent no message, such as a port check, expects no answers and would not answer the final question below.
             if (!_core.HasSpoken)
             {
                 break;
@@ -202,13 +202,13 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
         finally
         {
-            // The thread that would report the stop may be the one that has failed.
+            // Mark the transport as stopped here, because the thread that would normally do so may be the one that failed.
             _core.Transport.HasStopped();
         }
 
         if (!ReferenceEquals(CloseReason, reason))
         {
-            // The connection keeps its first reason, so nothing else tells of this exception.
+            // The connection had already ended for another reason, so this exception would otherwise be lost.
             Guard.Report(fault);
         }
     }

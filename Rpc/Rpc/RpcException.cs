@@ -102,7 +102,10 @@ public sealed class RpcException : WetwareException
     internal RpcException CanceledBy(CancellationToken token) =>
         new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token };
 
-    /// <summary>The exception for a caller with a token. A linked token can be signaled after the calls of its source.</summary>
+    /// <summary>
+    /// The exception to throw to a caller: an <c>OperationCanceledException</c> if a token canceled the call, otherwise this one. The
+    /// caller's <c>token</c> may not be signaled yet, because a linked token can be signaled after its source has canceled the call.
+    /// </summary>
     internal Exception ForCaller(bool isCanceled, CancellationToken token) =>
         isCanceled && token.IsCancellationRequested ? new OperationCanceledException(Message, this, token)
         : token.CanBeCanceled && Canceler.CanBeCanceled

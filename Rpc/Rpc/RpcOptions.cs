@@ -61,7 +61,7 @@ public sealed record RpcOptions
     /// </summary>
     public MemoryQuota? Memory { get; init; }
 
-    /// <summary>Slows down a peer whose calls fail or pile up. It belongs to one connection. Null for no limit.</summary>
+    /// <summary>Throttles a peer whose calls fail or pile up. An instance belongs to one connection. Null for no limit.</summary>
     public CallPace? Pace { get; init; }
 
     /// <summary>

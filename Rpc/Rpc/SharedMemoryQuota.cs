@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Limits the memory that the peers of several connections can make this process hold together. When it is exceeded, the owner that holds
-/// the most loses its largest connection, so that those that hold little continue. Three quarters are a reserve for preferred connections:
-/// others end first while these take no more. Safe for concurrent use.
+/// Limits the total memory that the peers of several connections can make this process hold. When the limit is exceeded, the owner that
+/// holds the most loses its largest connection, so that owners that hold little can continue. Three quarters of the limit are reserved for
+/// preferred connections: while those stay within the reserve, only other connections are ended. Safe for concurrent use.
 /// </summary>
 /// <param name="bytesMax">The limit in bytes.</param>
 public sealed class SharedMemoryQuota(long bytesMax)
@@ -22,7 +22,9 @@ public sealed class SharedMemoryQuota(long bytesMax)
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Adds a connection.</summary>
-    /// <param name="part">Ends the connection for a reason, on another thread. It also stands for the connection here.</param>
+    /// <param name="part">
+    /// Ends the connection for a reason, on another thread. The delegate is also the connection's key in this class.
+    /// </param>
     /// <param name="isPreferred">Returns whether it can use the reserve.</param>
     /// <param name="owner">Connections with equal owners count together; null if it counts alone.</param>
     internal void Add(Action<string> part, Func<bool> isPreferred, object? owner = null)

@@ -14,7 +14,9 @@ internal sealed record InputFile(AdditionalText Text, string Namespace, string A
 
     public ProjectSchema Item => new(FullPath, Namespace, Access, ImportFolders);
 
-    /// <summary>The build separates them by bars, because a semicolon starts a comment in the compiler's configuration.</summary>
+    /// <summary>
+    /// The build separates the folders by '|', because a semicolon starts a comment in the compiler's configuration file.
+    /// </summary>
     private string[] ImportFolders =>
         [.. ImportPath.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(folder => Path.Combine(ProjectFolder, folder))];
 

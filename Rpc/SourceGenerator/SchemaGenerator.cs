@@ -90,7 +90,7 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         warnings.UnionWith(found);
         return generated;
 
-        // The build would not notice a change of a file that it does not know.
+        // Read only files that the project lists, because the build would not notice a change to any other file.
         byte[]? Read(string path) =>
             files.TryGetValue(path, out var file) ? file.Read(cancellationToken)
             : File.Exists(path)

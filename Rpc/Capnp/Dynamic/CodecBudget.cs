@@ -1,8 +1,9 @@
 namespace Wetware.Capnp.Dynamic;
 
 /// <summary>
-/// Limits the time that a codec takes for one message, and the objects that it makes. A word of a message can stand for millions of empty
-/// structs, and two characters of text for a large one. Objects count before they exist, also those that a later value replaces.
+/// Limits the time that a text or JSON codec spends on one message, and the memory that it allocates. Small input can be costly: one word
+/// of a message can describe millions of empty structs, and two characters of text can describe a large struct. Each object is charged
+/// before it is allocated, even if a later value replaces it.
 /// </summary>
 /// <param name="bytesMax">The limit for bytes, and for steps. A step takes about as long as a byte of text.</param>
 internal sealed class CodecBudget(long bytesMax)
@@ -10,7 +11,7 @@ internal sealed class CodecBudget(long bytesMax)
     public const string TextSubject = "the text of the message";
     public const string MessageSubject = "the message";
 
-    /// <summary>The steps of printing a struct, even an empty one.</summary>
+    /// <summary>The minimum number of steps that printing a struct costs, even if the struct is empty.</summary>
     private const int StructSteps = 64;
 
     private readonly long _bytesMax = Checked(bytesMax);
@@ -47,7 +48,7 @@ internal sealed class CodecBudget(long bytesMax)
         }
     }
 
-    /// <summary>Counts the time for printing a struct. Absent fields take time too.</summary>
+    /// <summary>Charges the steps for printing a struct. Absent fields take time too.</summary>
     public void Print(int fields) => Steps(Math.Max(StructSteps, fields));
 
     public DynamicStructBuilder InitStruct(DynamicStructBuilder target, FieldSchema field)
@@ -70,17 +71,17 @@ internal sealed class CodecBudget(long bytesMax)
         return DynamicListBuilder.Init(element, target, count);
     }
 
-    /// <summary>Counts a list of structs.</summary>
+    /// <summary>Charges the memory of a list of structs.</summary>
     public void Structs(StructSize size, int count) => Words(1 + ((long)count * size.TotalWords));
 
-    /// <summary>Counts a text, and returns it.</summary>
+    /// <summary>Charges the memory of a text, and returns the text.</summary>
     public string Text(string text)
     {
         Elements(8, System.Text.Encoding.UTF8.GetByteCount(text) + 1L);
         return text;
     }
 
-    /// <summary>Counts data, or a text with its last zero, and returns it.</summary>
+    /// <summary>Charges the memory of data, or of a text with its NUL terminator, and returns the bytes.</summary>
     public byte[] Bytes(byte[] bytes, bool isText = false)
     {
         Elements(8, bytes.Length + (isText ? 1L : 0));

@@ -24,7 +24,7 @@ internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.
 
     public void Clear() => _length = 0;
 
-    /// <summary>Refuses now if this many further bytes do not fit.</summary>
+    /// <summary>Throws if this many more bytes would exceed the limit.</summary>
     public void Require(long bytes)
     {
         if (_length + bytes > _bytesMax)
@@ -56,7 +56,7 @@ internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.
 
     public void Write(string text) => Encoding.UTF8.GetBytes(text, Take(Encoding.UTF8.GetByteCount(text)));
 
-    /// <summary>Writes a number with the fewest digits that read back.</summary>
+    /// <summary>Writes a number with the fewest digits that parse back to the same value.</summary>
     public void WriteNumber<T>(T number)
         where T : IUtf8SpanFormattable
     {
@@ -65,7 +65,7 @@ internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.
         Advance(length);
     }
 
-    /// <summary>Writes text, with U+FFFD in the place of what is not UTF-8.</summary>
+    /// <summary>Writes text, and replaces invalid UTF-8 by U+FFFD.</summary>
     public void WriteRepaired(ReadOnlySpan<byte> text)
     {
         if (Utf8.IsValid(text))

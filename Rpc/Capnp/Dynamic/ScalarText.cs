@@ -7,7 +7,7 @@ internal static class ScalarText
 {
     private const int ShortCharacters = 80;
 
-    /// <summary>The start of a word of the input, for an error of one line.</summary>
+    /// <summary>Shortens a token of the input, so that an error message that quotes it fits on one line.</summary>
     public static string Short(string word) =>
         (word.Length <= ShortCharacters ? word : word[..ShortCharacters] + "...").ReplaceLineEndings(" ");
 
@@ -83,7 +83,7 @@ internal static class ScalarText
         {
             "inf" or "Infinity" => double.PositiveInfinity,
             "-inf" or "-Infinity" => double.NegativeInfinity,
-            // The quiet NaN without a sign, as in C++. The one of .NET has a sign.
+            // The quiet NaN with the sign bit clear, as in C++. double.NaN has the sign bit set.
             "nan" or "NaN" => BitConverter.UInt64BitsToDouble(0x7FF8_0000_0000_0000UL),
             _ when double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) => value,
             _ => throw new SchemaException($"'{Short(text)}' is not a number"),

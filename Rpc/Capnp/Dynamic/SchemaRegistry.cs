@@ -103,8 +103,8 @@ public sealed class SchemaRegistry
         }
     }
 
-    // A group is part of its struct, so it must not reach beyond it. Its scope is its parent, and scopes that circle are not reachable
-    // from any struct except a group, so groups nest finitely wherever reading starts.
+    // A group is stored inside its struct, so it must not extend beyond that struct. A group's scope must also be its parent. That rules
+    // out endless nesting: a cycle of groups cannot be reached from any real struct.
     private void CheckGroup(StructSchema schema, FieldSchema field)
     {
         if (!field.IsGroup)

@@ -30,7 +30,10 @@ internal static class JsonAnnotations
         return true;
     }
 
-    /// <summary>The discriminator in the value of a field. As in C++, only a flattened union gives its own name to its tag.</summary>
+    /// <summary>
+    /// The discriminator of the union in a field's value. As in C++, the tag's name defaults to the field's name only if the union is
+    /// flattened.
+    /// </summary>
     public static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>
         (field.IsGroup ? DiscriminatorOf(field.Annotations, IsFlattened(field, out _) ? field.Name : null) : null)
         ?? DiscriminatorOf(schema.Annotations, null);

@@ -6,7 +6,7 @@ namespace Wetware.Capnp.Json;
 /// <summary>Fills structs from JSON.</summary>
 internal sealed class JsonDecoder(CodecBudget budget)
 {
-    /// <summary>Characters of a prefix that cost as much time as the search for a field.</summary>
+    /// <summary>The number of prefix characters that cost one step of the budget, which is about the time of one field lookup.</summary>
     private const int StepCharacters = 16;
 
     public void Struct(JsonElement json, DynamicStructBuilder target, JsonDiscriminator? discriminator)
@@ -46,7 +46,7 @@ internal sealed class JsonDecoder(CodecBudget budget)
 
         budget.Steps((1L + target.Schema.Fields.Count) * (1 + (prefix.Length / StepCharacters)));
 
-        // Without its tag, a member of the union can still be known by its own name.
+        // If the tag property is absent, the active member of the union can still be identified by its property name.
         var isNamed = discriminator?.ValueName is null;
         if (discriminator is not null && properties.TryGetValue(prefix + discriminator.TagName, out var tag))
         {

@@ -8,7 +8,7 @@ namespace Wetware.Capnp.Json;
 /// <summary>Reads single values of JSON.</summary>
 internal static class JsonScalars
 {
-    // A search through a large enum for each value would take too long.
+    // Caches the JSON names of each enum, because a linear search of a large enum for every value would take too long.
     private static readonly ConditionalWeakTable<EnumSchema, Dictionary<string, ushort>> EnumNames = [];
 
     /// <summary>The bits of a number, truth value or enum's value.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Capnp.Json;
 /// <summary>The struct <c>Value</c> of json.capnp, which stands for any JSON.</summary>
 internal static class JsonValues
 {
-    /// <summary>Whether this is the struct. Any schema can claim its id, so the size counts too.</summary>
+    /// <summary>Whether a schema describes json.capnp's <c>Value</c>. Any schema can claim that id, so the size is checked too.</summary>
     public static bool Describes(StructSchema schema) => schema.Id == Value.TypeId && schema.Size == SizeOf<Value.Builder>();
 
     public static void Fill(JsonElement json, Value.Builder target, CodecBudget budget)

@@ -6,7 +6,8 @@ using Wetware.Capnp.Dynamic;
 namespace Wetware.Capnp.Json;
 
 /// <summary>
-/// Writes the tokens of JSON. The writer of the base library reserves several times the size of a string before a limit can refuse it.
+/// Writes JSON tokens. <c>Utf8JsonWriter</c> is not used, because it reserves several times the size of a string before a limit can reject
+/// the string.
 /// </summary>
 internal sealed class JsonWriter(LimitedOutput output, bool indented)
 {

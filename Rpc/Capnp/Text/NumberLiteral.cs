@@ -3,7 +3,7 @@ using Wetware.Capnp.Dynamic;
 
 namespace Wetware.Capnp.Text;
 
-/// <summary>The numbers of the schema language. As in C, 0x begins a hexadecimal one, and 0 an octal one.</summary>
+/// <summary>Parses number literals of the schema language. As in C, the prefix 0x means hexadecimal and the prefix 0 means octal.</summary>
 internal static class NumberLiteral
 {
     /// <summary>The same number in decimal notation.</summary>

@@ -65,7 +65,10 @@ internal struct TextLexer(string text)
         return Position < text.Length ? text[Position] : '\0';
     }
 
-    /// <summary>A string as UTF-8. Adjacent strings are joined. A backtick begins one that includes the end of its line.</summary>
+    /// <summary>
+    /// Reads a string literal as UTF-8. Adjacent literals are joined. A literal that starts with a backtick extends to the end of the line,
+    /// and includes the line break.
+    /// </summary>
     public byte[] Quoted()
     {
         var bytes = new List<byte>();

@@ -5,7 +5,9 @@ namespace Wetware.Capnp.Text;
 /// <summary>Reads values in the notation of the schema language. Use each instance once.</summary>
 internal ref struct TextParser(string text, CodecBudget budget)
 {
-    /// <summary>Characters that are skipped in one step. Each list around a character skips it once.</summary>
+    /// <summary>
+    /// The number of skipped characters that cost one step of the budget. A character is skipped once for each list that encloses it.
+    /// </summary>
     private const int StepCharacters = 16;
 
     private TextLexer _lexer = new(text);
@@ -17,7 +19,7 @@ internal ref struct TextParser(string text, CodecBudget budget)
             throw new SchemaException("the text is nested too deeply");
         }
 
-        // A value can stand for a struct whose first field it is.
+        // Shorthand: a bare value in place of a nested struct sets the struct's first field.
         if (depth > 0 && _lexer.Peek() != '(' && target.Schema.Fields is [{ Type.Kind: not TypeKind.Struct } first, ..])
         {
             Field(target, first, depth + 1);
@@ -126,7 +128,7 @@ internal ref struct TextParser(string text, CodecBudget budget)
     {
         if (type.Kind == TypeKind.Enum && _lexer.TryTake('('))
         {
-            // A number that the schema did not know when it was printed.
+            // An enum value that the schema does not name is printed as a number, so accept a number too.
             var number = ScalarText.Parse(_lexer.Word(), TypeKind.UInt16);
             _lexer.Expect(')');
             return number;

@@ -48,7 +48,10 @@ internal sealed class FileEmitter(SymbolTable symbols, SchemaNode file, string a
         return _code.ToString();
     }
 
-    /// <summary>Tells the runtime how the interfaces of a declaration and their methods are called, for traces.</summary>
+    /// <summary>
+    /// Emits an <c>RpcInterface</c> attribute for each interface in a declaration. It gives traces the names of the interface and its
+    /// methods.
+    /// </summary>
     /// <returns>Whether there are any.</returns>
     private bool Names(Symbol symbol)
     {

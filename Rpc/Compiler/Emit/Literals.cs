@@ -4,7 +4,7 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Spells values in C#.</summary>
+/// <summary>Formats values as C# literals.</summary>
 internal static class Literals
 {
     /// <summary>A scalar other than an enum.</summary>

@@ -63,7 +63,10 @@ internal static class Runtime
         };
     }
 
-    /// <summary>The static field that contains a pointer field's default. No name of a schema starts like it.</summary>
+    /// <summary>
+    /// The name of the static field that holds a pointer field's default. It starts with an underscore, so it cannot clash with a name from
+    /// a schema.
+    /// </summary>
     public static string DefaultName(SchemaField field) => $"_{Identifiers.Camel(field.Name).TrimStart('@')}Default";
 
     /// <summary>

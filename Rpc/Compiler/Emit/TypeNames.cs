@@ -127,7 +127,8 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             _ => $"{Runtime.Type(element.IsPointer ? "PointerList" : "ScalarList", wanted)}<{Argument(element, wanted)}>",
         };
 
-    // A Capability is a class, so no pointer can be viewed as one. In lists and as an argument it stays a pointer, for Capability.Read.
+    // Capability is a class, so it cannot be a typed view of a pointer. As a list element or type argument, an untyped capability therefore
+    // stays a pointer, which the user passes to Capability.Read.
     private string Argument(SchemaType? type, View wanted) =>
         type is null or { Kind: TypeKind.AnyPointer, Any: AnyKind.Capability } ? Runtime.Type("Pointer", wanted) : Of(type, wanted);
 

@@ -15,7 +15,10 @@ internal sealed class UnionSpace(ISpace outer)
 
     public List<int> Pointers { get; } = [];
 
-    /// <summary>The tag comes with the second member, so that an existing field can move into a new union.</summary>
+    /// <summary>
+    /// The union's tag is allocated when the second member is added, so that an existing field can move into a new union and keep its
+    /// offset.
+    /// </summary>
     public void AddMember()
     {
         if (++_members == 2)

@@ -8,7 +8,9 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
     /// <summary>No type arguments: all type parameters are AnyPointer.</summary>
     public static SchemaBrand None { get; } = new([]);
 
-    /// <summary>The scopes and the sizes of their arguments. It stops growing before it can overflow.</summary>
+    /// <summary>
+    /// The number of scopes plus the sizes of their type arguments. It is capped at <c>int.MaxValue</c>, so that sums cannot overflow.
+    /// </summary>
     public long Size { get; } = Math.Min(int.MaxValue, Scopes.Sum(scope => 1 + scope.Bindings.Sum(type => type?.Size ?? 0)));
 
     public int Depth { get; } = Scopes.SelectMany(scope => scope.Bindings).Max(type => type?.Depth) ?? 0;

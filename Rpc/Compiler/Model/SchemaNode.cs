@@ -33,7 +33,7 @@ internal sealed record SchemaNode
     /// <summary>False for a group and for a method's list of parameters or results.</summary>
     public bool IsDeclared => Kind != NodeKind.Struct || (!IsGroup && ScopeId != 0);
 
-    // The compiler passes these to other plugins. The C# generator does not read them.
+    // The compiler passes the next three properties to other plugins. The C# generator does not read them.
     public bool IsGeneric { get; init; }
 
     public (int Start, int End) Bytes { get; init; }

@@ -15,7 +15,10 @@ internal sealed record SchemaType(TypeKind Kind)
         init => (field, _element) = (value, (value?.Size ?? 0, value?.Depth ?? 0));
     }
 
-    /// <summary>The types and scopes that a request needs for it. Here they are shared, so they can be too many to visit.</summary>
+    /// <summary>
+    /// The number of types and scopes that a request needs to encode this type. In memory they are shared, so the number can be far too
+    /// large to enumerate.
+    /// </summary>
     public long Size => 1 + _element.Size + Brand.Size;
 
     public int Depth => 1 + Math.Max(_element.Depth, Brand.Depth);

@@ -36,7 +36,7 @@ internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> Requ
         return (RequestedFiles.Contains(file.Id) ? Requested : Shipped(file.Id)) ?? Identifiers.NamespaceOf(file.DisplayName);
     }
 
-    // The packages contain the code of the standard schemas.
+    // The code of the standard schemas ships in this library's packages, so their namespaces are fixed.
     private static string? Shipped(ulong file) =>
         file switch
         {

@@ -7,7 +7,9 @@ namespace Wetware.Compiler.Request;
 /// <summary>Converts the message that <c>capnp</c> passes to its plugins to the generator's model.</summary>
 internal static class RequestReader
 {
-    /// <summary>Each level of a type takes six of a message, so the usual limit is too low for types that a schema can spell.</summary>
+    /// <summary>
+    /// Each nesting level of a type takes six nesting levels of the message, so the default limit is too low for some valid schemas.
+    /// </summary>
     public static ReaderLimits Limits { get; } = ReaderLimits.Default with { NestingMax = 8 * CompilerLimits.NestingMax };
 
     /// <summary>Reads a request.</summary>

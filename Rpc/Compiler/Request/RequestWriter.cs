@@ -12,7 +12,7 @@ internal static class RequestWriter
         using var message = new MessageBuilder();
         var request = message.InitRoot<CodeGeneratorRequest.Builder>();
 
-        // The release of the reference compiler whose requests these equal.
+        // Report the version of the reference compiler (capnp) whose requests this writer reproduces.
         var version = request.InitCapnpVersion();
         (version.Major, version.Minor) = (1, 5);
         SchemaNode[] nodes = [.. schema.Nodes.Values];

@@ -15,7 +15,7 @@ internal static class TypeWriter
                 Write(target.List.InitElementType(), type.Element!);
                 break;
             case TypeKind.Enum or TypeKind.Struct or TypeKind.Interface:
-                // The three groups have the same layout.
+                // The groups for enum, struct and interface types have the same layout, so the one for structs serves all three.
                 var named = target.Struct;
                 named.TypeId = type.TypeId;
                 WriteBrand(named.InitBrand, type.Brand);

@@ -43,7 +43,8 @@ internal sealed class FileSet(Func<SourceText, string, SourceText?> find, bool r
             errors.Add(source.Error(0, $"the file has no id; add this line: @0x{file.Id:x};"));
         }
 
-        // Many projects have their own copy of a standard schema, which other standard schemas import too. The first one counts.
+        // Many projects have their own copy of a standard schema, while other standard schemas import the built-in copy. Both have the same
+        // id, so use the one that was loaded first.
         if (_scopes.GetValueOrDefault(file.Id) is { Parent: null } copy && (copy.Source.IsStandard || source.IsStandard))
         {
             return copy;

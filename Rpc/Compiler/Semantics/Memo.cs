@@ -6,7 +6,7 @@ namespace Wetware.Compiler.Semantics;
 internal sealed class Memo<T>(Func<Scope, T> compute)
     where T : class
 {
-    // Both parts are null during the computation.
+    // An entry whose Value and Fault are both null is still being computed. Reaching it again means that the definition is circular.
     private readonly Dictionary<Scope, (T? Value, CompileException? Fault)> _known = [];
 
     public T Of(Scope scope)

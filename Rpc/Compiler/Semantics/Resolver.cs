@@ -48,7 +48,8 @@ internal sealed class Resolver
             {
                 { TypeId: not 0 } when !_files.Scopes[part.TypeId].Syntax.IsType => $"'{name.Value}' is not a type",
                 { Kind: TypeKind.List, Element: null } => "a list needs the type of its elements, as in List(Text)",
-                // The reference compiler accepts lists of a third or later type parameter, so schemas with them exist.
+                // The reference compiler rejects a list of a type parameter only for the first two parameters. Existing schemas rely on
+                // that, so do the same.
                 { Element: { Kind: TypeKind.AnyPointer, Any: not (AnyKind.List or AnyKind.Capability), ParameterIndex: < 2 } } =>
                     "a list cannot contain AnyPointer, AnyStruct or a type parameter; put the element in a struct",
                 _ => null,

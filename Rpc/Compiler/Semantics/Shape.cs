@@ -4,7 +4,7 @@ using Wetware.Compiler.Syntax;
 
 namespace Wetware.Compiler.Semantics;
 
-/// <summary>A struct, a group or a field with its layout. It contains no values, so values can depend on it without a circle.</summary>
+/// <summary>A struct, a group or a field with its layout. It contains no values, so values can depend on it without a cycle.</summary>
 internal sealed class Shape(Declaration syntax, Shape? parent, ISpace space)
 {
     public Declaration Syntax => syntax;
@@ -33,7 +33,9 @@ internal sealed class Shape(Declaration syntax, Shape? parent, ISpace space)
     /// <summary>The fields and groups, in the order of their lowest ordinals.</summary>
     public OrderedDictionary<string, Shape> Fields { get; } = [];
 
-    /// <summary>Adds this to the fields of its parent, and that to its own parent, unless they are there.</summary>
+    /// <summary>
+    /// Adds this shape to its parent's fields, and likewise the parent to its own parent. Stops at a shape that was already added.
+    /// </summary>
     public void Enlist()
     {
         if (parent is not null && parent.Fields.TryAdd(syntax.Name, this))

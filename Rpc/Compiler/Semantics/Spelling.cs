@@ -21,7 +21,7 @@ internal static class Spelling
         return best is not null && Difference(best, meant) <= Math.Min(2, meant.Length / 2) ? $"; did you mean '{best}'?" : "";
     }
 
-    // The length of what remains without the common start and end.
+    // A cheap edit distance: the length of the longer name without the prefix and suffix that both share, ignoring case.
     private static int Difference(string left, string right)
     {
         (left, right) = (left.ToUpperInvariant(), right.ToUpperInvariant());

@@ -3,12 +3,12 @@ using Wetware.Capnp.Dynamic;
 
 namespace Wetware.Compiler.Tools;
 
-/// <summary>Unpacks one message at a time, because two packed bytes can stand for two thousand.</summary>
+/// <summary>Unpacks one message at a time, because two packed bytes can expand to about two thousand.</summary>
 internal sealed class PackedInput(ReadOnlyMemory<byte> packed, long bytesMax)
 {
     private const int StepBytes = 4096;
 
-    // The size of a message has its own check.
+    // These limits are only for parsing the segment table. The size of the message is checked separately.
     private static readonly ReaderLimits AnySize = new() { TraversalWordsMax = CompilerLimits.InputBytesMax / 8 };
 
     private readonly LimitedOutput _words = new(bytesMax, "the unpacked message");

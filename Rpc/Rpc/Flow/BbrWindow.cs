@@ -33,7 +33,7 @@ public sealed class BbrWindow : IFlowController
     private int _cycleIndex;
     private long _cycleSince;
 
-    /// <summary>Where the search is.</summary>
+    /// <summary>The current phase of the BBR state machine.</summary>
     public BbrPhase Phase { get; private set; } = BbrPhase.Startup;
 
     /// <summary>The estimated rate of the bottleneck in bytes per second.</summary>

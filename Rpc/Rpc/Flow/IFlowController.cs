@@ -12,7 +12,7 @@ public interface IFlowController
     /// </summary>
     long WindowBytes { get; }
 
-    /// <summary>A message leaves.</summary>
+    /// <summary>Reports that a message is being sent.</summary>
     /// <param name="bytes">Its size; at least 1.</param>
     /// <param name="now">The current time in nanoseconds, which never decreases.</param>
     /// <param name="limitedByWindow">Whether the sender had waited for the window. If not, the application is the bottleneck.</param>

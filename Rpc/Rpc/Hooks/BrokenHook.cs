@@ -1,6 +1,6 @@
 namespace Wetware.Rpc.Hooks;
 
-/// <summary>A reference on which every call fails with one error. The null capability is one.</summary>
+/// <summary>A reference on which every call fails with the same error. The null capability is such a reference.</summary>
 internal sealed class BrokenHook(RpcException error, bool isNull = false) : ClientHook
 {
     public override RpcException Error => error;

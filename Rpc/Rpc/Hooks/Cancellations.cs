@@ -2,7 +2,9 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Hooks;
 
-/// <summary>Passes a cancellation down a chain of calls, which a peer can make longer than any stack.</summary>
+/// <summary>
+/// Propagates a cancellation along a chain of calls. A peer can make the chain long enough to overflow the stack, so recursion is limited.
+/// </summary>
 internal static class Cancellations
 {
     /// <summary>Signals the token of a handler, and aborts its tail call. Deep in a chain, it continues from the thread pool.</summary>

@@ -13,7 +13,7 @@ internal abstract class ClientHook
     private int _references = 1;
     private StreamGate? _stream;
 
-    /// <summary>The most resolved promises of peers on any chain that leads here.</summary>
+    /// <summary>The largest number of resolved remote promises on any chain that leads to this hook.</summary>
     private int _promisesBefore;
 
     /// <summary>The target of a resolved promise; null if this is unresolved or not a promise. Borrowed.</summary>
@@ -25,14 +25,17 @@ internal abstract class ClientHook
     /// <summary>The error with which every call fails; null if there is none.</summary>
     public virtual RpcException? Error => null;
 
-    /// <summary>The window that streaming calls to this hook share.</summary>
+    /// <summary>The flow-control window that all streaming calls to this hook share.</summary>
     public StreamGate Stream => Resolution?.Innermost().Stream ?? _stream ?? MakeStream();
 
     /// <summary>Takes a call and delivers it to its object, after all calls that were delivered here before.</summary>
     /// <param name="call">The call. The hook owns it and completes it exactly once.</param>
     public abstract void Deliver(CallContext call);
 
-    /// <summary>Sends a mark behind all calls that were delivered here before. The mark reports where it arrives.</summary>
+    /// <summary>
+    /// Sends an ordering marker along the same route as all calls that were delivered here before, and behind them. The marker is told
+    /// where it arrives.
+    /// </summary>
     /// <param name="mark">Passed on once.</param>
     public virtual void Pass(IOrderMark mark) => mark.Arrived(this);
 
@@ -40,7 +43,7 @@ internal abstract class ClientHook
     /// <param name="listener">The listener. It is called on the thread that resolves the promise, under no lock.</param>
     public virtual void WhenSettled(ISettleListener listener) => listener.Settled(this);
 
-    /// <summary>Adds a count.</summary>
+    /// <summary>Adds a reference.</summary>
     public ClientHook AddReference()
     {
         var now = Interlocked.Increment(ref _references);
@@ -90,7 +93,10 @@ internal abstract class ClientHook
         return hook;
     }
 
-    /// <summary>Called before this promise is resolved. Tells the end of the target's chain how long it becomes.</summary>
+    /// <summary>
+    /// Called before this promise is resolved to <c>target</c>. Records the new length of the chain of promises in the hook at the chain's
+    /// end, so that the length can be limited.
+    /// </summary>
     /// <returns>The number of resolved promises of peers in the chain.</returns>
     public int Prolong(ClientHook target)
     {
@@ -124,7 +130,7 @@ internal abstract class ClientHook
     /// <summary>Completes when all streaming calls made so far have been answered. Fails if one of them failed.</summary>
     public async Task WhenStreamIdleAsync()
     {
-        // Calls that waited for a promise used the window of the promise.
+        // Wait for every hook in the chain: calls made before a promise was resolved used that promise's window.
         for (var hook = this; hook is not null; hook = hook.Resolution)
         {
             if (Volatile.Read(ref hook._stream) is { } stream)
@@ -137,10 +143,12 @@ internal abstract class ClientHook
     /// <summary>Creates the flow controller for <see cref="Stream"/>.</summary>
     protected virtual IFlowController NewFlowController() => new FixedWindow(Limits.WindowBytesMin);
 
-    /// <summary>The last count is gone.</summary>
+    /// <summary>Frees the hook's resources after its last reference was released.</summary>
     protected abstract void LetGo();
 
-    /// <summary>A hook releases its target, which can do the same. Deep in such a chain, this continues from the thread pool.</summary>
+    /// <summary>
+    /// Calls <c>LetGo</c>, which may release another hook, and so on. If that recursion gets too deep, it continues on the thread pool.
+    /// </summary>
     private void End()
     {
         if (!Nesting.TryEnter())

@@ -10,23 +10,29 @@ internal struct Continuations
 
     private Action? _waiting;
 
-    /// <summary>What waits; null if nothing does.</summary>
+    /// <summary>The registered continuations; null if there are none.</summary>
     public readonly Action? Waiting => Volatile.Read(in _waiting);
 
-    /// <summary>Whether the answer had arrived, or was disposed, when <see cref="Waiting"/> returned this.</summary>
+    /// <summary>
+    /// Whether a value of <see cref="Waiting"/> means that no more continuations are accepted, because the answer has arrived or was
+    /// disposed.
+    /// </summary>
     public static bool IsTaken(Action? waiting) => ReferenceEquals(waiting, s_taken);
 
     /// <summary>Adds a continuation.</summary>
     /// <param name="continuation">The code.</param>
-    /// <param name="before">What waited when the caller looked.</param>
-    /// <returns>False if that has changed.</returns>
+    /// <param name="before">The value of <c>Waiting</c> that the caller read.</param>
+    /// <returns>False if <c>Waiting</c> has changed since then.</returns>
     public bool TryAdd(Action continuation, Action? before) =>
         ReferenceEquals(Interlocked.CompareExchange(ref _waiting, before + continuation, before), before);
 
-    /// <summary>Returns what waits; null if nothing does. Later continuations are refused.</summary>
+    /// <summary>Removes and returns the registered continuations; null if there are none. Later continuations are refused.</summary>
     public Action? Take() => Interlocked.Exchange(ref _waiting, s_taken);
 
-    /// <summary>Runs continuations on this thread, or on the pool if they belong there, are several, or the stack is deep.</summary>
+    /// <summary>
+    /// Runs a single continuation on this thread. Uses the thread pool instead if <c>isElsewhere</c> is set, if there are several
+    /// continuations, or if the stack is deep.
+    /// </summary>
     public static void Run(Action? continuations, bool isElsewhere)
     {
         if (continuations is null)
@@ -36,7 +42,7 @@ internal struct Continuations
 
         if (isElsewhere || !continuations.HasSingleTarget || !Nesting.TryEnter())
         {
-            // One that blocks must not hold up the others.
+            // Queue each continuation separately, so that one that blocks does not delay the others.
             foreach (var continuation in Delegate.EnumerateInvocationList(continuations))
             {
                 WorkItem.Queue(continuation);

@@ -7,7 +7,7 @@ using Wetware.Rpc.Tracing;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A connection, as hooks and calls see it. The methods take the connection's gate or run foreign code. They must not be called under a
+/// A connection, as hooks and calls see it. The methods take the connection's lock or run foreign code. They must not be called under a
 /// lock.
 /// </summary>
 internal interface ILink
@@ -53,7 +53,7 @@ internal interface ILink
     /// <returns>The caller owns one reference. Null if the question has ended.</returns>
     PipelineHook? Pipeline(OutgoingCall call, uint version, PipelinePath path);
 
-    /// <summary>Sends a mark behind the calls to a remote capability.</summary>
+    /// <summary>Sends an ordering marker behind the earlier calls to a remote capability.</summary>
     void Pass(RemoteHook hook, IOrderMark mark);
 
     /// <summary>Adds a listener to a promise of the peer.</summary>

@@ -1,15 +1,16 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A mark that travels behind the calls to a hook. When it arrives, all of those calls have been delivered. A disembargo is one.
+/// An ordering marker, which takes the same route as the earlier calls to a hook. When it arrives, all those calls have been delivered. A
+/// Disembargo message is an example.
 /// </summary>
 internal interface IOrderMark
 {
-    /// <summary>The mark passes a remote capability. It may travel on from there.</summary>
+    /// <summary>Called when the marker reaches a remote capability. The marker may continue from there.</summary>
     /// <param name="hook">Borrowed.</param>
     void ComesBy(RemoteHook hook);
 
-    /// <summary>The mark has passed all queues.</summary>
-    /// <param name="hook">The last hook on the mark's way. Borrowed.</param>
+    /// <summary>Called when the marker has passed all queues on its route.</summary>
+    /// <param name="hook">The last hook on the marker's route. Borrowed.</param>
     void Arrived(ClientHook hook);
 }

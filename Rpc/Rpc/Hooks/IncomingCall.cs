@@ -5,8 +5,9 @@ using Wetware.Rpc.Tracing;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A call from a peer: an entry of the answer table. Pooled. It has two owners: the table, until the peer has finished the call, and the
-/// delivery, until the call has been handled. Some members are guarded by the connection's gate; their comments say so.
+/// A call from a peer: an entry of the answer table. Pooled. Two references keep it from being recycled: the table holds one until the peer
+/// has finished the call, and the other lasts until the call has been handled. Some members are guarded by the connection's lock; their
+/// comments say so.
 /// </summary>
 internal sealed class IncomingCall : CallContext
 {
@@ -27,31 +28,37 @@ internal sealed class IncomingCall : CallContext
     /// <summary>The memory that the call takes from the budget of calls in progress, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The memory that it takes after its return, until the peer finishes it. Guarded by the connection's gate.</summary>
+    /// <summary>The memory that it takes after its return, until the peer finishes it. Guarded by the connection's lock.</summary>
     public long HeldBytes { get; set; }
 
-    /// <summary>Whether the peer wants the results to stay here, for a question of this side.</summary>
+    /// <summary>
+    /// Whether the peer asked this side to keep the results instead of sending them, because they will answer a question of this side (a
+    /// tail call).
+    /// </summary>
     public bool KeepsResults { get; private set; }
 
-    /// <summary>Whether the peer only makes pipelined calls on the results and wants no Return. Guarded by the connection's gate.</summary>
+    /// <summary>Whether the peer only makes pipelined calls on the results and wants no Return. Guarded by the connection's lock.</summary>
     public bool IsOnlyPipelined { get; set; }
 
-    /// <summary>Whether a question of this side will receive the results. Guarded by the connection's gate.</summary>
+    /// <summary>Whether a question of this side will receive the results. Guarded by the connection's lock.</summary>
     public bool IsTaken { get; set; }
 
-    /// <summary>Whether the table has removed the call. Guarded by the connection's gate.</summary>
+    /// <summary>Whether the table has removed the call. Guarded by the connection's lock.</summary>
     public bool IsForgotten { get; set; }
 
-    /// <summary>Whether the call was forwarded to the same peer, which takes the results there. Guarded by the connection's gate.</summary>
+    /// <summary>
+    /// Whether the call was forwarded back to the peer as a tail call, so that the peer takes the results from that call. Guarded by the
+    /// connection's lock.
+    /// </summary>
     public bool IsTailed { get; set; }
 
-    /// <summary>The exports in the results, one entry per reference. Guarded by the connection's gate.</summary>
+    /// <summary>The exports in the results, one entry per reference. Guarded by the connection's lock.</summary>
     public List<uint> ResultExports { get; } = [];
 
-    /// <summary>Whether Return was sent. Guarded by the connection's gate.</summary>
+    /// <summary>Whether Return was sent. Guarded by the connection's lock.</summary>
     public bool IsReturned { get; set; }
 
-    /// <summary>Starts an answer.</summary>
+    /// <summary>Takes an entry from the pool, and initializes it for a received call.</summary>
     public static IncomingCall Rent(
         ILink link,
         uint answerId,
@@ -69,7 +76,7 @@ internal sealed class IncomingCall : CallContext
         call.InterfaceId = interfaceId;
         call.MethodId = methodId;
         call.Params = parameters;
-        // The bootstrap question is answered at once.
+        // Only the bootstrap question has no parameters. It is answered at once, so it is not charged.
         call.Bytes = parameters is null ? 0 : HeapCosts.Call + parameters.HeapBytes;
         call.KeepsResults = keepsResults;
         call.IsOnlyPipelined = false;
@@ -142,7 +149,7 @@ internal sealed class IncomingCall : CallContext
 
     internal override void CompleteWith(RpcMessage results)
     {
-        // A message that was received from one connection must be laid out again for another.
+        // Results that were received from a connection cannot be sent as they are. Copy them into a new Return message.
         if (!results.IsBuilder)
         {
             var copy = results.CopyResults();
@@ -155,7 +162,7 @@ internal sealed class IncomingCall : CallContext
 
     internal override void Fail(RpcException error)
     {
-        // The results that were built are not sent.
+        // Discard any results that the handler built before it failed.
         var unsent = ResultsMessage;
         ResultsMessage = null;
         unsent?.Release();
@@ -195,8 +202,8 @@ internal sealed class IncomingCall : CallContext
             }
         }
 
-        // Pipelined calls on the results are forwarded before the calls that the peer makes after it has the results. If the call was
-        // forwarded to the peer, its pipelined calls end there, and here they are only dropped.
+        // Forward the pipelined calls before sending Return, so that calls which the peer makes after it has the results cannot overtake
+        // them. If this call was forwarded to the peer, the peer handles its pipelined calls, and they are only dropped here.
         Span?.End(IsTailed ? null : error?.TypeName, error?.Message, IsCanceled);
         Span = null;
         Trace = null;

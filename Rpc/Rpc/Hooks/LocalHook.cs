@@ -11,7 +11,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
 {
     private CallQueue? _calls;
 
-    // One for all references together, and one for each call that runs or waits. Invariant: it never rises from zero again.
+    // The use count: one for all references together, plus one for each running or waiting call. Invariant: once zero, it stays zero.
     private int _uses = 1;
 
     /// <summary>The {CapabilitySet{TServer}} that created the reference; null if none did.</summary>
@@ -50,7 +50,10 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         return calls;
     }
 
-    /// <summary>Keeps the object alive for a call. That is no reference, so a stream's sender stops waiting without it.</summary>
+    /// <summary>
+    /// Keeps the object alive for a call. This is not a reference, so a stream's sender still stops waiting when the last reference is
+    /// released.
+    /// </summary>
     public void AddUse() => Invariant.Check(Interlocked.Increment(ref _uses) > 1);
 
     /// <summary>Undoes <see cref="AddUse"/>. Must not be called under a lock.</summary>
@@ -83,13 +86,13 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         }
     }
 
-    /// <summary>Starts the call on an empty stack. Later calls wait for it, so that the order stays.</summary>
+    /// <summary>Starts the call from the thread pool, on a fresh stack. Later calls wait for it, so that the order is preserved.</summary>
     private void Postpone(CallContext call)
     {
         var calls = HoldCalls();
         if (!calls.TryQueue(call))
         {
-            // It was canceled, so that no handler will run.
+            // The call was canceled, so no handler will run, and it can be completed on this stack.
             call.Run(this);
         }
 

@@ -7,8 +7,8 @@ using Wetware.Rpc.Tracing;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The run of a call on a local object: the handler, the later calls that wait for it, and the outcome of its tail call, which counts once
-/// the handler has returned too. Belongs to one call and is reused with it.
+/// The execution of a call on a local object: the handler, the later calls that wait for it, and the outcome of its tail call. That outcome
+/// completes the call only after the handler has returned too. Belongs to one call and is reused with it.
 /// </summary>
 internal sealed class LocalRun
 {
@@ -29,7 +29,10 @@ internal sealed class LocalRun
         _onHandled = new(Guard.Unowned, () => Owner.Run(static run => run.Handled(), this));
     }
 
-    /// <summary>A caller on a connection would wait for ever for an answer that a fault has lost.</summary>
+    /// <summary>
+    /// Handles unexpected exceptions. For a remote call it ends the connection; otherwise the caller would wait forever for the lost
+    /// answer.
+    /// </summary>
     private Guard Owner => (_call as IncomingCall)?.Link?.Guard ?? Guard.Unowned;
 
     /// <summary>Starts the handler.</summary>
@@ -51,7 +54,7 @@ internal sealed class LocalRun
     /// <summary>Keeps the outcome of the tail call while the handler has not returned.</summary>
     /// <param name="results">The results. Ownership passes if they are kept.</param>
     /// <param name="error">The error; null if the call succeeded.</param>
-    /// <returns>False if the handler has returned, so that the outcome counts at once.</returns>
+    /// <returns>False if the handler has returned, so the caller must complete the call now.</returns>
     public bool KeepsOutcome(RpcMessage? results, RpcException? error)
     {
         lock (_call.Gate)
@@ -71,7 +74,8 @@ internal sealed class LocalRun
     /// <summary>Ends the call with the outcome of its tail call, or with its own if it has none.</summary>
     public void End(RpcMessage? tailResults, RpcException? error)
     {
-        // The object continues only after the outcome has been sent. By then, this object may be reused for another call.
+        // Waiting calls may start only after the outcome has been sent. By then, this LocalRun may serve another call, so copy the field
+        // first.
         var held = _held;
         _held = null;
         _tailResults = null;
@@ -102,13 +106,15 @@ internal sealed class LocalRun
 
     private ValueTask Begin(LocalHook target) => _call.Span is { } span ? DispatchIn(span, target) : Dispatch(target);
 
-    // The thread that starts a handler is an accident, and may block for the answer. So the handler must not return to its context.
+    // Any thread may happen to start a handler, and that thread may then block for the answer. If the handler's awaits captured that
+    // thread's context, they could deadlock.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private ValueTask BeginOutsideContext(LocalHook target) => AwaitContext.RunOutside(() => Begin(target));
 
     private ValueTask Dispatch(LocalHook target)
     {
-        // An async handler restores the context itself. Any other one would leave its AsyncLocal values to later calls.
+        // An async method restores the ExecutionContext when it returns. A handler that is not async does not, and would leak its
+        // AsyncLocal values to later calls.
         var context = ExecutionContext.Capture();
         try
         {
@@ -172,7 +178,8 @@ internal sealed class LocalRun
         }
         catch (OperationCanceledException own) when (!_call.IsCanceled)
         {
-            // The caller has canceled nothing, and needs to know what was, such as a request of the handler that timed out.
+            // The caller did not cancel, so something inside the handler did, such as a request that timed out. Report it as a failure with
+            // its own message.
             error = new RpcException(RpcErrorType.Failed, own.Message, null, own);
         }
         catch (Exception thrown)

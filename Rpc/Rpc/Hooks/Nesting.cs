@@ -10,7 +10,7 @@ internal static class Nesting
     private static int t_depth;
 
     /// <summary>Enters a level. Call <see cref="Leave"/> afterwards if this returned true.</summary>
-    /// <returns>False if the stack is deep enough.</returns>
+    /// <returns>False if the limit is reached. The caller must then continue on the thread pool.</returns>
     public static bool TryEnter()
     {
         if (t_depth >= Limits.NestedCallsMax)

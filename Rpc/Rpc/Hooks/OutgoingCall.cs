@@ -8,8 +8,8 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A call as its caller sees it: first a request, then an answer, whose capabilities can be called before it arrives. Pooled. It has two
-/// owners: the user and the delivery. It returns to the pool when both have released it. <see cref="Version"/> distinguishes a stale handle
-/// from a valid one.
+/// owners: the user's handle, and the hook or connection that delivers it. It returns to the pool when both have released it.
+/// <see cref="Version"/> distinguishes a stale handle from a valid one.
 /// </summary>
 internal sealed class OutgoingCall : CallContext
 {
@@ -43,7 +43,7 @@ internal sealed class OutgoingCall : CallContext
     public bool IsSettled => Volatile.Read(ref _settled);
 
     /// <summary>
-    /// Whether the peer keeps the results for itself, so that this side does not learn the outcome. Guarded by the connection's gate.
+    /// Whether the peer keeps the results for itself, so that this side does not learn the outcome. Guarded by the connection's lock.
     /// </summary>
     public bool IsAnsweredElsewhere { get; set; }
 
@@ -53,7 +53,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The code that sent the call; null unless <see cref="LeakDetector"/> records it.</summary>
     public StackTrace? Origin { get; set; }
 
-    /// <summary>Whether this call passes another one on.</summary>
+    /// <summary>Whether this is a tail call, whose outcome becomes that of another call.</summary>
     public bool IsTail => _outer is not null;
 
     /// <summary>The largest size that the request can have on the wire.</summary>
@@ -80,7 +80,7 @@ internal sealed class OutgoingCall : CallContext
         return call;
     }
 
-    /// <summary>Puts the request into the trace of the call that it passes on.</summary>
+    /// <summary>Makes the request part of the trace of <c>outer</c>, the call that it forwards.</summary>
     public void Continue(CallContext outer) => Trace = outer.TraceOfCalls;
 
     /// <summary>
@@ -168,7 +168,7 @@ internal sealed class OutgoingCall : CallContext
         }
     }
 
-    /// <summary>Called when the call has become a question. Runs under the connection's gate.</summary>
+    /// <summary>Called when the call has become a question. Runs under the connection's lock.</summary>
     public void BindTo(ILink link, uint questionId)
     {
         lock (Gate)
@@ -228,7 +228,7 @@ internal sealed class OutgoingCall : CallContext
         }
         else if (!IsSettled && Abandon(version))
         {
-            // The connection will not use it again, so the delivery's ownership ends here too.
+            // The connection will not use this call again, so its reference is dropped here too.
             Span?.End("canceled", "the answer was disposed", isCanceled: true);
             waiting = _continuations.Take();
             DropOwner();
@@ -282,7 +282,8 @@ internal sealed class OutgoingCall : CallContext
                 return false;
             }
 
-            // The user's ownership ends with the version, so the user still owns it here.
+            // Dispose changes the version before it drops the user's reference. The version still matches, so the object is alive and this
+            // reference keeps it so.
             Interlocked.Increment(ref _owners);
             link = _link;
         }
@@ -293,7 +294,7 @@ internal sealed class OutgoingCall : CallContext
         return isOurs;
     }
 
-    // Pipelined calls on the results are forwarded before the calls that the caller makes after it has the results.
+    // Forward the pipelined calls before the caller sees the results, so that the caller's later calls cannot overtake them.
     private void Settle(RpcMessage? response, RpcException? error)
     {
         error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
@@ -329,7 +330,8 @@ internal sealed class OutgoingCall : CallContext
         }
         else if (_outer is { } outer)
         {
-            // From here on, the other call owns the results, and pipelined calls find them there. The use of this object is over.
+            // The outer call takes ownership of the results, and pipelined calls find them there. The new version invalidates all handles
+            // to this call.
             uint version;
             lock (Gate)
             {
@@ -354,13 +356,13 @@ internal sealed class OutgoingCall : CallContext
         }
         else
         {
-            // The code that continues may reuse this object.
+            // Read the field first, because a continuation may dispose this object and so return it to the pool.
             var isElsewhere = _continuesElsewhere;
             Continuations.Run(_continuations.Take(), isElsewhere);
         }
     }
 
-    // Apart from the caller, which would otherwise allocate the closure for every call.
+    // A separate method, because a lambda in the caller would allocate its closure for every call.
     private void PassOnElsewhere(CallContext outer, RpcMessage? response, RpcException? error, uint version) =>
         ((outer as IncomingCall)?.Link?.Guard ?? ConnectionGuard).Queue(call => call.PassOn(outer, response, error, version), this);
 

@@ -6,7 +6,7 @@ internal sealed class PipelineHook(ILink link, uint questionId, PipelinePath pat
     /// <summary>The id of the question. It is valid until <see cref="ClientHook.Resolution"/> is set.</summary>
     public uint QuestionId => questionId;
 
-    /// <summary>Where in the results.</summary>
+    /// <summary>The path to the capability within the results.</summary>
     public PipelinePath Path => path;
 
     public override bool IsUnsettled => Resolution is null;

@@ -54,7 +54,7 @@ internal struct Pipelined
     }
 
     /// <summary>A pipelined capability.</summary>
-    /// <param name="Path">Where in the results.</param>
+    /// <param name="Path">The path to the capability within the results.</param>
     /// <param name="Promise">The promise, if the call itself must resolve it. The call then owns one reference.</param>
     /// <param name="Capability">The capability that was handed out.</param>
     internal readonly record struct Entry(PipelinePath Path, PromiseHook? Promise, Capability Capability)

@@ -58,7 +58,7 @@ internal sealed class PromiseHook : ClientHook
 
     /// <summary>Resolves the promise. Only the first call has an effect.</summary>
     /// <param name="target">The target. The promise takes over one reference.</param>
-    /// <returns>Whether this was the first settling.</returns>
+    /// <returns>False if the promise had already been resolved.</returns>
     public bool Settle(ClientHook target)
     {
         if (LeadsHere(target))
@@ -110,8 +110,8 @@ internal sealed class PromiseHook : ClientHook
         target?.Release();
     }
 
-    // Each call that fails here breaks the promises of its results, and so on down a pipeline of any length. Calls that fail have no
-    // order to keep, so another thread can continue.
+    // Each call that fails here breaks the promises for its own results, recursively, along a pipeline of any length. Failing calls have no
+    // order to preserve, so the thread pool can continue when the stack gets deep.
     private void Break(ClientHook target)
     {
         if (Nesting.TryEnter())
@@ -162,7 +162,9 @@ internal sealed class PromiseHook : ClientHook
         return false;
     }
 
-    /// <summary>Adds an item to the first unresolved promise of the chain, which can be longer than any stack.</summary>
+    /// <summary>
+    /// Queues an item at the first unresolved promise of the chain. It does not recurse, because a long chain could overflow the stack.
+    /// </summary>
     /// <returns>The target at the end of the chain, if all promises are resolved.</returns>
     private ClientHook? Enqueued(object item)
     {

@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A remote capability: an import, or a capability in results that have not arrived. When the peer resolves a promise, later calls take the
-/// new route. The mutable state is guarded by the connection's gate.
+/// new route. The mutable state is guarded by the connection's lock.
 /// </summary>
 internal abstract class RemoteHook(ILink link) : ClientHook
 {
@@ -34,7 +34,7 @@ internal abstract class RemoteHook(ILink link) : ClientHook
         }
     }
 
-    /// <summary>Sets the new route. Runs once, under the gate.</summary>
+    /// <summary>Sets the new route. Runs once, under the connection's lock.</summary>
     /// <param name="target">The new target. The hook takes over one reference.</param>
     public void Redirect(ClientHook target)
     {
@@ -42,7 +42,7 @@ internal abstract class RemoteHook(ILink link) : ClientHook
         Volatile.Write(ref _redirect, target);
     }
 
-    /// <summary>Adds a listener for the resolution. Runs under the gate.</summary>
+    /// <summary>Adds a listener for the resolution. Runs under the connection's lock.</summary>
     public void AddListener(ISettleListener listener) => (_listeners ??= []).Add(listener);
 
     /// <summary>Notifies the listeners. Must not run under a lock.</summary>

@@ -158,7 +158,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>A Disembargo, there or back.</summary>
+    /// <summary>Creates a Disembargo: the request (senderLoopback) or its echo (receiverLoopback), as <c>tag</c> selects.</summary>
     public static RpcMessage NewDisembargo(RemoteHook target, ushort tag, uint embargoId)
     {
         var message = NewBuilt(Wire.Disembargo, Wire.OneWordOnePointer);
@@ -186,8 +186,8 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>Looks at a received frame.</summary>
-    /// <param name="frame">Ownership passes.</param>
+    /// <summary>Opens a received frame as a message, and reads its kind.</summary>
+    /// <param name="frame">Ownership passes to this method.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static RpcMessage FromFrame(Frame frame)
     {
@@ -244,7 +244,7 @@ internal sealed class RpcMessage : FramedMessage
     /// <param name="hook">The capability. The message takes over one reference.</param>
     public void AddCapability(ClientHook hook) => Arena.Capabilities.Add(new Capability(hook));
 
-    /// <summary>Names the code that must dispose the message, as the origin of its capabilities.</summary>
+    /// <summary>Records the stack of the code that must dispose the message in each of its capabilities, for leak reports.</summary>
     /// <param name="origin">Null changes nothing.</param>
     public void Attribute(System.Diagnostics.StackTrace? origin)
     {
@@ -301,7 +301,7 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>Removes the message's memory from the budget.</summary>
     public void LeaveBudget() => Builder.LeaveBudget();
 
-    /// <summary>Adds a count.</summary>
+    /// <summary>Adds a reference.</summary>
     public RpcMessage Share()
     {
         Hold();

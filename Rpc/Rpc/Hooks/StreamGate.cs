@@ -7,8 +7,8 @@ using Wetware.Rpc.Flow;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The window of the streaming calls to one object, and the callers that wait for it. A call is always sent at once. The caller then waits
-/// for permission to make the next one, so a message larger than the window is still sent.
+/// The flow-control window of the streaming calls to one object, and the callers that wait for it. A call is always sent at once. The
+/// caller then waits for permission to make the next one, so a message larger than the window is still sent.
 /// </summary>
 internal sealed class StreamGate(IFlowController flow)
 {
@@ -25,7 +25,7 @@ internal sealed class StreamGate(IFlowController flow)
     public RpcException? Error => Volatile.Read(ref _error);
 
     /// <summary>Sends a streaming call.</summary>
-    /// <param name="call">Filled in; ownership passes.</param>
+    /// <param name="call">Filled in; ownership passes to this method.</param>
     /// <param name="bytes">The size of its message.</param>
     /// <returns>Completes when the next call may be made. Fails once any call of the stream has failed.</returns>
     public ValueTask SendAsync(OutgoingCall call, long bytes)

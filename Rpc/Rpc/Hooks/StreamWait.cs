@@ -1,9 +1,9 @@
 namespace Wetware.Rpc.Hooks;
 
-/// <summary>A wait for a stream that a token can end.</summary>
+/// <summary>Waits for a stream in a way that a cancellation token can interrupt.</summary>
 internal static class StreamWait
 {
-    /// <summary>Waits for the task. If it fails after the token has ended the wait, that is no unobserved exception.</summary>
+    /// <summary>Waits for the task. If the task fails after the wait was canceled, its exception is observed and ignored.</summary>
     public static async Task UntilAsync(Task task, CancellationToken cancellationToken)
     {
         try

@@ -3,12 +3,12 @@ namespace Wetware.Rpc.Link;
 /// <summary>The decision about a received call.</summary>
 internal enum Admission
 {
-    /// <summary>It starts.</summary>
+    /// <summary>The call starts now.</summary>
     Start,
 
-    /// <summary>It waits until calls in progress have ended.</summary>
+    /// <summary>The call waits until calls in progress have ended.</summary>
     Wait,
 
-    /// <summary>Too many wait already.</summary>
+    /// <summary>The call is refused, because too many calls are waiting, or because the peer keeps too many results unfinished.</summary>
     Refuse,
 }

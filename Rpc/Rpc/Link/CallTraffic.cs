@@ -37,7 +37,7 @@ internal sealed class CallTraffic(LinkCore core)
     {
         if (hook.Resolution is { } resolution)
         {
-            // The original call is passed on, so that a call that returns to its sender from there still becomes a tail call.
+            // Deliver the original call, not a copy, so that it can still become a tail call if the resolution leads back to its sender.
             resolution.Deliver(call);
         }
         else if (call is IncomingCall incoming)
@@ -197,7 +197,7 @@ internal sealed class CallTraffic(LinkCore core)
             core.FlushCall();
         }
 
-        // A silent peer must not collect more calls than its quota allows.
+        // Charge the new question, so that calls to a peer that never answers cannot pile up beyond its memory quota.
         core.Quota.Report(core.HeapBytes);
     }
 
@@ -210,10 +210,11 @@ internal sealed class CallTraffic(LinkCore core)
         : !HasRoomFor(call.Params!.CapabilityCount) ? TooManyExports()
         : null;
 
-    // What the peer accepts is not known. Peers that exchange larger frames than the default raise the option on both sides.
+    // The peer's frame limit is not known, so assume the default or this side's own limit, whichever is larger. Peers that exchange larger
+    // frames raise the option on both sides.
     private long FrameBytesMax => Math.Max(Limits.FrameBytesMax, core.Options.FrameBytesMax);
 
-    // The peer would end the connection, and with it all other calls.
+    // An oversized message fails here. If it were sent, the peer would end the connection and so fail all other calls too.
     private RpcException TooLarge(string what, long bytes) =>
         RpcException.From(WetwareException.TooLarge(what, bytes, new ExceededLimit(nameof(FrameBytesMax), FrameBytesMax)));
 
@@ -222,7 +223,7 @@ internal sealed class CallTraffic(LinkCore core)
 
     private static RpcException Overloaded(string reason) => new(RpcErrorType.Overloaded, reason);
 
-    // This also counts capabilities that were sent before and those of the peer itself. Only a peer that leaks references comes so close
-    // to the limit.
+    // An upper bound: it also counts capabilities that are already exported or that belong to the peer. That is harmless, because only a
+    // peer that leaks references comes so close to the limit.
     private bool HasRoomFor(int capabilities) => capabilities == 0 || core.Tables.Exports.Count + capabilities <= core.Options.ExportsMax;
 }

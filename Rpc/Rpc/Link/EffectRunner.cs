@@ -22,7 +22,10 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
         }
     }
 
-    /// <summary>Starts waiting calls while the budget allows it. Only the thread to which the budget gave the turn calls this.</summary>
+    /// <summary>
+    /// Starts waiting calls while the budget allows it. One thread does this at a time: the one to which the budget's <c>Done</c> or
+    /// <c>Sent</c> returned true.
+    /// </summary>
     public void StartWaiting()
     {
         while (budget.NextWaiting() is { } waiting)

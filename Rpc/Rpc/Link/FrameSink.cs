@@ -27,7 +27,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
 
     public void Received(Frame frame)
     {
-        // If a frame had partly arrived, it is this one. From here on, its message is charged.
+        // Any partly received frame is now complete. From here on, its memory is charged as a message instead.
         (core.PartialBytes, core.HasSpoken) = (0, true);
         core.Connection.Silence?.FrameReceived();
         try
@@ -106,7 +106,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         core.Tables.Outbox.Written(bytes);
         if (core.Budget.Sent())
         {
-            // The sender continues. Calls that waited for room start on the thread pool.
+            // Start the calls that waited for room in the send queue on the thread pool, so that this thread can continue to send.
             core.Guard.Queue(static effects => effects.StartWaiting(), core.Effects);
         }
     }

@@ -4,10 +4,10 @@ using Wetware.Rpc.Vat;
 namespace Wetware.Rpc.Link;
 
 /// <summary>
-/// Limits the memory that one peer's calls take. When the budget is exceeded, or when too much waits to be sent to the peer, its calls
-/// wait, with the order marks behind them. All other messages are still processed, so two peers that both wait cannot block each other.
-/// Further calls fail at once if a peer keeps too many results by not finishing its calls, because it may wait for one of them before it
-/// finishes others. Invariant: no call overtakes a waiting one.
+/// Limits the memory that one peer's calls take. When the budget is exceeded, or when too much is queued for the peer, its calls wait, and
+/// so do the disembargoes that follow them. All other messages are still processed, so two peers that both wait cannot deadlock. If a peer
+/// keeps too many results by not finishing its calls, further calls fail at once instead of waiting, because the peer may need one of their
+/// answers before it finishes the others. Invariant: no call overtakes a waiting one.
 /// </summary>
 internal sealed class InboundBudget(RpcOptions options, Tables tables)
 {
@@ -23,7 +23,9 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     /// <summary>The memory of the calls in progress and of those that wait, in bytes. Read without a lock.</summary>
     public long Bytes => Volatile.Read(ref _inProgress) + Volatile.Read(ref _waitingBytes) + ((long)_waiting.Count * HeapCosts.Waiting);
 
-    /// <summary>Decides about a received call, or about a mark, which has no bytes.</summary>
+    /// <summary>
+    /// Decides whether a received call starts, waits or is refused. Also used for a disembargo's ordering marker, whose size is zero.
+    /// </summary>
     public Admission Admit(in Effect effect, long bytes)
     {
         lock (_gate)
@@ -53,7 +55,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         }
     }
 
-    /// <summary>A call has ended.</summary>
+    /// <summary>Returns the bytes of a call that has ended to the budget.</summary>
     /// <returns>Whether the caller must start waiting calls until <see cref="NextWaiting"/> returns null.</returns>
     public bool Done(long bytes)
     {
@@ -85,8 +87,8 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         }
     }
 
-    /// <summary>Something was sent.</summary>
-    /// <returns>As of <see cref="Done"/>.</returns>
+    /// <summary>Called when messages were written, so that the send queue may have room again.</summary>
+    /// <returns>Whether the caller must start waiting calls, as after <see cref="Done"/>.</returns>
     public bool Sent()
     {
         lock (_gate)
@@ -102,7 +104,10 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         }
     }
 
-    /// <summary>The next call that may start. Null ends the turn that <see cref="Done"/> gave.</summary>
+    /// <summary>
+    /// Returns the next waiting call that may start. After null, the caller must stop until <see cref="Done"/> or <c>Sent</c> returns true
+    /// again.
+    /// </summary>
     public Effect? NextWaiting()
     {
         lock (_gate)

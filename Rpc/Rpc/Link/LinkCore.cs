@@ -10,13 +10,13 @@ using Wetware.Rpc.Vat;
 
 namespace Wetware.Rpc.Link;
 
-/// <summary>The state that the parts of one connection share: the gate, the tables that it guards, and the transport.</summary>
+/// <summary>The state that the parts of one connection share: the lock, the tables that it guards, and the transport.</summary>
 internal sealed class LinkCore : IVatLink
 {
     [ThreadStatic]
     private static LinkCore? t_looping;
 
-    // The connections with answers of the thread's batch.
+    // The connections that have unsent answers in this thread's AnswerBatch.
     [ThreadStatic]
     private static List<LinkCore>? t_gathered;
 
@@ -61,16 +61,16 @@ internal sealed class LinkCore : IVatLink
     /// <summary>The options of the connection.</summary>
     public RpcOptions Options { get; }
 
-    /// <summary>The state of the protocol; guarded by the gate.</summary>
+    /// <summary>The state of the protocol; guarded by the connection's lock.</summary>
     public Tables Tables { get; }
 
-    /// <summary>Creates the messages of this side. Guarded by the gate.</summary>
+    /// <summary>Creates the messages of this side. Guarded by the connection's lock.</summary>
     public Outbound Outbound { get; }
 
-    /// <summary>Handles the messages of the peer. Guarded by the gate.</summary>
+    /// <summary>Handles the messages of the peer. Guarded by the connection's lock.</summary>
     public Inbound Inbound { get; }
 
-    /// <summary>Ends the questions to the peer. Guarded by the gate.</summary>
+    /// <summary>Ends the questions to the peer. Guarded by the connection's lock.</summary>
     public Returns Returns { get; }
 
     /// <summary>The limit on the memory of the peer's calls.</summary>
@@ -162,7 +162,7 @@ internal sealed class LinkCore : IVatLink
         t_looping = this;
     }
 
-    /// <summary>Ends the mark of <see cref="LoopBegins"/>, and sends what the batch has relayed.</summary>
+    /// <summary>Undoes <see cref="LoopBegins"/>, and flushes the other connections to which this batch relayed messages.</summary>
     public void LoopEnds()
     {
         t_looping = _outerLoop;
@@ -178,7 +178,8 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>
-    /// Sends a relayed call or answer. If the loop of another connection relays it, that happens once, at the end of that loop's batch.
+    /// Sends a relayed call or answer. If another connection's loop relays it, the write is deferred to the end of that loop's batch, so
+    /// that one write covers all relayed messages.
     /// </summary>
     public void FlushRelayed()
     {
@@ -202,8 +203,8 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>
-    /// Sends a call like <see cref="Flush"/>. Callers on the thread pool have no batch whose end could write, so many calls in flight make
-    /// a burst.
+    /// Sends a call like <see cref="Flush"/>. Callers on the thread pool are not in a batch of received messages, so when many calls are in
+    /// flight, their writes are combined by the thread pool instead.
     /// </summary>
     public void FlushCall()
     {
@@ -270,7 +271,7 @@ internal sealed class LinkCore : IVatLink
         }
     }
 
-    /// <summary>The question of a call, if it is still open. Must be called under the gate.</summary>
+    /// <summary>The question of a call, if it is still open. Must be called under the connection's lock.</summary>
     public Question? FindQuestion(OutgoingCall call, uint version) =>
         Tables.Closed is null
         && Tables.Questions.TryGet(call.QuestionId, out var question)
@@ -279,7 +280,7 @@ internal sealed class LinkCore : IVatLink
             ? question
             : null;
 
-    /// <summary>Finishes a question whose result is not needed. Must be called under the gate.</summary>
+    /// <summary>Finishes a question whose result is not needed. Must be called under the connection's lock.</summary>
     public void FinishIfUnwanted(uint id, Question question)
     {
         if (question.Pipelines.Count == 0)

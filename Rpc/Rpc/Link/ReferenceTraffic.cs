@@ -3,10 +3,12 @@ using Wetware.Rpc.Vat;
 
 namespace Wetware.Rpc.Link;
 
-/// <summary>The references of one connection: pipelining, listeners, resolutions and releases, and the marks that follow calls.</summary>
+/// <summary>
+/// The references of one connection: pipelining, listeners, resolutions and releases, and the ordering markers that follow calls.
+/// </summary>
 internal sealed class ReferenceTraffic(LinkCore core)
 {
-    /// <summary>Sends a mark behind the calls to a remote capability.</summary>
+    /// <summary>Sends an ordering marker behind the earlier calls to a remote capability.</summary>
     public void Pass(RemoteHook hook, IOrderMark mark)
     {
         ClientHook? next;

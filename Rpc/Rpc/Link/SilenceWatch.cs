@@ -5,12 +5,14 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc.Link;
 
 /// <summary>
-/// Detects a peer that sends nothing while calls wait for it, because it is frozen or disconnected. Calls may take any time: the watch
-/// sends a question that a living peer answers at once.
+/// Detects a peer that sends nothing while calls wait for it, because it is frozen or disconnected. Calls may take any time: this class
+/// sends a ping, a question that a live peer answers at once.
 /// </summary>
 internal sealed class SilenceWatch : IDisposable
 {
-    /// <summary>The number of checks in silence before the peer counts as lost. The question is sent at the first one.</summary>
+    /// <summary>
+    /// The number of checks without a sign of life after which the peer is considered lost. The ping is sent at the first such check.
+    /// </summary>
     public const int LooksMax = 4;
 
     private readonly Func<Signs> _look;
@@ -21,13 +23,14 @@ internal sealed class SilenceWatch : IDisposable
     private Signs _last;
     private int _silent;
 
-    // When the incomplete frame began or the peer last heard of it; 0 between frames. Only the receiver uses it.
+    // When the incomplete frame began to arrive, or when the last keep-alive was sent for it; 0 between frames. Only the receiving thread
+    // uses it.
     private long _receivingSince;
 
     /// <param name="silence">How long the peer may be silent.</param>
     /// <param name="guard">Runs the checks.</param>
     /// <param name="look">Returns the current signs of activity.</param>
-    /// <param name="ask">Sends the question.</param>
+    /// <param name="ask">Sends the ping.</param>
     /// <param name="lose">Closes the connection.</param>
     public SilenceWatch(TimeSpan silence, Guard guard, Func<Signs> look, Action ask, Action lose)
     {
@@ -49,7 +52,7 @@ internal sealed class SilenceWatch : IDisposable
     public void Look()
     {
         var now = _look();
-        // A peer cannot answer before it has received a long message completely.
+        // Progress in sending also counts as a sign of life, because a peer cannot answer before it has received all of a long message.
         var isAlive = now.Received != _last.Received || now.BytesToSend < _last.BytesToSend;
         _last = now;
         _silent = isAlive || !now.IsAwaited ? 0 : _silent + 1;
@@ -64,8 +67,8 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     /// <summary>
-    /// Sends the question now and then while a long frame arrives. The peer's own question waits behind that frame, in buffers that it
-    /// cannot see, so it would take this side for frozen.
+    /// Sends a periodic ping as a keep-alive while a long frame arrives. The peer's own ping is stuck behind that frame, in buffers that
+    /// the peer cannot see, so the peer would otherwise conclude that this side is frozen.
     /// </summary>
     public void PartReceived()
     {

@@ -68,7 +68,7 @@ internal sealed class CallSpan
 
         _method = known?.Name ?? Other;
         Active.Add(1, new("rpc.system.name", "capnp"), new("rpc.method", _method));
-        // Streaming calls have no spans. Those of heartbeats alone would hide all others.
+        // A streaming call does not start a new trace, because the traces of heartbeats alone would drown out all others.
         var beginsTrace = _caller is null && _incoming is null;
         if (!WetwareTelemetry.Activities.HasListeners() || (beginsTrace && known is { IsStreaming: true }))
         {
@@ -84,8 +84,8 @@ internal sealed class CallSpan
 
     /// <summary>Ends the measurement of this side.</summary>
     /// <param name="error">The type of the error; null if the call succeeded.</param>
-    /// <param name="reason">The sentence of its error.</param>
-    /// <param name="isCanceled">Whether its caller had lost interest.</param>
+    /// <param name="reason">The error message.</param>
+    /// <param name="isCanceled">Whether the caller canceled the call.</param>
     public void End(string? error, string? reason, bool isCanceled)
     {
         if (_hasEnded)
@@ -101,7 +101,7 @@ internal sealed class CallSpan
 
         Active.Add(-1, new("rpc.system.name", "capnp"), new("rpc.method", _method));
         var status = error is not null && isCanceled ? "canceled" : error;
-        // A cancelled server has not failed.
+        // On the server side, a call that the client canceled is not an error.
         var isError = status is not null && !(_isServer && isCanceled);
         Measure(status, isError);
         if (_activity is not null)

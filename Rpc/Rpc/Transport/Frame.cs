@@ -48,7 +48,7 @@ internal sealed class Frame
         Length = length;
     }
 
-    /// <summary>Gives the memory back.</summary>
+    /// <summary>Returns the frame and its memory to their pools.</summary>
     public void Release()
     {
         Invariant.Check(Length > 0);

@@ -63,7 +63,7 @@ internal sealed class FrameAssembler(int frameBytesMax, bool mayRest = false)
 
     private const int PeekBytes = 4 * 1024;
 
-    // A growing frame is copied. With this factor, at most a third of it.
+    // Growing a frame copies its content. With a factor of 4, all copies add up to about a third of the last allocation.
     private const int GrowthFactor = 4;
 
     /// <summary>Reports that bytes were written to <see cref="Free"/>, and to <see cref="Behind"/> once that was full.</summary>
@@ -101,7 +101,7 @@ internal sealed class FrameAssembler(int frameBytesMax, bool mayRest = false)
                 return false;
             }
 
-            // The next frame is often as large.
+            // The next large frame often has a similar size, so size its first allocation accordingly.
             _directFirst = Math.Clamp(_directLength, Limits.FrameBytesFirst, Limits.FrameBytesFirstMax);
             frame = _direct;
             _direct = null;

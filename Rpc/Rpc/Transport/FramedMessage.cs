@@ -125,7 +125,7 @@ internal abstract class FramedMessage
     /// <summary>Records the size of a received message.</summary>
     private protected void Arrived(Frame frame) => (_sizeBytes, _heapBytes) = (frame.Length, frame.Bytes.Length + HeapCosts.Message);
 
-    /// <summary>Adds a count.</summary>
+    /// <summary>Adds a reference.</summary>
     private protected void Hold()
     {
         var now = Interlocked.Increment(ref _references);

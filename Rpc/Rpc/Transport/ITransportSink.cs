@@ -17,18 +17,20 @@ internal interface ITransportSink
     /// <summary>Whether messages wait to be sent.</summary>
     bool HasOutgoing { get; }
 
-    /// <summary>Frames follow, on this thread.</summary>
+    /// <summary>Called before a batch of frames is received on this thread.</summary>
     void BatchStarts();
 
     /// <summary>Receives a frame.</summary>
-    /// <param name="frame">Ownership passes.</param>
+    /// <param name="frame">Ownership passes to this method.</param>
     void Received(Frame frame);
 
-    /// <summary>No more frames for now.</summary>
+    /// <summary>Called after the last frame of a batch.</summary>
     /// <param name="partialBytes">The memory of the frame that has partly arrived.</param>
     void BatchEnds(int partialBytes);
 
-    /// <summary>Called after each frame. Returns how long not to receive. A pause ends the batch.</summary>
+    /// <summary>
+    /// Called after each frame. Returns how long the transport must pause its reads; zero for no pause. A pause ends the batch.
+    /// </summary>
     TimeSpan NextPause();
 
     /// <summary>The transport has ended.</summary>

@@ -11,7 +11,7 @@ internal static class Liveness
     /// <summary>Seconds of silence before the first probe.</summary>
     public const int IdleSeconds = 15;
 
-    /// <summary>Seconds between questions.</summary>
+    /// <summary>Seconds between probes.</summary>
     public const int IntervalSeconds = 5;
 
     /// <summary>The number of probes without an answer before the connection closes.</summary>

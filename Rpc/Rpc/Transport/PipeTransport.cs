@@ -55,7 +55,7 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
         }
     }
 
-    // A canceled read would abort the stream. So the read is canceled only if the peer has not answered in time.
+    // Canceling a read would abort the stream. So the read is canceled only if the peer does not answer the closing handshake in time.
     private async Task ShakeHandsAsync(Func<CancellationToken, Task> closeOutput)
     {
         _ = CancelReadLaterAsync();
@@ -196,7 +196,7 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
         }
         catch (IOException failure)
         {
-            // The right to send is kept, because nothing can be sent any more.
+            // _sending stays set, so that no other thread tries to send on the failed stream.
             Volatile.Write(ref _hasFailedToSend, true);
             _sink!.Ended(new CloseReason(CloseKind.SendFailed, $"sending to {peer} failed: {failure.Message}"));
         }
@@ -249,7 +249,7 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
         await pipe.Output.CompleteAsync(lost).ConfigureAwait(false);
     }
 
-    // Only the sender can complete the output. Nothing can be sent afterwards.
+    // Only the thread that has set _sending may complete the output. Nothing can be sent afterwards.
     private async Task TakeRightToSendAsync()
     {
         do

@@ -9,7 +9,7 @@ namespace Wetware.Rpc.Transport;
 /// </summary>
 internal sealed class PolledSocket : StreamSocket
 {
-    // Never disposed: it has no timer, and a shutdown can come after the end.
+    // Never disposed: the source has no timer to free, and TryShutDown may be called after the socket was disposed.
     private readonly CancellationTokenSource _shutdown = new();
 
     public PolledSocket(Socket socket, ReceiveThreads threads)
@@ -79,7 +79,8 @@ internal sealed class PolledSocket : StreamSocket
     public override void WaitForRoom() => WaitFor(SelectMode.SelectWrite);
 
     /// <summary>
-    /// Ends the receives itself. On Windows, their shutdown wakes nobody, and resets the connection if bytes are unread.
+    /// Shuts down sending, and ends pending receives by cancellation. On Windows, shutting down the receive direction wakes no waiting
+    /// thread, and resets the connection if bytes are unread.
     /// </summary>
     /// <inheritdoc/>
     public override bool TryShutDown()

@@ -51,13 +51,13 @@ internal sealed unsafe partial class Poller
 
     /// <summary>Calls a receiver whenever its socket has bytes or has ended. The socket must stay open until it is removed.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="guard">That of the socket's connection.</param>
+    /// <param name="guard">The guard of the socket's connection, which ends it after an exception.</param>
     /// <param name="receive">Never runs twice at a time. It may find no bytes.</param>
     /// <param name="isDue">Whether to call it once without an event.</param>
     /// <returns>False if the system's limit of descriptors or of watched sockets is reached, or the poller has failed.</returns>
     public bool TryAdd(Socket socket, Guard guard, Action receive, bool isDue)
     {
-        // The reference keeps the number of the descriptor from being used again while it is watched.
+        // Hold a reference to the handle, so that the system cannot reuse its descriptor number while it is watched.
         var isHeld = false;
         socket.SafeHandle.DangerousAddRef(ref isHeld);
         var watch = new Watch(DescriptorOf(socket), guard, receive);
@@ -68,7 +68,7 @@ internal sealed unsafe partial class Poller
                 StartThread();
             }
 
-            // A new socket is writable, which makes the event.
+            // A new socket is always writable, so watching for Writable triggers the one event that isDue asks for.
             if (_epoll >= 0 && !_hasFailed && TryControl(Add, watch, isDue ? Readable | Writable : Readable))
             {
                 _watches.Add(watch.Descriptor, watch);
@@ -99,7 +99,9 @@ internal sealed unsafe partial class Poller
     private bool TryArmWatchdog() =>
         _watchdog.Change(TimeSpan.FromMilliseconds(Limits.PollerBlockedMilliseconds), Timeout.InfiniteTimeSpan);
 
-    /// <summary>Ends the connections, for which no thread may receive any more. Later ones use the thread pool.</summary>
+    /// <summary>
+    /// Fails all connections of this poller, because no thread may be left to receive for them. Later connections use the thread pool.
+    /// </summary>
     private void Fail(Exception fault)
     {
         Watch[] watches;
@@ -133,7 +135,7 @@ internal sealed unsafe partial class Poller
             {
                 if (!Serve(descriptor: events[((i + 1) * s_eventInts) - 2], flags: events[i * s_eventInts]))
                 {
-                    // The system reports the rest of the round again, to the new thread.
+                    // This thread was replaced. epoll reports the remaining events of this round again, to the new thread.
                     return;
                 }
 
@@ -199,7 +201,8 @@ internal sealed unsafe partial class Poller
             Invariant.Check(_isArmed);
             if (_running is { } blocked && !_hasMoved)
             {
-                // The end of a socket cannot be masked, but it can be limited to one event.
+                // epoll always reports a hang-up or an error, even with an empty mask. OneShot limits that to one event while the receiver
+                // is blocked.
                 Ask(blocked, OneShot);
                 (blocked.IsBlocked, _running) = (true, null);
                 StartThread();
@@ -210,7 +213,7 @@ internal sealed unsafe partial class Poller
         }
     }
 
-    /// <summary>Chooses the events of a socket, unless it has been removed.</summary>
+    /// <summary>Sets the epoll events of a socket, unless it has been removed.</summary>
     private void Ask(Watch watch, int flags) =>
         Invariant.Check(_watches.GetValueOrDefault(watch.Descriptor) != watch || TryControl(Modify, watch, flags));
 

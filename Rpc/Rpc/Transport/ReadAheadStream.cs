@@ -5,13 +5,16 @@ using Wetware.Core.Files;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// Makes a read of no bytes wait for input, which not every stream does. It reads ahead into a small buffer, so an idle connection needs
-/// no large one.
+/// Makes a zero-byte read wait for input, which not every stream does. It reads ahead into a small buffer, so an idle connection needs no
+/// large one.
 /// </summary>
 /// <param name="stream">Owned.</param>
 internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAccess.Read)
 {
-    /// <summary>Bytes that most calls fit in. Frames are whole words, so more bytes follow when this odd number is reached.</summary>
+    /// <summary>
+    /// The size of the read-ahead buffer, which most calls fit in. Frames consist of 8-byte words, so a read that fills this odd size means
+    /// that more bytes follow.
+    /// </summary>
     private const int AheadBytes = 1023;
 
     private readonly byte[] _ahead = new byte[AheadBytes];
@@ -38,7 +41,7 @@ internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAcce
             return await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
 
-        // The pipe that reads always offers at least 1 KiB.
+        // The copy always fits, because the pipe's reader offers a buffer of at least 1 KiB.
         Invariant.Check(unread.TryCopyTo(buffer));
         _unread = null;
         return unread.Length;

@@ -39,7 +39,7 @@ internal sealed class SendBatch
         }
     }
 
-    /// <summary>Some bytes were written.</summary>
+    /// <summary>Advances past the bytes that were written.</summary>
     public void Written(int bytes, ITransportSink sink)
     {
         while (bytes > 0)
@@ -73,7 +73,7 @@ internal sealed class SendBatch
         }
     }
 
-    /// <summary>Gives everything up.</summary>
+    /// <summary>Discards all unsent messages.</summary>
     public void Drop(ITransportSink sink)
     {
         _buffers.Clear();

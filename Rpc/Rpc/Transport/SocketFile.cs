@@ -30,7 +30,7 @@ internal static class SocketFile
 
     private static bool IsRefused(UnixDomainSocketEndPoint endPoint)
     {
-        // A full backlog would block on Linux. Windows reports a refusal only to a call that waits.
+        // On Linux, a blocking connect would hang if the listener's backlog is full. On Windows, only a blocking connect reports a refusal.
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
         {
             Blocking = OperatingSystem.IsWindows(),

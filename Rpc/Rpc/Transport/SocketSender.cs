@@ -113,7 +113,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         }
     }
 
-    // On a thread of the pool, because the sender may be inside a call that holds a lock that ending the connection needs.
+    // Reports the failure from the thread pool. Ending the connection needs a lock that the sending thread may be holding.
     private void Report(Exception failure) =>
         sink.Guard.Queue(sink.Ended, new CloseReason(CloseKind.SendFailed, $"sending to {peer} failed: {failure.Message}"));
 
@@ -131,7 +131,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         }
     }
 
-    // This thread owns the right to send until the socket has accepted everything. After a shutdown, writes fail instead of waiting.
+    // This thread stays the only sender until the socket has accepted everything. After a shutdown, writes fail instead of waiting.
     private void WriteWhenRoom()
     {
         while (TryTakeOver())

@@ -47,7 +47,8 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         }
 
         _sender?.Flush();
-        // If the peer was first, the receiver notices the end, or has already noticed it. A poller would not hear of a closed descriptor.
+        // If the peer closed first, the receiver notices the end by itself. Close the socket only if it has its own thread: a poller gets
+        // no event for a closed descriptor.
         if (!stream.TryShutDown() && stream.Waits)
         {
             stream.Socket.Close();
@@ -100,7 +101,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 
     private async Task ReceiveLaterAsync(FrameAssembler frames)
     {
-        // Only a socket that is writable makes an event without new bytes, so the remaining frames are handled here.
+        // Frames that were already buffered before the pause cause no new event on the socket, so they are handled here.
         while (_pause.Ticks > 0)
         {
             await Task.Delay(_pause).ConfigureAwait(false);
@@ -155,7 +156,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         });
     }
 
-    /// <summary>Handles all that one call of the system returns, until the sink asks for a pause.</summary>
+    /// <summary>Handles the frames from one receive system call, until the sink asks for a pause.</summary>
     /// <returns>Null while the connection is open.</returns>
     private CloseReason? ReceiveBatch(FrameAssembler frames)
     {
@@ -191,7 +192,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
     }
 
     /// <summary>Hands the whole frames to the sink, and then receives what TLS has already decrypted.</summary>
-    /// <returns>As of <see cref="StreamSocket.Receive"/>; negative also before a pause.</returns>
+    /// <returns>The same as <see cref="StreamSocket.Receive"/>. Also negative if the sink asked for a pause.</returns>
     private int Deliver(FrameAssembler frames)
     {
         _pause = TimeSpan.Zero;

@@ -17,7 +17,9 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <summary>Whether a receive waits for bytes. False if its thread serves other sockets too.</summary>
     public bool Waits { get; set; } = true;
 
-    /// <summary>Whether a receive would return something that has left the socket already. The system reports no event for that.</summary>
+    /// <summary>
+    /// Whether data is buffered above the socket, as with TLS. A receive would return it, but the system reports no event for it.
+    /// </summary>
     public virtual bool HasMore => false;
 
     /// <summary>Creates the best implementation for this system.</summary>

@@ -6,8 +6,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// The encrypted side of a TLS stream. After the handshake, its owner moves the bytes: a read waits for <see cref="Receive"/>, and written
-/// bytes wait for <see cref="TrySend"/>. It holds buffers only while they contain bytes. For one receiver and one sender at a time.
+/// The inner stream of a TLS stream, which carries the encrypted bytes. After the handshake, it does no I/O by itself: a read waits until
+/// its owner calls <see cref="Receive"/>, and written bytes wait for <see cref="TrySend"/>. It holds buffers only while they contain bytes.
+/// For one receiver and one sender at a time.
 /// </summary>
 internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAccess.ReadWrite), IValueTaskSource<int>
 {
@@ -62,7 +63,7 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
     {
         while (!IsEmpty)
         {
-            // If the socket throws, the bytes are given up.
+            // Clear _unsent during the send, so that the bytes are discarded if the socket throws.
             (_sending[0], _unsent) = (_unsent, default);
             var count = socket.Send(_sending);
             (_sending[0], _unsent) = (default, _sending[0]);
@@ -116,14 +117,17 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
             _unsent = new(_unsent.Array!, _unsent.Offset, _unsent.Count + buffer.Length);
         }
 
-        // The alert that ends a handshake is written this way.
+        // The alert of a failed handshake arrives through this synchronous write. Nothing else would send it, so send it now.
         if (!IsOpen)
         {
             _ = TrySend();
         }
     }
 
-    /// <summary>Only handshakes call this. A second one is refused, because senders would have to wait for its end.</summary>
+    /// <summary>
+    /// Only a handshake writes asynchronously. A second handshake (renegotiation) is refused, because senders would have to wait until it
+    /// ends.
+    /// </summary>
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (IsOpen)
@@ -167,7 +171,8 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
 
     private async ValueTask<int> ReadHandshakeAsync(Memory<byte> buffer)
     {
-        // It waits first, so the caller's thread, which may be a loop that accepts, never computes for a stranger.
+        // Always yield before receiving, so that the caller's thread, which may be an accept loop, never does the cryptography for an
+        // unauthenticated peer.
         while (!IsReadable)
         {
             await socket.WhenReadableAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

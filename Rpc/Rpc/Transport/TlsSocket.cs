@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// TLS over a stream socket. Receives decrypt on the receiver's thread, and sends encrypt on the sender's thread. So a message needs no
-/// more changes of threads than without TLS.
+/// more thread switches than without TLS.
 /// </summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "The stored read is consumed once, after it has completed.")]
 internal sealed class TlsSocket : StreamSocket
@@ -115,6 +115,6 @@ internal sealed class TlsSocket : StreamSocket
         base.Dispose();
     }
 
-    // The stream wraps the errors of the socket, and says only that there was one.
+    // The TLS stream wraps socket errors in an exception with a generic message. Use the message of the root cause instead.
     private static IOException Explain(Exception failure) => new(failure.GetBaseException().Message, failure);
 }

@@ -181,11 +181,15 @@ public static class Transports
         }
         catch (SocketException failure) when (failure.SocketErrorCode is SocketError.InvalidArgument or SocketError.ProtocolOption)
         {
-            // macOS refuses options after a reset, which the first receive reports. Early builds of Windows 10 lack some of keep-alive.
+            // Ignore the error. macOS refuses socket options after a reset, which the first receive will report. Early builds of Windows 10
+            // lack some keep-alive options.
         }
     }
 
-    /// <summary>Connects on an extra thread. After one asynchronous call, each packet would wake a thread of the base library.</summary>
+    /// <summary>
+    /// Connects synchronously on an extra thread. A single asynchronous call would register the socket with .NET's socket engine, and each
+    /// packet would then wake one of its threads.
+    /// </summary>
     internal static async Task<Socket> DialAsync(EndPoint endPoint, CancellationToken cancellationToken)
     {
         var socket = NewSocket(endPoint);
@@ -202,7 +206,7 @@ public static class Transports
         }
         catch
         {
-            // This ends the attempt with an error that tells nothing new.
+            // Disposing the socket aborts the connect. Its exception adds nothing, so it is only marked as observed.
             socket.Dispose();
             _ = connecting.ContinueWith(static ended => ended.Exception, TaskScheduler.Default);
             throw;

@@ -4,7 +4,10 @@ using Wetware.Core.Files;
 
 namespace Wetware.Rpc.Transport;
 
-/// <summary>Sends each frame as one binary message. The C++ implementation fails at a part of a frame, and ignores a second one.</summary>
+/// <summary>
+/// Sends each frame as exactly one binary message. The C++ implementation fails on a message with a partial frame, and ignores a second
+/// frame in a message.
+/// </summary>
 /// <param name="socket">Borrowed.</param>
 internal sealed class WebSocketOutput(WebSocket socket) : SequentialStream(FileAccess.Write)
 {

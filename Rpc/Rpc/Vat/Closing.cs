@@ -4,7 +4,7 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Ends the protocol on a connection: fails everything that depends on it, and releases every reference. Runs under the gate.
+/// Ends the protocol on a connection: fails everything that depends on it, and releases every reference. Runs under the connection's lock.
 /// </summary>
 internal static class Closing
 {
@@ -74,7 +74,8 @@ internal static class Closing
         {
             if (tables.Embargoes.TryGet(id, out var embargo))
             {
-                // Calls that took the long route may be lost, so the calls that wait behind them must not overtake them now.
+                // Earlier calls that were routed through the peer may be lost. Fail the calls that wait behind them, so that they are not
+                // delivered out of order.
                 effects.Add(new Effect(EffectKind.Settle, embargo.Gate, new BrokenHook(error)));
                 effects.Add(new Effect(EffectKind.Release, embargo.Target));
                 tables.Embargoes.Remove(id);

@@ -123,9 +123,9 @@ internal sealed class Descriptors(Tables tables)
             ? export
             : throw new ProtocolException($"the message names export {id}, which does not exist");
 
-    /// <summary>Counts an export down.</summary>
+    /// <summary>Releases references to an export, and removes the export when none are left.</summary>
     /// <param name="id">The id from the peer.</param>
-    /// <param name="count">How many of its references go.</param>
+    /// <param name="count">The number of references to release.</param>
     /// <param name="effects">Gets the hook to release.</param>
     public void Release(uint id, uint count, List<Effect> effects)
     {
@@ -148,8 +148,8 @@ internal sealed class Descriptors(Tables tables)
         }
     }
 
-    // A capability that the peer names as ours may lead straight back to the peer. It must not be treated as one that the peer named as
-    // its own, because calls that the peer sends there pass through this process.
+    // An export that the peer sends back may itself be an import from that peer. It must not be returned as a plain import: calls that the
+    // peer sends to it pass through this process, so call order needs an embargo, which a plain import would skip.
     private ClientHook ByHere(ClientHook hook)
     {
         if (hook is not ImportHook import || !ReferenceEquals(import.Link, tables.Link))
@@ -171,8 +171,8 @@ internal sealed class Descriptors(Tables tables)
                 return import;
             }
 
-            // Its last reference has just been released on another thread, which will release the counted references and notice that the
-            // import was replaced.
+            // Another thread has just released this import's last reference. That thread will send Release for the old references, and
+            // notice that the table has a new import.
             tables.Imports.Remove(id);
         }
 

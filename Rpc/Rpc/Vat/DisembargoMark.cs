@@ -6,12 +6,12 @@ namespace Wetware.Rpc.Vat;
 /// <param name="link">Where the answer goes.</param>
 /// <param name="embargoId">The peer's id.</param>
 /// <param name="first">
-/// The start of its way. Borrowed until it has arrived, which happens before the code that started it releases the hook.
+/// The first hook on its route. Borrowed until it has arrived, which happens before the code that started it releases the hook.
 /// </param>
 internal sealed class DisembargoMark(IVatLink link, uint embargoId, ClientHook first) : IOrderMark
 {
-    // The target that the peer knows for its promise: the first of its own capabilities on the way. The target may have moved since,
-    // together with the calls. Therefore the mark travels to the end before the answer is sent.
+    // The target that the peer knows for its promise: the first capability on the route that belongs to the peer. That target may have been
+    // redirected since, together with the calls. So the marker follows the route to its end before the answer is sent.
     private RemoteHook? _pointsBack = FirstOf(link, first);
 
     public void ComesBy(RemoteHook hook)

@@ -6,7 +6,7 @@ internal enum EffectKind
     /// <summary>Deliver a call to its target.</summary>
     Deliver,
 
-    /// <summary>Send an order mark behind the calls to a hook.</summary>
+    /// <summary>Send an ordering marker behind the earlier calls to a hook.</summary>
     Pass,
 
     /// <summary>Hand results to a caller.</summary>
@@ -24,10 +24,10 @@ internal enum EffectKind
     /// <summary>Notify a callee that its call was canceled.</summary>
     Cancel,
 
-    /// <summary>Give a hook's count back.</summary>
+    /// <summary>Release a reference to a hook.</summary>
     Release,
 
-    /// <summary>Give a message back.</summary>
+    /// <summary>Release a reference to a message.</summary>
     Drop,
 
     /// <summary>Release a call of the peer that the table has removed.</summary>

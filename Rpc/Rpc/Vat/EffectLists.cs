@@ -3,7 +3,9 @@ namespace Wetware.Rpc.Vat;
 /// <summary>Reusable effect lists, a few per thread: an effect may need another list while the first is still in use.</summary>
 internal static class EffectLists
 {
-    /// <summary>Effects of the largest list that is kept. The end of a connection can have one for each of its calls.</summary>
+    /// <summary>
+    /// The size of the largest list that is kept for reuse. Closing a connection can produce one effect for each of its calls.
+    /// </summary>
     private const int KeptMax = 256;
 
     [ThreadStatic]
@@ -12,7 +14,7 @@ internal static class EffectLists
     /// <summary>An empty list.</summary>
     public static List<Effect> Rent() => t_spare is { } spare && spare.TryPop(out var list) ? list : new List<Effect>(8);
 
-    /// <summary>Takes a list back.</summary>
+    /// <summary>Returns a list to the pool.</summary>
     public static void Return(List<Effect> effects)
     {
         effects.Clear();

@@ -2,7 +2,9 @@ using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc.Vat;
 
-/// <summary>Holds calls back until earlier calls, which took the long route through the peer, have arrived.</summary>
-/// <param name="Gate">Where they wait.</param>
+/// <summary>
+/// Holds back new calls to a resolved promise until the earlier calls, which were sent to the peer and are reflected back, have arrived.
+/// </summary>
+/// <param name="Gate">The promise in which the new calls wait.</param>
 /// <param name="Target">The target of the calls. The embargo owns one reference.</param>
 internal sealed record Embargo(PromiseHook Gate, ClientHook Target);

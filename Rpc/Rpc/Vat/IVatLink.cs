@@ -7,21 +7,21 @@ namespace Wetware.Rpc.Vat;
 /// </summary>
 internal interface IVatLink : ILink
 {
-    /// <summary>Creates an entry for the answer table. Runs under the connection's gate.</summary>
+    /// <summary>Creates an entry for the answer table. Runs under the connection's lock.</summary>
     /// <param name="answerId">The peer's question id.</param>
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>
-    /// <param name="parameters">The parameters. Ownership passes. Null for the bootstrap question.</param>
+    /// <param name="parameters">The parameters. Ownership passes to this method. Null for the bootstrap question.</param>
     /// <param name="keepsResults">Whether the peer wants the results to stay here.</param>
     IncomingCall NewAnswer(uint answerId, ulong interfaceId, ushort methodId, RpcMessage? parameters, bool keepsResults);
 
     /// <summary>
-    /// Creates a promise with two references: one for the caller and one for the code that resolves it. Runs under the connection's gate.
+    /// Creates a promise with two references: one for the caller and one for the code that resolves it. Runs under the connection's lock.
     /// </summary>
     PromiseHook NewPromise();
 
     /// <summary>
-    /// Finds the capability at a path of an answer's results. Runs under the connection's gate, and takes the call's gate.
+    /// Finds the capability at a path of an answer's results. Runs under the connection's lock, and takes the call's lock.
     /// </summary>
     /// <returns>The caller owns one reference.</returns>
     ClientHook FindPipelined(IncomingCall answer, PipelinePath path);

@@ -4,7 +4,7 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Handles the messages of the peer, one at a time. Runs under the connection's gate. Throws <see cref="ProtocolException"/> if the peer
+/// Handles the messages of the peer, one at a time. Runs under the connection's lock. Throws <see cref="ProtocolException"/> if the peer
 /// breaks a rule.
 /// </summary>
 internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound outbound, Returns returns, ClientHook bootstrap)
@@ -12,7 +12,7 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
     private int _sentBack;
 
     /// <summary>Handles a message.</summary>
-    /// <param name="message">Ownership passes.</param>
+    /// <param name="message">Ownership passes to this method.</param>
     /// <param name="effects">Receives the actions to run afterwards, in order.</param>
     public void Receive(RpcMessage message, List<Effect> effects)
     {
@@ -226,7 +226,10 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         }
     }
 
-    /// <summary>Sends a message back as unimplemented. A peer that reads nothing could fill the send queue with them.</summary>
+    /// <summary>
+    /// Echoes a message as Unimplemented. The number is limited, because a peer that never reads could fill the send queue with such
+    /// echoes.
+    /// </summary>
     private void SendBack(RpcMessage message)
     {
         _sentBack = tables.Outbox.IsEmpty ? 0 : _sentBack + 1;

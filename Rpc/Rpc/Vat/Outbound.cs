@@ -4,12 +4,12 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Creates the messages of this side: calls, returns, finishes, releases and resolutions. Runs under the connection's gate.
+/// Creates the messages of this side: calls, returns, finishes, releases and resolutions. Runs under the connection's lock.
 /// </summary>
 internal sealed class Outbound(Tables tables, Descriptors descriptors)
 {
     /// <summary>Asks for the peer's bootstrap capability.</summary>
-    /// <returns>The question. The call must be bound to it before the gate is released.</returns>
+    /// <returns>The question. The call must be bound to it before the connection's lock is released.</returns>
     public uint Bootstrap(OutgoingCall call)
     {
         var id = AddQuestion(call);
@@ -18,11 +18,11 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     }
 
     /// <summary>Sends a call.</summary>
-    /// <param name="target">Not redirected.</param>
-    /// <param name="call">Its parameters' message passes.</param>
+    /// <param name="target">The target. It must not have been redirected.</param>
+    /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
     /// <param name="effects">Gets the promises to listen to.</param>
-    /// <returns>The question. The call must be bound to it before the gate is released.</returns>
+    /// <returns>The question. The call must be bound to it before the connection's lock is released.</returns>
     public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, List<Effect> effects)
     {
         Invariant.Check(target.Resolution is null && call.Params is not null);
@@ -52,7 +52,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     }
 
     /// <summary>Answers a call.</summary>
-    /// <param name="call">Not forgotten, not returned.</param>
+    /// <param name="call">The call. It must still be in the answer table, and not have been answered.</param>
     /// <param name="results">The results. Borrowed. Null if the call failed.</param>
     /// <param name="error">The error; null if the call succeeded.</param>
     /// <param name="effects">Gets the promises to listen to.</param>
@@ -132,7 +132,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         tables.SpareQuestions.Push(question);
     }
 
-    /// <summary>Gives an import back.</summary>
+    /// <summary>Sends Release for an import.</summary>
     public void Release(ImportHook import)
     {
         if (tables.Imports.TryGet(import.ImportId, out var known) && ReferenceEquals(known, import))
@@ -186,17 +186,21 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         tables.Outbox.Add(message);
     }
 
-    /// <summary>Redirects a remote promise to its target. An embargo delays new calls if earlier ones took the long route.</summary>
-    /// <param name="hook">Not redirected yet.</param>
+    /// <summary>
+    /// Redirects a remote promise to its target. If earlier calls are still on their way through the peer, an embargo delays new calls.
+    /// Example: this side calls foo() on the peer's promise, which then resolves to a local object. Without the embargo, a later bar()
+    /// would reach the object directly, before the peer has reflected foo().
+    /// </summary>
+    /// <param name="hook">The promise. It must not have been redirected yet.</param>
     /// <param name="target">The target. The hook takes over one reference.</param>
-    /// <param name="leadsHere">Whether the peer sends the calls of the long route back to this side, even if they leave it again.</param>
+    /// <param name="leadsHere">Whether the peer sends the earlier calls back to this side, even if they leave it again.</param>
     /// <param name="effects">Gets the announcement.</param>
-    /// <returns>The promise where later calls wait for those of the long route; null if they need not wait. Borrowed.</returns>
+    /// <returns>The promise where later calls wait for the earlier ones; null if they need not wait. Borrowed.</returns>
     public PromiseHook? Redirect(RemoteHook hook, ClientHook target, bool leadsHere, List<Effect> effects)
     {
         if (!hook.TryAddReference())
         {
-            // The last reference is gone, and the thread that released it waits at the gate to remove the import.
+            // The last reference is gone. The thread that released it is waiting for the connection's lock, and will remove the import.
             effects.Add(new Effect(EffectKind.Release, target));
             return null;
         }
@@ -213,12 +217,13 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
             end = target;
         }
 
-        // Only a capability that the peer named as its own is also the target of the old route. One that it named as ours first passes
-        // through this process, even if its calls return to the peer.
+        // No embargo is needed if the peer named the target as its own capability: old and new calls then take the same route. A capability
+        // that it named as ours first passes through this process, even if its calls return to the peer.
         var staysThere = !leadsHere && target is ImportHook own && ReferenceEquals(own.Link, tables.Link);
         if (staysThere && hook.HasBeenCalled)
         {
-            // The new route may also turn out to lead back here. Then the calls on the old route still matter.
+            // The new target may later resolve to this side too. An embargo is then needed for the earlier calls, so the target inherits
+            // the flag.
             ((ImportHook)target).HasBeenCalled = true;
         }
 

@@ -18,7 +18,7 @@ internal sealed class Outbox
     public bool IsEmpty => Volatile.Read(ref _count) == 0;
 
     /// <summary>
-    /// Whether a message waits that must be sent now. Needs no gate, because a thread that adds a message checks afterwards whether it must
+    /// Whether a message waits that must be sent now. Needs no lock, because a thread that adds a message checks afterwards whether it must
     /// send.
     /// </summary>
     public bool IsDue => Volatile.Read(ref _isDue);
@@ -37,7 +37,7 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Makes the messages due that could wait.</summary>
+    /// <summary>Marks all queued messages as due, including those that were allowed to wait.</summary>
     public void Hurry() => Volatile.Write(ref _isDue, _filling.Count > 0);
 
     /// <summary>Swaps the list of waiting messages for an empty one.</summary>
@@ -51,7 +51,7 @@ internal sealed class Outbox
         return taken;
     }
 
-    /// <summary>Reports that messages that took this memory were written. Needs no gate.</summary>
+    /// <summary>Reports that messages that took this memory were written. Needs no lock.</summary>
     public void Written(long bytes)
     {
         var left = Interlocked.Add(ref _bytes, -bytes);

@@ -4,7 +4,7 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Ends questions to the peer: by its Return, or with the results of a call that it made here. Runs under the connection's gate.
+/// Ends questions to the peer: by its Return, or with the results of a call that it made here. Runs under the connection's lock.
 /// </summary>
 internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound outbound)
 {
@@ -65,7 +65,7 @@ internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound o
                     throw new ProtocolException($"the results of question {id} were sent elsewhere without a request");
                 }
 
-                // Pipelined calls still find the question there, so it ends together with the call that it answers.
+                // The peer still resolves pipelined calls through this question. So it stays open until the call that it answers has ended.
                 question.IsReturned = true;
                 question.Call?.IsAnsweredElsewhere = true;
                 return false;
@@ -133,13 +133,14 @@ internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound o
         }
     }
 
-    // The receiver of the results may pass them on to a caller whose call was forwarded, and which has made pipelined calls. That caller
-    // sees a single reference, so the results must not bypass the embargo.
+    // Replaces a capability in the results by its embargo's promise. The results may be passed on to a caller whose call was forwarded and
+    // that has made pipelined calls. That caller sees a single reference, so calls through the results must not bypass the embargo.
     private static RpcMessage Gated(RpcMessage results, PipelinePath path, PromiseHook gate, List<Effect> effects)
     {
         if (results.IsBuilder)
         {
-            // The results also stay here for the peer, because the embargo waits for its calls.
+            // Change a copy. The original results still serve the peer's pipelined calls, which the embargo is waiting for and must not
+            // delay.
             var copy = results.CopyResults();
             effects.Add(new Effect(EffectKind.Drop, results));
             results = copy;

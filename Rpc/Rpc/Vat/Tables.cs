@@ -4,7 +4,7 @@ namespace Wetware.Rpc.Vat;
 
 /// <summary>
 /// The state of the RPC protocol on one connection: questions, answers, exports, imports, embargoes and outgoing messages. Pure data,
-/// guarded by the connection's gate.
+/// guarded by the connection's lock.
 /// </summary>
 internal sealed class Tables(IVatLink link)
 {
@@ -16,7 +16,9 @@ internal sealed class Tables(IVatLink link)
     /// <summary>Calls of this side.</summary>
     public SlotTable<Question> Questions { get; } = new();
 
-    /// <summary>Whether something sends the answers that wait for another message, if there is none.</summary>
+    /// <summary>
+    /// Whether answers may be delayed to share a packet. True only if something flushes them when no other message follows.
+    /// </summary>
     public bool CanAnswersWait { get; init; }
 
     /// <summary>Calls of the peer. Invariant: at most <see cref="PeerCallsMax"/>.</summary>
@@ -26,7 +28,8 @@ internal sealed class Tables(IVatLink link)
     public int PeerCallsMax { get; init; } = Limits.PeerCallsMax;
 
     /// <summary>
-    /// The memory of returned calls that are kept until the peer finishes them, in bytes. Written under the gate; readable without it.
+    /// The memory of returned calls that are kept until the peer finishes them, in bytes. Written under the connection's lock; readable
+    /// without it.
     /// </summary>
     public long HeldResultBytes
     {
@@ -58,7 +61,7 @@ internal sealed class Tables(IVatLink link)
     /// <summary>Why the protocol has ended on this connection; null while it is active.</summary>
     public CloseReason? Closed { get; set; }
 
-    /// <summary>The memory of everything in the tables besides calls of the peer in progress, in bytes. Needs no gate.</summary>
+    /// <summary>The memory of everything in the tables besides calls of the peer in progress, in bytes. Needs no lock.</summary>
     public long HeapBytes =>
         HeldResultBytes
         + Outbox.Bytes
