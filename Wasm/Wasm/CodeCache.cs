@@ -10,7 +10,7 @@ namespace Wetware.Wasm;
 /// </summary>
 /// <param name="folder">The folder. It is created at the first use.</param>
 /// <param name="bytesMax">Bytes of all files. Beyond it, the least recently used ones are removed.</param>
-/// <param name="warn">Learns why a file or the folder was not used. The caller then compiles as without a cache.</param>
+/// <param name="warn">Receives the reason why a file or the folder was not used. The caller then compiles as without a cache.</param>
 public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn = null)
 {
     private const string Extension = ".wwcode";
@@ -35,7 +35,7 @@ public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn
             RequirePrivate(folder);
             RequirePrivate(file.FullName);
 
-            // A named pipe has no length, and opening it would wait forever.
+            // Check the length first: a named pipe has none, and opening it would block forever.
             var bytes = file.Length > SealBytes ? File.ReadAllBytes(file.FullName) : [];
             if (bytes.Length <= SealBytes || !bytes.AsSpan(0, SealBytes).SequenceEqual(Hash(key, bytes.AsSpan(SealBytes))))
             {
@@ -52,7 +52,7 @@ public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn
         }
     }
 
-    /// <summary>Stores code. It is not synced, because a torn file fails its check.</summary>
+    /// <summary>Stores code. The file is not flushed to disk, because a torn file fails its hash check.</summary>
     internal void Write(string key, ReadOnlySpan<byte> code)
     {
         Core.Invariant.Check(key.Length == 2 * SealBytes && !code.IsEmpty);
@@ -63,7 +63,8 @@ public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn
 
         try
         {
-            // With the same extension, the rest of an interrupted write counts against the limit and is removed in its turn.
+            // The temporary file has the usual extension, so that one left by an interrupted write counts against the limit and is evicted
+            // like any other.
             var partial = Path.Combine(folder, $"partial-{Guid.NewGuid():N}{Extension}");
             using (var file = Create(partial))
             {

@@ -27,12 +27,14 @@ public sealed record CompileOptions
 
     /// <summary>
     /// Whether the managed engine first compiles a function without optimisation, and again when it is hot. A program then starts sooner,
-    /// but its first calls need more stack, and the code stays until the process ends. Also large functions wait for their
-    /// first call, where no stop reaches the guest. So this is for a process with one program.
+    /// but its first calls need more stack, and the code stays until the process ends. Large functions are also compiled only at their
+    /// first call, and the guest cannot be stopped meanwhile. So this is for a process with one program.
     /// </summary>
     public bool Tiered { get; init; }
 
-    /// <summary>Where an engine keeps machine code for later processes; null for nowhere. The managed engine keeps none.</summary>
+    /// <summary>
+    /// The cache in which an engine keeps machine code for later processes; null for none. The managed engine does not use it.
+    /// </summary>
     public CodeCache? Cache { get; init; }
 
     /// <summary>Ends a compilation with an <see cref="OperationCanceledException"/>.</summary>

@@ -56,7 +56,7 @@ public sealed class FunctionType : IEquatable<FunctionType>
             return -1;
         }
 
-        // The leading one marks the length. Without it, leading zeros would be lost.
+        // Start with a 1 bit, so that the key also encodes the length. Otherwise leading zeros would be lost.
         ulong key = 1;
         foreach (var type in parameters)
         {

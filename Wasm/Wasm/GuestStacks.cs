@@ -4,8 +4,8 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// The stack that some guests of the managed engine share. Every garbage collection visits all their frames, and stops the process
-/// meanwhile. When they have too many, the deepest guest ends, so it cannot take what modest ones need. Safe for concurrent use.
+/// A stack budget that guests of the managed engine share. Every garbage collection pauses the process while it walks all their frames.
+/// When the budget is exceeded, the guest with the deepest stack is stopped, so that it cannot starve the others. Safe for concurrent use.
 /// </summary>
 public sealed class GuestStacks
 {
@@ -15,10 +15,10 @@ public sealed class GuestStacks
     private readonly Dictionary<StackShare, long> _held = [];
     private long _total;
 
-    /// <summary>For the stores whose options name no other.</summary>
+    /// <summary>The default budget, for stores whose options do not set one.</summary>
     internal static GuestStacks Common { get; } = new();
 
-    /// <summary>Records the new size of a share. This may evict stores, also its own.</summary>
+    /// <summary>Records the new size of a store's share. This may evict stores, including that store itself.</summary>
     internal void Resize(StackShare share)
     {
         lock (_lock)
@@ -34,7 +34,7 @@ public sealed class GuestStacks
                 _total > share.TotalBytesMax && _held.MaxBy(static held => held.Value).Key is { } deepest && _total > deepest.TotalBytesMax
             )
             {
-                // Its guest needs the lock to leave, so the store is not disposed meanwhile.
+                // The evicted guest needs this lock to return its share, so its store cannot be disposed during the eviction.
                 Release(deepest);
                 deepest.Evict();
             }

@@ -46,10 +46,10 @@ public static unsafe class GuestThread
         return _floor == 0 ? StoreOptions.ForeignStackBytesMax : (long)&here - (long)_floor - (HeadroomBytes / 2);
     }
 
-    /// <summary>Gives back the pages of the stack that earlier calls have touched below the caller.</summary>
+    /// <summary>Releases the stack pages below the current frame that earlier, deeper calls have touched.</summary>
     internal static void TrimStack()
     {
-        // The calls to the system need less than this below the current frame.
+        // The stack that the system call itself may use below the current frame.
         const int MarginBytes = 2 << 10;
         byte here;
         var end = ((nuint)(&here) - MarginBytes) & ~((nuint)Environment.SystemPageSize - 1);

@@ -5,17 +5,17 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// Lets only a few guests run at a time. Hundreds of runnable threads would stop their process, because its other threads share locks of
-/// the runtime with them. Guests that have just started or waited have a queue of their own, so they pass the busy ones.
-/// Safe for concurrent use.
+/// A time-slice scheduler that lets only a few guests run at a time. Hundreds of runnable guest threads would stall the process, because
+/// its other threads share runtime locks with them. Guests that have just started or waited have their own queue, so they do not wait
+/// behind CPU-bound guests. Safe for concurrent use.
 /// </summary>
 /// <param name="count">The guests of each queue that run at a time, such as the number of processors.</param>
 public sealed class GuestTurns(int count)
 {
-    // While others wait, a turn ends after one whole tick. A change takes some tens of microseconds.
+    // While other guests wait, a time slice ends after one whole tick. A switch takes some tens of microseconds.
     private const int TickMilliseconds = 10;
 
-    // What a guest allocates between two looks at the collector.
+    // The bytes that a guest allocates between two checks of the garbage collector's pauses.
     private const int GarbageStepBytes = 16 << 10;
 
     [ThreadStatic]
@@ -30,7 +30,7 @@ public sealed class GuestTurns(int count)
     // Invariant: true if a guest waits.
     private bool _isTicking;
 
-    /// <summary>Waits for a turn, or until the store is stopped.</summary>
+    /// <summary>Waits for a time slice, or until the store is stopped.</summary>
     internal void Enter(IPreemptible store, bool isBusy)
     {
         var line = _lines[isBusy ? 1 : 0];
@@ -71,7 +71,9 @@ public sealed class GuestTurns(int count)
         }
     }
 
-    /// <summary>Called where a guest allocates. It rests if the garbage of these guests keeps stopping the process.</summary>
+    /// <summary>
+    /// Called where a guest allocates. Makes the guest sleep if the garbage of these guests keeps causing long GC pauses.
+    /// </summary>
     internal void Pace(IPreemptible store)
     {
         if (GC.GetAllocatedBytesForCurrentThread() - s_allocated is not (>= GarbageStepBytes and var bytes))
@@ -115,7 +117,10 @@ public sealed class GuestTurns(int count)
         } while (Tick());
     }
 
-    /// <summary>A turn is passed on at once, so a guest that blocks in the host delays no other. It waits at its next check.</summary>
+    /// <summary>
+    /// Preempts the guests whose time slices are over. The next guest starts at once, so one that is blocked in the host delays no other.
+    /// The preempted guest waits when it reaches its next check.
+    /// </summary>
     private bool Tick()
     {
         lock (_lock)
@@ -137,7 +142,7 @@ public sealed class GuestTurns(int count)
 
     private sealed class Line
     {
-        /// <summary>With the tick at which each turn began.</summary>
+        /// <summary>The running guests, each with the tick at which its time slice began.</summary>
         public Dictionary<IPreemptible, long> Running { get; } = [];
 
         public LinkedList<(IPreemptible Store, ManualResetEventSlim Turn)> Waiting { get; } = [];

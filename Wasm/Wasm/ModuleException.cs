@@ -26,7 +26,7 @@ public sealed class ModuleException : Exception
     /// <summary>The error, for people.</summary>
     public string Reason { get; }
 
-    /// <summary>For a module that exceeds the limit with a name.</summary>
+    /// <summary>Creates the exception for a module that exceeds the named limit.</summary>
     internal static ModuleException Exceeds(long offset, string name, long limit) =>
         new(ModuleFault.LimitExceeded, offset, $"the module is too large: {LimitText.Named(name, limit)}");
 }

@@ -14,7 +14,10 @@ public sealed record ModuleLimits
     /// <summary>Memories of a module. Each reserves up to 4 GiB of addresses.</summary>
     internal const int MemoriesMax = 8;
 
-    /// <summary>Values of an exception in the managed engine. They are on the heap, and each local can keep an exception.</summary>
+    /// <summary>
+    /// The maximum number of values in an exception in the managed engine. They are on the heap, and each local can keep an exception
+    /// alive.
+    /// </summary>
     internal const int TagParametersMax = 16;
 
     /// <summary>Locals of all functions. Four bytes can declare 50,000, and large programs have less than a million.</summary>
@@ -26,7 +29,10 @@ public sealed record ModuleLimits
     /// <summary>Bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
     internal const int LegacyGrowthBytesMax = 32 << 20;
 
-    /// <summary>Bytes of the types that it adds. A catch of two bytes can need thousands, and clang's code needs about 20 in all.</summary>
+    /// <summary>
+    /// The maximum size in bytes of the types that the translation of legacy exceptions adds. A two-byte catch can need thousands of bytes;
+    /// clang's code needs about 20 in all.
+    /// </summary>
     internal const int LegacyTypeBytesMax = 256 << 10;
 
     /// <summary>Components inside components with legacy exceptions. The translation takes stack for each.</summary>
@@ -88,10 +94,13 @@ public sealed record ModuleLimits
     /// <summary>Processor time to compile one module. The managed engine compiles small functions later, at their first calls.</summary>
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Bytes of memory to compile one module. Wasmtime's compiler is killed there. The managed engine estimates them.</summary>
+    /// <summary>
+    /// Bytes of memory to compile one module. Wasmtime's compiler process is killed at this limit. The managed engine applies it to an
+    /// estimate.
+    /// </summary>
     public long CompileBytesMax { get; init; } = 2L << 30;
 
-    /// <summary>Tells the decoder <see cref="CompileOptions.Version3"/>.</summary>
+    /// <summary>Passes <see cref="CompileOptions.Version3"/> on to the decoder.</summary>
     internal bool Version3 { get; init; } = true;
 
     internal void Validate()

@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>The declared size of a memory (in pages of 64 KiB) or table (in elements). Invariant: Minimum is at most Maximum.</summary>
-/// <param name="Minimum">The size at birth.</param>
+/// <param name="Minimum">The initial size.</param>
 /// <param name="Maximum">The largest size; null if the module sets none.</param>
 public readonly record struct SizeRange(uint Minimum, uint? Maximum)
 {

@@ -29,10 +29,10 @@ public sealed unsafe class Store : IDisposable, IPreemptible
     private object?[] _referenceResults = new object?[ResultSlots];
     private StackShare? _share;
 
-    // Why the frames of a stopped guest are returning. Its caller gets it.
+    // The reason why a stopped guest's frames are returning. It is thrown to the guest's caller afterwards.
     private Exception? _halt;
 
-    // Invariant: _floor <= _limit. Below the limit, a guest needs a larger share. Below the floor, it traps.
+    // Stack addresses. Below _limit, a guest needs a larger share of the stack budget. Below _floor, it traps. Invariant: _floor <= _limit.
     private nuint _floor;
     private nuint _limit;
     private nuint _limitTop;
@@ -148,7 +148,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
             throw new LinkException(LimitText.Named(nameof(StoreOptions.InstancesMax), Options.InstancesMax));
         }
 
-        // Also an instance without a memory can keep a thread.
+        // Take no mappings, but throw if the budget is used up: even an instance without a memory can occupy a thread.
         MappingBudget.Process.Take(0);
         Instances++;
     }
@@ -189,7 +189,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         }
     }
 
-    /// <summary>Waits for the next turn if the guest has lost its own. Returns false if it is stopped.</summary>
+    /// <summary>Waits for the next time slice if the guest was preempted. Returns false if the guest is stopped.</summary>
     internal bool Yield()
     {
         if (_isPreempted)
@@ -211,7 +211,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         return address >= _floor;
     }
 
-    /// <summary>Gives back the share of the stack from which the guest has returned. For a host function that may wait.</summary>
+    /// <summary>Returns the unused part of the guest's share of the stack budget. Call it before a host function that may wait.</summary>
     internal void ShrinkStack()
     {
         byte here;
@@ -235,7 +235,10 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         }
     }
 
-    /// <summary>Notes why a stopped guest returns. Afterwards, each of its callers sees the stop, because the lock was free.</summary>
+    /// <summary>
+    /// Records why a stopped guest returns. Taking the lock ensures that the stop has been signaled to all instances, so every calling
+    /// frame sees it.
+    /// </summary>
     internal void Halt(Exception reason)
     {
         lock (_lock)
@@ -245,7 +248,10 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         }
     }
 
-    /// <summary>Called when a managed guest has returned. The results of a halted one mean nothing.</summary>
+    /// <summary>
+    /// Called after a guest of the managed engine has returned. Throws if it returned because it was stopped, since its results are then
+    /// meaningless.
+    /// </summary>
     internal void ThrowIfHalted()
     {
         if (_halt is { } reason)
@@ -307,7 +313,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         context.ReferenceResults = _referenceResults;
     }
 
-    /// <summary>Writes what the checks of a managed guest read.</summary>
+    /// <summary>Publishes the stop, the preemption and the stack limit in the fields of a context that emitted code checks.</summary>
     private void Signal(InstanceContext context)
     {
         var mustYield = _interrupt != 0 || _isPreempted;

@@ -8,10 +8,14 @@ public sealed record StoreOptions
     /// <summary>The default options.</summary>
     public static StoreOptions Default { get; } = new();
 
-    /// <summary>Pages of 64 KiB in the memories of an instance, which get equal parts. Beyond it, memory.grow fails.</summary>
+    /// <summary>
+    /// The maximum number of 64 KiB pages of an instance, divided equally among its memories. Beyond it, memory.grow fails.
+    /// </summary>
     public uint MemoryPagesMax { get; init; } = 16_384;
 
-    /// <summary>Elements in the tables of an instance, which get equal parts. 10 million references take 80 MB.</summary>
+    /// <summary>
+    /// The maximum number of table elements of an instance, divided equally among its tables. 10 million references take 80 MB.
+    /// </summary>
     public uint TableElementsMax { get; init; } = 10_000_000;
 
     /// <summary>Instances in the store.</summary>
@@ -38,10 +42,10 @@ public sealed record StoreOptions
     /// <summary>The clock for <see cref="WallTimeMax"/>.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>The turns that the store shares with others; null to run at any time.</summary>
+    /// <summary>The scheduler whose time slices the store shares with others; null to run without one.</summary>
     public GuestTurns? Turns { get; init; }
 
-    /// <summary>The stack that a store of the managed engine shares with others; null for a default of the process.</summary>
+    /// <summary>The stack budget that a store of the managed engine shares with others; null for the process's default.</summary>
     public GuestStacks? Stacks { get; init; }
 
     internal void Validate()

@@ -19,7 +19,7 @@ public sealed class TrapException : Exception
         Offset = offset;
     }
 
-    /// <summary>Why.</summary>
+    /// <summary>Why the guest trapped.</summary>
     public TrapKind Kind { get; }
 
     /// <summary>The index of the function that trapped; -1 if there is none.</summary>
@@ -44,7 +44,7 @@ public sealed class TrapException : Exception
         internal init => _frames = value;
     }
 
-    /// <summary>The exception of a guest that it carries; null for a real trap, which no guest can catch.</summary>
+    /// <summary>The guest exception that this trap carries; null for a real trap, which no guest can catch.</summary>
     internal Thrown? Thrown { get; init; }
 
     /// <summary>The stack trace. If the JIT replaced the last call by a jump, it lacks the frame of the function itself.</summary>

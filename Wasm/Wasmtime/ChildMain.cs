@@ -5,7 +5,7 @@ namespace Wetware.Wasmtime;
 /// <summary>The entry of a <see cref="ChildProgram"/>.</summary>
 internal static class ChildMain
 {
-    /// <summary>With the id of its parent, it runs a component. Otherwise it is a compiler.</summary>
+    /// <summary>With the parent's process id as its argument, the child runs a component. Otherwise it is a compiler.</summary>
     public static void Main(string[] arguments)
     {
         if (arguments is [var parent])

@@ -32,7 +32,7 @@ internal static class ChildProgram
         child.Dispose();
     }
 
-    /// <summary>Says how a child ended that has not answered.</summary>
+    /// <summary>Describes how a child process ended without sending an answer.</summary>
     public static string Crash(Process child)
     {
         child.Kill();

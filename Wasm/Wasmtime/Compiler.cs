@@ -29,7 +29,8 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
                 $"wasmtime+stops {Library.Version} {platform} {settings.Fuel} {settings.Version3} {settings.UsesImages}"
             );
 
-        // The library refuses code for a processor with other features. That code is then replaced.
+        // Wasmtime rejects cached code that was compiled for a processor with other features. The module is then compiled again and
+        // replaces that code.
         if (
             cache?.Read(key) is { IsEmpty: false } kept
             && Faults.Message(deserialize(settings.Engine, kept.Span, kept.Length, out var compiled)) is null

@@ -7,17 +7,20 @@ namespace Wetware.Wasmtime;
 /// <summary>The program of a <see cref="CompilerProcess"/>.</summary>
 internal static class CompilerMain
 {
-    // A third of the weight of an ordinary thread. With much less, a busy machine would not start programs at all.
+    // This nice value gives the compiler a third of the scheduling weight of an ordinary thread. With much less, programs would not start
+    // at all on a busy machine.
     private const int Niceness = 5;
 
-    /// <summary>This thread keeps reading, so that it notices the end of the parent during a compilation too.</summary>
+    /// <summary>
+    /// Runs the compiler's main loop. It keeps reading standard input during a compilation, so that it notices when the parent exits.
+    /// </summary>
     public static void Run()
     {
         HostThread.LowerPriority(Niceness);
         using var input = new BinaryReader(Console.OpenStandardInput());
         using var output = new BinaryWriter(Console.OpenStandardOutput());
 
-        // This process only compiles. Its parent reports a crash, but would wait for an answer that never comes.
+        // Crash on any unexpected exception: the parent reports a crash, but would wait forever for a missing answer.
         var guard = new Guard(static failure => Environment.FailFast(failure.Message, failure));
         while (input.BaseStream.ReadByte() is var isComponent and >= 0)
         {

@@ -12,7 +12,7 @@ namespace Wetware.Wasmtime;
 /// </summary>
 internal sealed class CompilerProcess : IDisposable
 {
-    // Between two checks of the limits, a processor fills about 50 MB.
+    // The interval at which the child's limits are checked. In this time, one processor can fill about 50 MB of memory.
     private const int CheckMilliseconds = 25;
     private const int IdleMilliseconds = 5_000;
 

@@ -59,7 +59,10 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
 
     private static TrapException Trap(string reason) => new(TrapKind.Other, -1, "the component", 0, what: reason);
 
-    /// <summary>A pipe cannot carry an error, so a broken input ends like a complete one, and the exit becomes a trap.</summary>
+    /// <summary>
+    /// Copies standard input to the child. A pipe cannot carry an error, so the child sees a failed input as a normal end, and its exit is
+    /// then reported as a trap.
+    /// </summary>
     private async Task FeedAsync(Stream pipe, CancellationToken over)
     {
         await Task.Run(CopyAsync, over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

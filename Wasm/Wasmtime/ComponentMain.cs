@@ -15,10 +15,10 @@ internal static unsafe class ComponentMain
 {
     private const byte ResultKind = 19;
 
-    // Between two checks of the memory, a processor fills about 200 MB.
+    // The interval at which the memory use is checked. In this time, one processor can fill about 200 MB.
     private const int CheckMilliseconds = 100;
 
-    // For the library, the threads of WASI, and its buffers and handles.
+    // The memory allowed on top of the guest's own: for the native library, the WASI threads, and their buffers and handles.
     private const long OverheadBytes = 48 << 20;
 
     private static readonly BinaryWriter s_frames = new(new BufferedStream(Console.OpenStandardOutput(), 2 * ushort.MaxValue));
@@ -26,14 +26,14 @@ internal static unsafe class ComponentMain
     /// <summary>Returns when the component or the parent has ended.</summary>
     public static void Run(int parentId)
     {
-        // A terminal interrupts the whole group of processes, but the parent decides.
+        // Ctrl+C in a terminal signals the whole process group. Ignore it here; the parent decides when this process ends.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
         using var parent = Process.GetProcessById(parentId);
         using var input = new BinaryReader(Console.OpenStandardInput());
         var job = ComponentJob.Read(input);
         Invariant.Check(job.Limits.StackBytes == job.Settings.StackBytes);
 
-        // Wasmtime limits each memory alone, and a component can have many.
+        // Wasmtime limits each memory separately, and a component can have many. So the total is checked on the process's working set.
         var allowed = (long)job.Limits.MemoryPagesMax * Memory.PageBytes;
         var bytesMax = Environment.WorkingSet + OverheadBytes + job.Code.Length + job.Limits.StackBytes + allowed;
         var guest = GuestThread.Create(() => Report(job), job.Limits);
@@ -42,7 +42,7 @@ internal static unsafe class ComponentMain
         {
             if (Environment.WorkingSet > bytesMax)
             {
-                // The guest goes on, so the end must not wait for a full pipe.
+                // The guest is still running, so exit promptly instead of waiting for room in a full pipe.
                 var reason = Encoding.UTF8.GetBytes($"more than {allowed >> 20} MiB of memory");
                 _ = Task.Run(() => Send(ComponentEvent.Trapped, reason)).Wait(CheckMilliseconds);
                 Console.Error.WriteLine("out of memory");

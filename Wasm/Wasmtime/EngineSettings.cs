@@ -5,7 +5,9 @@ using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>What Wasmtime fixes for a whole native engine. A process uses few settings, and keeps one engine for each.</summary>
+/// <summary>
+/// The settings that Wasmtime fixes per native engine. A process uses few distinct settings, and keeps one engine for each.
+/// </summary>
 internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages, int StackBytes, int PooledInstances = 0)
 {
     // Elements of a pooled table, for which each slot reserves addresses. Large programs have about 50,000.
@@ -38,10 +40,11 @@ internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages,
         EngineApi.SetImages(config, UsesImages);
         EngineApi.SetStack(config, StackBytes);
 
-        // No such stack is ever made, but the library ends the process if it would be too small.
+        // Async stacks are never used, but Wasmtime aborts the process if their configured size is too small for the guest's stack.
         EngineApi.SetAsyncStack(config, 2 * StackBytes);
 
-        // The runtime of .NET uses the Mach ports. A guest that waits on shared memory could not be stopped.
+        // Mach ports are off, because the .NET runtime uses them. Threads are off, because a guest that waits on shared memory could not be
+        // stopped.
         EngineApi.SetMachPorts(config, false);
         EngineApi.SetThreads(config, false);
         EngineApi.SetTypedReferences(config, Version3);

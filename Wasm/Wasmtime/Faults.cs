@@ -75,7 +75,10 @@ internal static unsafe class Faults
         return name == null ? $"function {FaultApi.Function(frame)}" : name->Text;
     }
 
-    /// <summary>A message lists its causes, one to a line and with a number. The first line says more if a link failed.</summary>
+    /// <summary>
+    /// Returns the root cause from an error message, which lists its causes on numbered lines. For a failed import, the first line is more
+    /// informative.
+    /// </summary>
     private static string Cause(Vector message)
     {
         var lines = message.Text.TrimEnd('\0').Split("Stack backtrace:")[0].Trim().Split('\n');

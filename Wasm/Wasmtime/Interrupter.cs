@@ -4,22 +4,27 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Makes a running guest notice that it must stop. No timer ticks the epoch of an engine. It advances only for a stop, and then every
-/// running guest of the engine asks whether it is meant.
+/// Interrupts a running guest through Wasmtime's epochs. No timer advances the engine's epoch. It advances only to stop or preempt a guest,
+/// and every running guest of the engine then checks whether it is the target.
 /// </summary>
 internal sealed class Interrupter(nint engine)
 {
     private int _calls;
 
-    /// <summary>The guest must look at its store after this, so that either it or the interrupter sees the other.</summary>
+    /// <summary>
+    /// Records that the guest starts to run. The guest must check its store for a stop afterwards, so that either it sees the stop or the
+    /// interrupter sees the running guest.
+    /// </summary>
     public void Enter() => Interlocked.Increment(ref _calls);
 
-    /// <summary>A guest can miss this, but then sees the preemption of the next one.</summary>
+    /// <summary>Advances the epoch once. A guest can miss this, but then notices its preemption when the next guest is preempted.</summary>
     public void Preempt() => EngineApi.IncrementEpoch(engine);
 
     public void Leave() => Volatile.Write(ref _calls, _calls - 1);
 
-    /// <summary>Repeats, because a guest that is just answering an earlier epoch misses this one.</summary>
+    /// <summary>
+    /// Advances the epoch until the guest has returned, because a guest that is still handling an earlier epoch misses a single increment.
+    /// </summary>
     public async Task StopAsync()
     {
         var retry = new Retry(TimeSpan.FromMilliseconds(1)) { DelayMax = TimeSpan.FromSeconds(1), HasJitter = false };

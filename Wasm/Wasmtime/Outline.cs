@@ -41,7 +41,8 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
                 _ => 0,
             };
 
-            // Exceptions, arrays and structs live on a heap. A function type with 94 or 95 values is mistaken for one of the latter.
+            // Exceptions, arrays and structs need a GC heap. This only searches the type section for their type bytes, so a function type
+            // with 94 or 95 values is a false positive.
             var allocates = id == 1 && section.Take((uint)section.Remaining).ContainsAny(ArrayType, StructType);
             outline = new Outline(
                 id == 5 ? count : outline.Memories,

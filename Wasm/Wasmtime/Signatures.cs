@@ -16,7 +16,8 @@ internal sealed unsafe class Signatures
     ];
     private static readonly ValType[] s_types = [ValType.I32, ValType.I64, ValType.F32, ValType.F64, ValType.V128];
 
-    // Types are compared with these. Asking the library for the kind of a type ends the process if it is a vector or a typed reference.
+    // Native value types for comparison. Asking Wasmtime for the kind of a type aborts the process if the type is a vector or a typed
+    // reference.
     private static readonly nint[] s_native =
     [
         ModuleApi.NewValueType(0),

@@ -4,15 +4,16 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Finds where a function needs further checks for a stop. Wasmtime checks at entries and loops, but the way back from a deep recursion
-/// has neither. So this bounds each path from a call to the next check. It reads valid code of WebAssembly 3.0.
+/// Finds where a function needs extra checks for a stop. Wasmtime checks at function entries and loops, but returning from a deep recursion
+/// passes neither. So this limits the length of each path from a call to the next check. It reads valid WebAssembly 3.0 code.
 /// </summary>
 internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
 {
-    // With the 65,536 frames of the default stack, a way back then has 17 million instructions.
+    // The most instructions between a call and the next check. Returning through the 65,536 frames of the default stack then takes at most
+    // 17 million.
     private const int Distance = 256;
 
-    // The distance on a path without a call since its last check.
+    // The value of the distance on a path that has made no call since its last check.
     private const int Checked = -1;
 
     // For each open block, the longest distance with which a branch leaves it, or its other arm starts.
@@ -85,7 +86,9 @@ internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
         }
     }
 
-    /// <summary>One such instruction can take as long as millions of others.</summary>
+    /// <summary>
+    /// Whether the instruction is a bulk memory or table operation, which can take as long as millions of other instructions.
+    /// </summary>
     private static bool IsBulk(ByteReader code) => code.U32() is >= 8 and <= 17;
 
     private void Advance(int instructions) => _distance += _distance == Checked ? 0 : instructions;

@@ -36,7 +36,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     // Negative after guest code has run, because the memory may have grown or moved.
     private long _length = -1;
 
-    // An exception cannot pass native frames. It waits here while a trap unwinds the guest.
+    // An exception from a host function cannot unwind native frames. It is kept here while a trap unwinds the guest.
     private Exception? _thrown;
 
     public WasmtimeInstance(Store store, EngineSettings settings, Outline outline, Signatures signatures, List<HostFunction> imports)
@@ -58,7 +58,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
 
     public Store Store { get; }
 
-    /// <summary>Finds an instruction in the module as it was given.</summary>
+    /// <summary>Maps an instruction's offset to its offset in the module as the user gave it.</summary>
     public required Lazy<Func<int, int>> Origins { get; init; }
 
     public long MemoryBytes => _length >= 0 ? _length : FindMemory();
@@ -71,7 +71,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         {
             if (self._instance.Head == 0 && self._signatures.Memory is { } name)
             {
-                // The start function runs before the instance is known.
+                // A start function calls the host before instantiation has returned the instance, so get the memory from the caller.
                 StoreApi.CallerExport(caller, name, Encoding.UTF8.GetByteCount(name), out self._memory);
             }
 
@@ -245,7 +245,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         return message is not null && Store.StopReason is not null ? throw Store.StoppedTrap() : message;
     }
 
-    /// <summary>Wasmtime itself looks at the fuel only at entries and loops.</summary>
+    /// <summary>Traps if the fuel is used up. Wasmtime itself checks the fuel only at function entries and loops.</summary>
     private void ThrowIfSpent()
     {
         if (_settings.Fuel && Store.Fuel.Left == 0)

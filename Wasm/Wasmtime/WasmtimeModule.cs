@@ -9,7 +9,8 @@ namespace Wetware.Wasmtime;
 /// <summary>A module that Wasmtime has compiled. Its code is released some time after the last reference and instance are gone.</summary>
 internal sealed unsafe class WasmtimeModule : IModule
 {
-    // Even the smallest module takes mappings and a descriptor. With this charge, a cache of modules bounds them too.
+    // Added to each module's size. Even the smallest module takes memory mappings and a descriptor, so a cache's size limit must bound
+    // their number too.
     private const int OverheadBytes = 512 << 10;
 
     private readonly Lazy<Func<int, int>> _origins;
@@ -17,7 +18,7 @@ internal sealed unsafe class WasmtimeModule : IModule
     private readonly Signatures _signatures;
     private readonly EngineSettings _settings;
 
-    // By the size of the stack, which belongs to a native engine.
+    // The linked module for each stack size. The stack size is a setting of the native engine, so each size needs its own copy.
     private readonly Dictionary<int, Linked> _linked = [];
 
     public WasmtimeModule(ReadOnlyMemory<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
@@ -58,7 +59,7 @@ internal sealed unsafe class WasmtimeModule : IModule
         return instance;
     }
 
-    /// <summary>Repeats the changes of the compiler, so that a trap can name a byte of the original.</summary>
+    /// <summary>Repeats the edits that were made before compilation, so that a trap can report an offset in the original module.</summary>
     private static Func<int, int> Origins(ReadOnlyMemory<byte> bytes)
     {
         if (!LegacyExceptions.AreIn(bytes.Span))
@@ -111,7 +112,8 @@ internal sealed unsafe class WasmtimeModule : IModule
 
         ModuleApi.DeleteImports(ref imports);
 
-        // It fails for imports that the host cannot offer. An instantiation reports that.
+        // Preparing fails if the module has imports that the host cannot offer. The error is ignored here, because instantiation reports
+        // it.
         nint prepared = 0;
         _ = Faults.Message(ModuleApi.Prepare(linker, module, ref prepared));
         ModuleApi.DeleteLinker(linker);

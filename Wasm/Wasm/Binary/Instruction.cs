@@ -29,7 +29,7 @@ internal struct Instruction
     /// <summary>The clauses of a try_table.</summary>
     public CatchClause[]? Catches;
 
-    /// <summary>The memory that it reads or writes.</summary>
+    /// <summary>The index of the memory that the instruction reads or writes.</summary>
     public uint Memory;
 
     /// <summary>The type in a ref.null or a typed select.</summary>

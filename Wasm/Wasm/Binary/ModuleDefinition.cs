@@ -52,7 +52,7 @@ internal sealed class ModuleDefinition
     /// </summary>
     public HashSet<uint> DeclaredReferences { get; } = [];
 
-    /// <summary>Converts an offset to one in the module as it was given, before a translation.</summary>
+    /// <summary>Converts an offset in the translated module to the offset in the module as the user gave it.</summary>
     public Func<int, int> Origin { get; set; } = static offset => offset;
 
     public FunctionType TypeOf(uint function) => Types[(int)Functions[(int)function]];

@@ -3,17 +3,17 @@ using Wetware.Core;
 
 namespace Wetware.Wasm.Binary;
 
-/// <summary>Copies a module from front to back with changes, and remembers where its bytes came from.</summary>
+/// <summary>Copies a module from front to back while editing it, and keeps a map from the new offsets to the original ones.</summary>
 /// <param name="original">The module.</param>
-/// <param name="growthBytesMax">What the changes may add, together with the notes of their places.</param>
+/// <param name="growthBytesMax">The most bytes that the edits may add, including the entries of the offset map.</param>
 internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthBytesMax = int.MaxValue)
 {
-    // A blank has the longest form of a number, so that it can be filled in afterwards.
+    // A blank is a placeholder for a number. It has the longest LEB128 form of 32 bits, so that any value can be filled in later.
     private const int BlankBytes = 5;
 
     private readonly List<byte> _bytes = new(original.Length + (original.Length / 8));
 
-    // From each of these places on, the bytes here have another distance to those of the original.
+    // The offset map: from offset Here in the output on, the bytes correspond to those from offset There in the original.
     private readonly List<(int Here, int There)> _pieces = [(0, 0)];
     private int _copied;
 
@@ -22,7 +22,7 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
     /// <summary>The number of bytes written.</summary>
     public int Position => _bytes.Count;
 
-    /// <summary>Encodes a number that is not negative. The type of a block is signed.</summary>
+    /// <summary>Encodes a non-negative number as LEB128. Block types need the signed form.</summary>
     public static void Encode(List<byte> bytes, long number, bool isSigned = false)
     {
         Invariant.Check(number >= 0);
@@ -40,7 +40,9 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
         return [.. _bytes];
     }
 
-    /// <summary>Returns a function that finds an instruction in the original. It does not keep the bytes alive.</summary>
+    /// <summary>
+    /// Returns a function that maps an offset in the output to the offset in the original. The function does not keep the bytes alive.
+    /// </summary>
     public Func<int, int> Origins()
     {
         var pieces = _pieces;
@@ -49,7 +51,7 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
             var next = ~pieces.BinarySearch((offset, int.MaxValue));
             var (here, there) = pieces[next - 1];
 
-            // Added code belongs to the place where it was added.
+            // An offset inside inserted code maps at most to the start of the next copied piece.
             return Math.Min(offset - here + there, next < pieces.Count ? pieces[next].There : int.MaxValue);
         };
     }
@@ -72,7 +74,7 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
         _copied = end;
     }
 
-    /// <summary>Copies the original up to <paramref name="start"/>, and leaves it out from there to <paramref name="end"/>.</summary>
+    /// <summary>Copies the original up to <paramref name="start"/>, and skips the bytes from there to <paramref name="end"/>.</summary>
     public void Cut(int start, int end)
     {
         Copy(start);
@@ -84,7 +86,7 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
 
     public void Number(long number, bool isSigned = false) => Encode(_bytes, number, isSigned);
 
-    /// <summary>Leaves room for a number, and returns the position after it.</summary>
+    /// <summary>Writes a placeholder for a number, and returns the position after it.</summary>
     public int Blank()
     {
         Add(0x80, 0x80, 0x80, 0x80, 0);
@@ -99,7 +101,9 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
         }
     }
 
-    /// <summary>Begins a part that has its size before it.</summary>
+    /// <summary>
+    /// Begins a size-prefixed part, such as a section. Replaces its size by a placeholder, and returns a reader of its content.
+    /// </summary>
     public ByteReader Open(scoped ref ByteReader outer, out int blank)
     {
         var (at, size) = (outer.Offset, outer.U32());
@@ -116,7 +120,9 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
         Fill(blank, Position - blank);
     }
 
-    /// <summary>Adds bytes at an earlier position. Later blanks must have been filled.</summary>
+    /// <summary>
+    /// Inserts bytes at an earlier position. All placeholders after that position must have been filled, because they move.
+    /// </summary>
     public void Insert(int position, List<byte> bytes)
     {
         _bytes.InsertRange(position, bytes);

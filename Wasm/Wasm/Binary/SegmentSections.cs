@@ -3,7 +3,7 @@ namespace Wetware.Wasm.Binary;
 /// <summary>Reads the sections with content: elements, code and data.</summary>
 internal static class SegmentSections
 {
-    // Instructions of a constant expression. Linkers write three, and each takes 50 bytes here.
+    // The maximum number of instructions in a constant expression. Linkers write three, and each takes 50 bytes of memory when decoded.
     private const int StepsMax = 32;
 
     public static void Elements(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)

@@ -5,14 +5,17 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits a method for each type of call inside a try_table. It calls a function, catches a guest's exception, and leaves it in the caller's
-/// context. So no guest function has a handler of IL, around which the JIT would keep its locals in memory.
+/// Emits a stub for each function type that is called inside a try_table. The stub calls the function, catches a guest exception, and
+/// stores it in the caller's context. So guest functions need no IL exception handlers, which would make the JIT keep their locals in
+/// memory.
 /// </summary>
 internal sealed class CatchStubs(TypeBuilder home)
 {
     private readonly Dictionary<FunctionType, MethodBuilder> _stubs = [];
 
-    /// <summary>After the arguments of the callee, the method takes its code and the caller's context.</summary>
+    /// <summary>
+    /// Returns the stub for a function type. It takes the callee's arguments, then the callee's code address and the caller's context.
+    /// </summary>
     public MethodBuilder Of(FunctionType type) => _stubs.GetValueOrDefault(type) ?? (_stubs[type] = Emit(type));
 
     private MethodBuilder Emit(FunctionType type)

@@ -272,7 +272,7 @@ internal sealed class ControlEmitter(
 
     private void BranchWithCopies(Block block)
     {
-        // One instruction can have thousands of these.
+        // Check the size here too, because a single instruction can emit thousands of these branches.
         frame.CheckSize();
         if (IsReturn(block))
         {

@@ -7,7 +7,7 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// Estimates an upper bound of a function's stack frame before the JIT compiles it. A function checks the stack in its own frame, so its
-/// frame must fit in the head-room. For larger frames, a separate method checks the stack first.
+/// frame must fit in the head-room, the spare stack below the guest's limit. For larger frames, a separate method checks the stack first.
 /// </summary>
 internal static class FrameEstimate
 {
@@ -19,8 +19,8 @@ internal static class FrameEstimate
     // A local or parameter of the widest type.
     private const int SlotBytes = 16;
 
-    // The slots of an operand, one for each type that it has at some point: a vector, two numbers and two references of 8 bytes, two of 4,
-    // which take 8.
+    // The frame bytes of one operand position, which has a slot for each type that it ever holds: 16 for a vector, and 8 each for four
+    // number types and two reference types.
     private const int OperandBytes = 64;
 
     // The JIT's temporaries. Measured for .NET 10 on x64 in bytes of frame per byte of code, with functions that keep every result: i32

@@ -52,7 +52,7 @@ internal sealed class FunctionEmitter
         }
         else if (isLong || _facts.Loops)
         {
-            // The last frame fits into the head-room.
+            // A function without calls needs no stack check, because its frame fits in the spare stack below the guest's limit.
             _stops.CheckStop();
         }
 

@@ -56,7 +56,10 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
                 or Op.ReturnCall
                 or Op.ReturnCallIndirect;
 
-    /// <summary>The prices of Wasmtime, so that a limit means the same on both engines. Instructions without code are free.</summary>
+    /// <summary>
+    /// The fuel cost of an instruction. It is the same as in Wasmtime, so that a limit means the same on both engines. Instructions that
+    /// emit no code are free.
+    /// </summary>
     private static int Cost(int opcode) =>
         opcode is Op.Nop or Op.Drop or Op.Block or Op.Loop or Op.Unreachable or Op.Else or Op.End or Op.Return ? 0 : 1;
 

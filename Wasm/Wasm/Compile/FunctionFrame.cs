@@ -27,7 +27,7 @@ internal sealed class FunctionFrame
 
     public ILGenerator Il { get; }
 
-    /// <summary>Refuses the module if its code has become too large.</summary>
+    /// <summary>Throws if the module's IL has exceeded the compilation budget.</summary>
     public Action CheckSize { get; init; } = static () => { };
 
     public ValType[] LocalTypes { get; }
@@ -132,8 +132,8 @@ internal sealed class FunctionFrame
     }
 
     /// <summary>
-    /// Sets the function's locals to zero if <see cref="MethodBuilder.InitLocals"/> does not. That would also zero the area for the stack
-    /// check.
+    /// Emits code that zeroes the function's locals. It is used instead of <see cref="MethodBuilder.InitLocals"/>, which would also zero
+    /// the area for the stack check.
     /// </summary>
     public void ZeroLocals()
     {

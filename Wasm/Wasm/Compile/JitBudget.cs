@@ -3,21 +3,22 @@ using Wetware.Core;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Bounds the IL of a module by <see cref="ModuleLimits.CompileBytesMax"/>, because nothing limits or stops the JIT within a function. Two
-/// bytes of WebAssembly can become 30 KB of IL, so the size of a module is no bound.
+/// Bounds the IL of a module by <see cref="ModuleLimits.CompileBytesMax"/>, because nothing limits or stops the JIT within a function. The
+/// module's own size is not enough of a limit, because two bytes of WebAssembly can become 30 KB of IL.
 /// </summary>
 internal sealed class JitBudget(long bytesMax)
 {
     // The JIT's memory for a byte of IL in a large function. The worst measured kind of code, only calls, took 470.
     private const int JitBytesPerIlByte = 512;
 
-    // The emitter's buffers, the metadata and the machine code.
+    // The memory per byte of IL for the emitter's buffers, the metadata and the machine code.
     private const int ModuleBytesPerIlByte = 16;
 
-    // A local or parameter costs as much as so many bytes of IL.
+    // Each local or parameter is charged as this many bytes of IL.
     private const int IlBytesPerLocal = 4;
 
-    // A larger function is compiled with its module. So each of many guests spends little time and memory in the JIT.
+    // The largest function that the JIT compiles at its first call. Larger ones are compiled with the module, so that no running guest
+    // spends much time or memory in the JIT.
     private const int LazyIlBytesMax = 8 << 10;
 
     /// <summary>Bytes of IL of the finished functions.</summary>

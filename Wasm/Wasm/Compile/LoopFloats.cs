@@ -4,21 +4,21 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Saves the floats and vectors of the latest loop around its rare call for a turn. No register keeps them over a call, so the JIT would
-/// store them in every iteration. Which locals are saved affects only the speed.
+/// Saves and restores a loop's float and vector locals around the rare call with which the guest yields its time slice. No register
+/// preserves them across a call, so the JIT would otherwise spill them in every iteration. The choice of locals affects only speed.
 /// </summary>
 internal sealed class LoopFloats(ILGenerator il, ValType[] types, Func<ValType, Type> ilType, Action<int> load, Action<int> store)
 {
-    // More do not fit into the registers of x64.
+    // x64 has 16 vector registers, so saving more locals would not help.
     private const int LocalsMax = 16;
 
     private readonly List<int> _live = [];
     private readonly Dictionary<(int Place, ValType Type), LocalBuilder> _copies = [];
 
-    // Null outside a loop, and after a call in it.
+    // The float and vector locals that the current loop has used so far. Null outside a loop, and after a call inside it.
     private HashSet<int>? _seen;
 
-    /// <summary>A local that a loop reads before it writes it lives from one iteration to the next.</summary>
+    /// <summary>Tracks one instruction. A local that the loop reads before writing it is live across iterations, so it is saved.</summary>
     public void Follow(in Instruction instruction)
     {
         var (opcode, local) = (instruction.Opcode, (int)instruction.Index);

@@ -40,7 +40,7 @@ internal sealed class ModuleCompiler
     {
         for (var i = _module.ImportedFunctions; i < _methods.Length; i++)
         {
-            // Many functions can share a type with a thousand parameters.
+            // Charge each signature before defining its method, because many functions can share a type with a thousand parameters.
             _budget.Add(1, _module.TypeOf((uint)i).Parameters.Length);
             _budget.Check(0, _module.Bodies[i - _module.ImportedFunctions].Offset);
             _methods[i] = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.MethodPrefix}{i}"), _module.TypeOf((uint)i));
@@ -98,11 +98,11 @@ internal sealed class ModuleCompiler
         var frame = FrameEstimate.Bytes(_module.TypeOf((uint)index), _module.Bodies[body]);
         if (frame > FrameEstimate.UncheckedBytesMax)
         {
-            // Its frame could exceed the head-room before its own check runs. So a small method checks the stack first.
+            // The function's frame could exceed the spare stack before its own stack check runs. So a small wrapper checks the stack first.
             var type = _module.TypeOf((uint)index);
             var inner = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.LargeMethodPrefix}{index}"), type);
 
-            // The check measures the frame once, so the method has no tiers.
+            // The wrapper measures the frame only once, so tiered compilation, which could change the frame's size, is turned off.
             inner.SetImplementationFlags(MethodImplAttributes.NoInlining | MethodImplAttributes.AggressiveOptimization);
             FrameEstimate.EmitCheck(_type, method.GetILGenerator(), type, inner, frame, index, _module.Bodies[body].Offset);
             method = inner;

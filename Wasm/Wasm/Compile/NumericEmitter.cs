@@ -100,8 +100,9 @@ internal sealed class NumericEmitter
     }
 
     /// <summary>
-    /// Emits an operation whose operands may be rotations. With two of them, the JIT could see a rotation if it knows that one is zero.
-    /// With one, the other operand is hidden, which keeps the addition away from the rotation.
+    /// Emits a binary operation whose operands may be bit rotations, which must stay hidden from the JIT because it miscompiles their
+    /// comparison with zero. If both are rotations, the result needs hiding too, because one may be known to be zero. If only one is, the
+    /// hidden zero is added to the other operand, so that the rotation does not wait for the addition.
     /// </summary>
     private void Combine(int opcode)
     {
@@ -149,7 +150,8 @@ internal sealed class NumericEmitter
     }
 
     /// <summary>
-    /// Emits i64.shr_u with a hidden count, for the same reason. If the count is constant, only the shift waits for the addition.
+    /// Emits i64.shr_u with a count that is hidden from the JIT, so that the JIT cannot combine two shifts into a faulty rotation. If the
+    /// count is constant, only the shift waits for the addition that hides it.
     /// </summary>
     private void ShiftRight64()
     {

@@ -25,7 +25,9 @@ internal sealed class OperandStack
 
     public Operand this[int fromTop] => _operands[_operands.Count - 1 - fromTop];
 
-    /// <summary>Operands below this belong to outer blocks. They are loaded only there, because some paths may not load them.</summary>
+    /// <summary>
+    /// The number of operands that belong to outer blocks. Inner code must not load them, because that would happen on only some paths.
+    /// </summary>
     public int Floor { get; set; }
 
     private ILGenerator Il => _frame.Il;

@@ -3,11 +3,12 @@ namespace Wetware.Wasm.Compile;
 /// <summary>The operation that must still be emitted for an operand on the IL stack.</summary>
 internal enum Pending
 {
-    /// <summary>Nothing: it is what it is.</summary>
+    /// <summary>No operation is pending.</summary>
     Nothing,
 
     /// <summary>
-    /// An operation without effect. It hides a rotation that the JIT could otherwise compare with zero.
+    /// An operation that does not change the value. It hides a rotation from the JIT, which miscompiles a rotation that is compared with
+    /// zero.
     /// </summary>
     Disguise,
 

@@ -5,8 +5,8 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits the checks that end a guest when it is stopped or has used its stack. A stopped function returns zeros. Each call is followed by a
-/// check, so no instruction sees them.
+/// Emits the checks that end a guest when it is stopped or has exhausted its stack. A stopped function returns zeros. Each call is followed
+/// by a check, so no instruction uses those zeros.
 /// </summary>
 internal sealed class StopEmitter(FunctionFrame frame, int function)
 {
@@ -80,7 +80,8 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
         Il.MarkLabel(_stopped);
         Call(Methods.Halt, offset);
 
-        // The call must not become a jump, because it measures the frame.
+        // This load keeps the JIT from turning the call to Halt into a tail jump. Halt measures the stack depth, which must include this
+        // frame.
         Load(Interrupt);
         Il.Emit(OpCodes.Pop);
         if (type.Results is [var first, ..])

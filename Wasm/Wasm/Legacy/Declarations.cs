@@ -2,14 +2,18 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>The parameters of a module's types, functions and tags, and the types that its new blocks need.</summary>
+/// <summary>
+/// Records the parameters of a module's types, functions and tags, and creates the block types that the translation of legacy exceptions
+/// adds.
+/// </summary>
 internal sealed class Declarations(ModuleEditor editor)
 {
     private const byte FunctionMark = 0x60;
     private const byte StructMark = 0x5f;
     private const byte GroupMark = 0x4e;
 
-    // Structs and arrays have no parameters. The engine refuses a module that uses one as a function type.
+    // The parameters of each type. Struct and array types get an empty entry; the engine later rejects a module that uses one as a function
+    // type.
     private readonly List<Parameters> _types = [];
     private readonly List<uint> _functions = [];
     private readonly List<uint> _tags = [];
@@ -44,7 +48,10 @@ internal sealed class Declarations(ModuleEditor editor)
     /// <summary>The number of parameters of a function that the module defines.</summary>
     public uint ParametersOf(int body, int offset) => Find(_types, Find(_functions, body, offset, "function"), offset, "type").Count;
 
-    /// <summary>Returns the type of a block with the parameters of another one. Its results are those that a clause passes.</summary>
+    /// <summary>
+    /// Returns the index of a block type that has the parameters of another block, and whose results are the values that a catch clause
+    /// passes.
+    /// </summary>
     /// <param name="block">The type of the other block; negative if it has no parameters.</param>
     /// <param name="tag">The tag of the clause; null for none.</param>
     /// <param name="hasReference">Whether the clause passes the exception too.</param>

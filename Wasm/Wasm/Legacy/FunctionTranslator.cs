@@ -3,14 +3,17 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>Writes one function with the final form of exceptions. docs/internals/programs.md shows the shapes.</summary>
+/// <summary>
+/// Rewrites one function from legacy exception handling (try, catch) to the standard form (try_table). docs/internals/programs.md shows the
+/// resulting code.
+/// </summary>
 internal sealed class FunctionTranslator(ModuleEditor editor, Declarations declared, Queue<Scope> scopes)
 {
     private const byte CatchAllRef = 3;
 
     private readonly List<Scope> _open = [];
 
-    // The open blocks of the new code.
+    // The number of open blocks in the new code.
     private int _depth;
 
     // The next free local for an exception, and the end of those that were used.
@@ -136,7 +139,7 @@ internal sealed class FunctionTranslator(ModuleEditor editor, Declarations decla
         scope.Label = label;
     }
 
-    /// <summary>Follows the instruction that opens the body of a scope.</summary>
+    /// <summary>Called after the instruction that opens the body of a scope.</summary>
     private void Enter(Scope scope, long type, int at)
     {
         _open.Add(scope);

@@ -4,8 +4,8 @@ using Wetware.Wasm.Validation;
 namespace Wetware.Wasm.Legacy;
 
 /// <summary>
-/// Translates try, catch, catch_all, delegate and rethrow to the final form of exceptions. The input may be hostile. The
-/// engine validates the result like any other module.
+/// Translates try, catch, catch_all, delegate and rethrow to the standard form of exception handling, try_table. The input may be hostile.
+/// The engine validates the result like any other module.
 /// </summary>
 internal static class LegacyExceptions
 {

@@ -2,7 +2,10 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>Finds the scopes of a function and checks their structure. A try_table lists at its start what a try tells later.</summary>
+/// <summary>
+/// Finds the scopes of a function and checks their structure. This needs its own pass: a try_table lists its handlers at its start, but a
+/// legacy try reveals them only after its body.
+/// </summary>
 internal static class ScopeReader
 {
     /// <summary>Returns the scopes in the order of their starts. The first is the function.</summary>

@@ -39,7 +39,9 @@ internal static class HostFiles
                 File.GetLastWriteTimeUtc(file)
             );
 
-    /// <summary>Whether only the current user can write to it. On Windows, the folders of a user are private by default.</summary>
+    /// <summary>
+    /// Whether only the current user can write to a file or folder. On Windows, the folders of a user are private by default.
+    /// </summary>
     public static bool IsPrivate(string path) =>
         OperatingSystem.IsWindows()
         || (

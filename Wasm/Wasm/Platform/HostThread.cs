@@ -28,7 +28,9 @@ internal static unsafe partial class HostThread
         }
     }
 
-    /// <summary>Lowers the priority for good, also of the threads that this one starts. Outside Linux, it affects the process.</summary>
+    /// <summary>
+    /// Permanently lowers the priority of this thread and of the threads that it starts. Outside Linux, it affects the whole process.
+    /// </summary>
     public static void LowerPriority(int niceness)
     {
         if (OperatingSystem.IsWindows())

@@ -9,7 +9,7 @@ namespace Wetware.Wasm.Platform;
 /// </summary>
 internal static unsafe partial class LinuxFiles
 {
-    /// <summary>Instead of a descriptor: the path alone names the file.</summary>
+    /// <summary>AT_FDCWD: passed instead of a folder's descriptor, so that the path alone names the file.</summary>
     public const int ByPath = -100;
 
     private const int NoFollow = 0x100;
@@ -55,7 +55,7 @@ internal static unsafe partial class LinuxFiles
 
     public static void Move(string source, string target) => Check(Rename(source, target));
 
-    /// <summary>Opens whatever has a name, without access to its content.</summary>
+    /// <summary>Opens a file, folder or link only as a reference (O_PATH), without access to its content.</summary>
     public static SafeFileHandle Pin(int folder, string name)
     {
         // O_PATH and O_CLOEXEC. O_NOFOLLOW differs between processors.

@@ -12,7 +12,7 @@ internal sealed class MappingBudget(long countMax)
     /// <summary>Mappings of a linear memory: its pages, and the reserved addresses before and behind them.</summary>
     public const int PerMemory = 3;
 
-    /// <summary>Further mappings of a memory with an image, which divides its pages.</summary>
+    /// <summary>The additional mappings of a memory with a copy-on-write image, which splits the memory's mapping.</summary>
     public const int PerImage = 2;
 
     /// <summary>Mappings of a thread: its stack and its guard page. See <see cref="SignalStack"/>.</summary>

@@ -29,10 +29,12 @@ internal sealed class PinnedPath : IDisposable
         Name = $"/proc/self/fd/{_handle.DangerousGetHandle()}";
     }
 
-    /// <summary>Opens it, or what is below it, until this object is disposed. That fails if it is a link.</summary>
+    /// <summary>
+    /// A path that opens the pinned entry, or entries below it, until this object is disposed. Opening fails if the entry is a link.
+    /// </summary>
     public string Name { get; }
 
-    /// <summary>The name of a folder, for calls that follow no link at the end.</summary>
+    /// <summary>The path of the pinned folder itself, for system calls that do not follow a link at the end of a path.</summary>
     public string Itself => _handle is null ? Name : Name + "/.";
 
     public void Dispose() => _handle?.Dispose();

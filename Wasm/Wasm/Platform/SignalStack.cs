@@ -4,12 +4,15 @@ using Wetware.Core;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// Lets a thread on Linux handle its signals in a part of its own stack, which saves four memory mappings. Wasmtime then
-/// adds no signal stack. The one of the runtime is inaccessible meanwhile, so the kernel merges it with the guard pages beside it.
+/// Makes a thread on Linux use part of its own stack as its signal stack (sigaltstack), which saves four memory mappings. Wasmtime then
+/// allocates no signal stack. The .NET runtime's signal stack is made inaccessible meanwhile, so that the kernel merges it with the guard
+/// pages beside it.
 /// </summary>
 internal readonly unsafe partial struct SignalStack : IDisposable
 {
-    /// <summary>Bytes of the stack. Wasmtime replaces a smaller one, and the runtime then never releases its own.</summary>
+    /// <summary>
+    /// The size of the signal stack in bytes. Wasmtime would replace a smaller one, and the runtime would then never release its own.
+    /// </summary>
     public const int Bytes = 256 << 10;
 
     private const int ProtNone = 0;
@@ -31,7 +34,7 @@ internal readonly unsafe partial struct SignalStack : IDisposable
         }
     }
 
-    /// <summary>Gives the runtime its stack back, so that it releases it when the thread ends.</summary>
+    /// <summary>Restores the runtime's signal stack, so that the runtime releases it when the thread ends.</summary>
     public void Dispose() => _ = _previous.Length > 0 && Remap(ProtReadWrite) && Exchange(_previous, out _) == 0;
 
     /// <summary>A stack that does not consist of whole pages is left as it is.</summary>

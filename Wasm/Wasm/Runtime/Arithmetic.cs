@@ -134,7 +134,10 @@ internal static class Arithmetic
         return (first & mask) | (second & ~mask);
     }
 
-    /// <summary>Selects by the sign of a difference of widened numbers. Its mask takes half the operations of a comparison's.</summary>
+    /// <summary>
+    /// Selects without a branch, by the sign of the 64-bit difference of two 32-bit numbers. Computing the mask from the sign takes half as
+    /// many operations as computing it from a comparison.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectIfNegative(int first, int second, long difference)
     {

@@ -32,7 +32,7 @@ internal static class BulkTable
         var before = context.Tables[table].Grow(initial, delta);
         if (before >= 0 && delta > 0 && context.CountsFuel)
         {
-            // Growing copies the table.
+            // Growing copies the whole table, so charge fuel for every element.
             Arithmetic.Burn(context, before + delta, -1, 0);
         }
 

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>The remaining instructions of a store's guests.</summary>
+/// <summary>The remaining fuel of a store: how many more instructions its guests may execute.</summary>
 internal sealed class Fuel
 {
     /// <summary>The fuel of a context that is in no store. It is too large to be used up.</summary>

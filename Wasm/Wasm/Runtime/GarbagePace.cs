@@ -3,29 +3,29 @@ using Wetware.Core;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// Decides when guests must rest, because their garbage causes one long collection after another. Their stacks make collections long, and
+/// Decides when guests must sleep, because their garbage causes one long GC pause after another. Their stacks make collections long, and
 /// their exceptions and host calls allocate. One thread at a time uses it.
 /// </summary>
 internal sealed class GarbagePace
 {
-    // Guests that allocate less between two collections have not caused the second.
+    // If guests allocated less than this between two collections, they are not blamed for the second one.
     private const long BlamedBytes = 1 << 20;
 
-    // A shorter pause harms no node, and a longer one has other causes.
+    // A shorter GC pause is harmless and is ignored. A pause is counted only up to the maximum, because a longer one has other causes.
     private const long PauseMillisecondsMin = 20;
     private const long PauseMillisecondsMax = 1_000;
 
-    // So the process runs for four fifths of the time.
+    // Guests sleep four times as long as the pause took, so that the process is paused for at most a fifth of the time.
     private const int RestsPerPause = 4;
 
     private long _bytes;
     private long _paused;
     private long _runsFrom;
 
-    /// <summary>Returns the milliseconds for which a guest must rest.</summary>
-    /// <param name="bytes">What it has allocated since it last asked.</param>
+    /// <summary>Returns the milliseconds for which a guest must sleep.</summary>
+    /// <param name="bytes">The bytes that the guest has allocated since its last call.</param>
     /// <param name="now">A clock in milliseconds.</param>
-    /// <param name="paused">The milliseconds of all pauses so far.</param>
+    /// <param name="paused">The milliseconds of all GC pauses so far.</param>
     public int Rest(long bytes, long now, long paused)
     {
         Invariant.Check(bytes >= 0);

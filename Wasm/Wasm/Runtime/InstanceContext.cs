@@ -22,7 +22,7 @@ internal unsafe class InstanceContext
     /// <summary>Not 0 if the guest must stop at its next loop iteration or call.</summary>
     public int Interrupt;
 
-    /// <summary>Whether the guest is stopped or has lost its turn. Loops read it.</summary>
+    /// <summary>Whether the guest is stopped or has lost its time slice. Loops read it.</summary>
     public bool MustYield;
 
     /// <summary>Slots of 16 bytes for the numeric globals that the module defines.</summary>

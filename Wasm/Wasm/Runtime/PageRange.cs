@@ -112,7 +112,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
             return;
         }
 
-        // Releasing an own range cannot fail.
+        // Releasing a range that this object has reserved cannot fail.
         _ = OperatingSystem.IsWindows() ? VirtualFree((nint)_base, 0, MemRelease) : Unmap((nint)_base, _reserved);
         MappingBudget.Process.Add(-_mappings);
         _base = null;

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>A store's part of the stack that it shares with other guests.</summary>
+/// <summary>A store's share of the stack budget that it has in common with other guests.</summary>
 /// <param name="stacks">The shared stack.</param>
 /// <param name="stackBytes">The store's own limit.</param>
 /// <param name="evict">Stops the store. Called on the thread of another guest.</param>
@@ -12,7 +12,7 @@ internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evic
     /// <summary>Bytes by which a share changes, so that few calls take the lock.</summary>
     public const int StepBytes = 4 << 10;
 
-    // All guests together have as much as so many full stacks: by default, 130,000 of the smallest frames.
+    // The budget of all guests together, as a number of full stacks. By default, that is 130,000 of the smallest frames.
     private const long Stacks = 4;
 
     /// <summary>What all guests together may use before this one can be evicted.</summary>
@@ -21,7 +21,7 @@ internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evic
     /// <summary>What the store may use besides <see cref="FreeBytes"/>.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Makes the share just large enough for a stack. This may evict stores, also its own.</summary>
+    /// <summary>Resizes the share to just fit the used stack. This may evict stores, including this one.</summary>
     public void Fit(long usedBytes)
     {
         Bytes = Math.Max(0, usedBytes - FreeBytes + StepBytes) / StepBytes * StepBytes;

@@ -20,11 +20,14 @@ internal static class Trap
         Yield(context)
         && (context.Store!.TryGrowStack(address) ? Yield(context) : throw Make(TrapKind.CallStackExhausted, context, function, offset));
 
-    /// <summary>Waits until the guest has a turn. Returns false if it is stopped, and must return.</summary>
+    /// <summary>Waits until the guest has a time slice. Returns false if the guest is stopped and must return.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static bool Yield(InstanceContext context) => context.Store?.Yield() ?? false;
 
-    /// <summary>Called by each frame of a stopped guest before it returns. An exception would take microseconds for each.</summary>
+    /// <summary>
+    /// Called by each frame of a stopped guest before it returns. The frames return normally, because unwinding by exception would take
+    /// microseconds per frame.
+    /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static unsafe void Halt(InstanceContext context, int function, int offset)
     {
@@ -37,7 +40,10 @@ internal static class Trap
         }
     }
 
-    /// <summary>The filter around a host function. The exception of a stopped guest's call waits while its frames return.</summary>
+    /// <summary>
+    /// The exception filter around a host function. If the guest is stopped, the exception is caught, and thrown again after the guest's
+    /// frames have returned.
+    /// </summary>
     public static bool Defers(object thrown, InstanceContext context) => thrown is Exception && context.Store?.StopReason is not null;
 
     public static void Defer(object thrown, InstanceContext context) => context.Store!.Halt((Exception)thrown);

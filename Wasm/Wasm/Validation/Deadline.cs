@@ -6,7 +6,7 @@ namespace Wetware.Wasm.Validation;
 /// <summary>Rejects a module whose compilation uses the processor for longer than <see cref="ModuleLimits.CompileTimeMax"/>.</summary>
 internal sealed class Deadline(TimeSpan allowed, CancellationToken cancellationToken = default)
 {
-    // Bytes of code between two checks. The slowest take about 10 us each.
+    // Bytes of code between two checks of the deadline. The slowest kind of code takes about 10 microseconds per byte.
     private const int StepBytes = 1 << 10;
 
     private readonly long _began = Stopwatch.GetTimestamp();
@@ -28,7 +28,7 @@ internal sealed class Deadline(TimeSpan allowed, CancellationToken cancellationT
         _checked = offset;
         cancellationToken.ThrowIfCancellationRequested();
 
-        // The wall clock is cheaper to read, and never behind.
+        // Check the wall clock first: it is cheaper to read, and the thread's processor time cannot exceed it.
         if (Stopwatch.GetElapsedTime(_began) > allowed && HostThread.ProcessorTime - _used > allowed)
         {
             throw new ModuleException(ModuleFault.LimitExceeded, offset, "the module exceeds the limit on compile time");

@@ -166,7 +166,7 @@ internal sealed class FunctionValidator
             throw _stack.Invalid("type mismatch: a catch clause passes other values than its label takes");
         }
 
-        // They count as operands, because the compiler puts them on the stack.
+        // Push and pop the values so that they count towards the peak number of operands, because the compiler puts them on the stack.
         _stack.Push(passed);
         _stack.Pop(passed);
     }

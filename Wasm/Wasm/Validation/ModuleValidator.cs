@@ -92,7 +92,7 @@ internal static class ModuleValidator
             throw Invalid(0, "non-empty tag result type");
         }
 
-        // Tables and chains of exceptions would let a guest fill the heap of the host.
+        // Exceptions live on the host's heap. A guest could fill it by storing them in tables, or by nesting them in each other.
         types.ForEach(static type => Within(type.Parameters.Length, ModuleLimits.TagParametersMax, nameof(ModuleLimits.TagParametersMax)));
         if (
             types.Exists(static type => type.Parameters.Contains(ValType.ExnRef))

@@ -54,7 +54,7 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
     /// <summary>The names of the listing in progress. A cookie is an index, so it stays valid while the guest removes entries.</summary>
     public string[]? Listing { get; set; }
 
-    /// <summary>Follows the guest's rename of this folder, or of one above it.</summary>
+    /// <summary>Updates this folder's path after the guest has renamed the folder or one of its ancestors.</summary>
     public void Follow(string fromRoot, string[] from, string toRoot, string[] to)
     {
         if (Root == fromRoot && Inside.AsSpan().StartsWith(from))

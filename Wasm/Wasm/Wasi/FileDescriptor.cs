@@ -6,7 +6,9 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>An open file of a preopened folder.</summary>
 /// <param name="handle">The file; owned.</param>
-/// <param name="openedAs">Its path then. The guest may have replaced the file at this path, so no operation uses it.</param>
+/// <param name="openedAs">
+/// The path at which the file was opened. The guest may have replaced the file at this path, so no operation uses it.
+/// </param>
 internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : Descriptor
 {
     private const int AppendFlag = 1;
@@ -18,7 +20,7 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
 
     public FolderQuota? Quota { get; init; }
 
-    /// <summary>Only Linux tells a deleted file from a renamed one.</summary>
+    /// <summary>Whether the file may have been deleted. Only on Linux can a deleted file be told from a renamed one.</summary>
     public bool MayBeDeleted => OperatingSystem.IsLinux() ? Status.Links == 0 : HostFiles.Status(openedAs)?.Size != Length;
 
     public long Position { get; set; }

@@ -8,7 +8,7 @@ namespace Wetware.Wasm.Wasi;
 /// </summary>
 /// <param name="root">The folder.</param>
 /// <param name="bytesMax">The limit.</param>
-/// <param name="changed">Learns whether the folder is full, when that changes.</param>
+/// <param name="changed">Called with the new state when the folder becomes full or stops being full.</param>
 internal sealed class FolderQuota(string root, long bytesMax, Action<bool> changed)
 {
     /// <summary>What each file, folder and link costs beside its length: a block of the disk.</summary>
@@ -19,12 +19,12 @@ internal sealed class FolderQuota(string root, long bytesMax, Action<bool> chang
 
     private const int NoSpace = 28;
 
-    /// <summary>Invariant: at least what the folder takes.</summary>
+    /// <summary>Invariant: never less than the bytes that the folder really uses.</summary>
     private long _used = long.MaxValue;
     private bool _isExact;
     private bool _isFull;
 
-    /// <summary>They take room even after they are deleted.</summary>
+    /// <summary>The guest's open files. They use disk space even after they are deleted.</summary>
     public HashSet<FileDescriptor> OpenFiles { get; } = [];
 
     /// <exception cref="IOException">There is no room.</exception>
@@ -74,7 +74,7 @@ internal sealed class FolderQuota(string root, long bytesMax, Action<bool> chang
         Free();
     }
 
-    /// <summary>Called when room may become free.</summary>
+    /// <summary>Called when space may have been freed. The folder is measured again when a charge does not fit.</summary>
     public void Free() => _isExact = false;
 
     private static void RequireShort(ResolvedPath place, long below)

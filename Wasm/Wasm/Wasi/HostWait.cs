@@ -1,6 +1,8 @@
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The part of a host function that may wait. Meanwhile, others can have the guest's turn and its spare stack.</summary>
+/// <summary>
+/// Marks the part of a host function that may block. Meanwhile, other guests can use this guest's time slice and its unused stack budget.
+/// </summary>
 internal readonly struct HostWait : IDisposable
 {
     private readonly Store _store;

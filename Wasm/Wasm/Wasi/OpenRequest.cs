@@ -17,7 +17,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
 
     private bool Reads => rights.HasFlag(Rights.Read) || !Writes;
 
-    /// <summary>Why the place cannot be opened so; null if it can.</summary>
+    /// <summary>The error that prevents opening the path with these arguments; null if it can be opened.</summary>
     public Errno? Refusal(ResolvedPath place, FileType? type) =>
         type switch
         {
@@ -80,7 +80,9 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
         return file;
     }
 
-    /// <summary>Neither an exclusive creation nor a pinned path follows a link that has appeared since the check.</summary>
+    /// <summary>
+    /// A link may have appeared at the path since it was checked. Neither an exclusive creation nor a pinned path follows it.
+    /// </summary>
     private static Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
     {
         const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
@@ -93,7 +95,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
         }
         catch (IOException) when (mode != FileMode.CreateNew && place.Status is not null)
         {
-            // Another process has created it.
+            // Another process has just created the file. Open it below.
         }
 
         using var file = new PinnedPath(place.Parent, place.Inside.AsSpan(Math.Max(0, place.Inside.Length - 1)));

@@ -3,7 +3,9 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>Standard output or error. A wait for the stream ends when the guest is stopped, unless it blocks.</summary>
+/// <summary>
+/// Standard output or error. Stopping the guest ends a wait for the stream, unless <c>blocks</c> selects blocking writes.
+/// </summary>
 internal sealed class OutputDescriptor(Stream stream, bool blocks) : Descriptor
 {
     // The size of a part of a large write. It limits the host's memory.

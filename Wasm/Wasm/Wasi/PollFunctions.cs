@@ -38,9 +38,9 @@ internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
             return Errno.Fault;
         }
 
-        // Copied, because the guest may pass the same memory for both.
+        // Copy the subscriptions, because the guest may pass the same memory for subscriptions and events.
         var wanted = asked.ToArray();
-        // Not disposed, which is not necessary: the socket or the timer may use it at the moment when the wait ends.
+        // Never disposed, which is safe for this type: the socket or the timer may still release it just as the wait ends.
         var changed = new SemaphoreSlim(0);
         void Wake() => changed.Release();
         var watched = Watched(wanted);

@@ -6,6 +6,6 @@ namespace Wetware.Wasm.Wasi;
 /// <param name="Writable">Whether the guest can change its content.</param>
 public sealed record Preopen(string GuestPath, string HostPath, bool Writable)
 {
-    /// <summary>Its size limit. It does not bind a component.</summary>
+    /// <summary>The folder's size limit. It is not enforced for components.</summary>
     internal FolderQuota? Quota { get; init; }
 }

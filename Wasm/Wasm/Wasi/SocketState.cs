@@ -3,7 +3,7 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>The result of a read or write on a guest's socket.</summary>
 public enum SocketState
 {
-    /// <summary>Bytes moved.</summary>
+    /// <summary>Bytes were transferred.</summary>
     Done,
 
     /// <summary>No byte could be transferred now. The socket reports when to try again.</summary>

@@ -48,8 +48,8 @@ public sealed class WasiProcess : IDisposable
                 new DirectoryDescriptor(root, [], preopen.Writable, preopen.GuestPath)
                 {
                     Rights = preopen.Writable ? Rights.Folder : Rights.ReadOnlyFolder,
-                    // Also if it is read-only: a C library would silently drop a missing right, and the write would fail instead of the
-                    // open.
+                    // Grant all rights even in a read-only folder. Otherwise a C library would silently drop the missing right, and the
+                    // later write would fail instead of the open.
                     Inheriting = Rights.All,
                     Quota = preopen.Quota,
                 }
@@ -90,7 +90,8 @@ public sealed class WasiProcess : IDisposable
     {
         ArgumentNullException.ThrowIfNull(instance);
 
-        // An instantiation needs more stack than most programs, and thousands of these may wait.
+        // Instantiation touches more stack than most programs need. Release those pages, because thousands of programs may be waiting at
+        // once.
         GuestThread.TrimStack();
         try
         {
