@@ -4,17 +4,22 @@ using Wetware.Core;
 
 namespace Wetware.Crawler;
 
-/// <summary>Recognizes a calendar by the way in which its numbers change, whatever their order and their names.</summary>
+/// <summary>
+/// Recognizes the links of an endless calendar by how the numbers in its URLs change, whatever their order and parameter names.
+/// </summary>
 internal static partial class CalendarSteps
 {
     private const int TimeoutMilliseconds = -1;
     private const long DaySeconds = 24 * 60 * 60;
     private const long StepSecondsMax = 367 * DaySeconds;
 
-    /// <summary>Midnight is at a multiple of this in every time zone.</summary>
+    /// <summary>15 minutes. In every time zone, the Unix time of midnight is a multiple of this.</summary>
     private const long ZoneSeconds = 15 * 60;
 
-    /// <summary>Whether a link to the same page with other numbers steps over a new year, or in Unix time, out of some years.</summary>
+    /// <summary>
+    /// Whether a link is a calendar step outside the given years: the URLs differ only in their numbers, and either cross a new year, as
+    /// from /2040/12 to /2041/01, or advance a Unix time beyond the last year.
+    /// </summary>
     public static bool Leaves(string from, string to, int yearFirst, int yearLast)
     {
         Invariant.Check(yearFirst < yearLast);
@@ -52,7 +57,8 @@ internal static partial class CalendarSteps
     [GeneratedRegex("[12][0-9]{3}", RegexOptions.None, TimeoutMilliseconds)]
     private static partial Regex Year();
 
-    // Year and month of 202812 and 20281231 are numbers of their own. No repetition is nested, so this takes linear time.
+    // Splits compact dates such as 202812 and 20281231, so that year and month are separate numbers. No repetition is nested, so matching
+    // takes linear time.
     [GeneratedRegex(
         "(18|19|20)[0-9]{2}(?=(01|12)([0-9]{2})?(?![0-9]))|(?<=(18|19|20)[0-9]{2})(01|12)|[0-9]{1,10}|dec(ember)?|jan(uary)?",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,

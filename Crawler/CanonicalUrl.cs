@@ -59,7 +59,7 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
             Query = _queryStart < Text.Length ? Text[(_queryStart + 1)..] : null,
         };
 
-    /// <summary>The whole URL with one spelling for its escapes.</summary>
+    /// <summary>The whole URL with its percent-escapes normalized.</summary>
     internal string Spelled => field ??= Percent.HasOneSpelling(PathAndQuery) ? Text : Origin + Percent.Normalize(PathAndQuery);
 
     private int PortColon => Authority[^1] == ']' ? -1 : Authority.LastIndexOf(':');
@@ -77,7 +77,7 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
     }
 
     /// <summary>
-    /// The text by which a crawl recognizes a known URL. It is never requested, and robots.txt is never asked about it. It has at most
+    /// The key by which a crawl recognizes a URL that it has seen. The key is never requested or checked against robots.txt. It has at most
     /// <see cref="Limits.UrlCharactersMax"/> characters.
     /// </summary>
     public string Key(UrlNormalization rules) =>

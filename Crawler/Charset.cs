@@ -8,7 +8,8 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// Determines a page's encoding (WHATWG HTML, section 13.2.3): by its byte order mark, the HTTP header, a meta element, or an XML
-/// declaration, in this order. Otherwise the page is UTF-8 if its bytes show that, or what they suggest, or windows-1252.
+/// declaration, in this order. Without any of these, it is UTF-8 if the bytes look like UTF-8, or else a guess from the bytes, or else
+/// windows-1252.
 /// </summary>
 public static class Charset
 {

@@ -7,10 +7,12 @@ namespace Wetware.Crawler;
 /// <param name="Command">The transaction that ends the lease.</param>
 internal sealed record CrawlDecision(QueueCommand Command)
 {
-    /// <summary>Transactions with the links that do not fit the last one. They come first, and repeating them does no harm.</summary>
+    /// <summary>
+    /// Transactions that are committed before <c>Command</c>, such as those with the links that do not fit in it. They are safe to repeat.
+    /// </summary>
     public IReadOnlyList<QueueCommand> Before { get; init; } = [];
 
-    /// <summary>The parts of responses for the archive that are stored first. The last transaction refers to them.</summary>
+    /// <summary>The parts of archived responses that are stored before the final transaction, which refers to them.</summary>
     public IReadOnlyList<List<byte[]>> EarlyParts { get; init; } = [];
 
     /// <summary>The result that is stored; null if the URL stays in the frontier.</summary>

@@ -6,19 +6,31 @@ internal static class CrawlLimits
     /// <summary>Partitions of a crawl. Each needs an outbox for each other one, so their cost grows with the square.</summary>
     public const int PartitionsMax = 64;
 
-    /// <summary>Milliseconds of a Crawl-delay or a Retry-After: an hour. Longer ones are reduced to this, so that a crawl ends.</summary>
+    /// <summary>
+    /// The longest Crawl-delay or Retry-After in milliseconds: an hour. Longer ones are reduced to it, so that a crawl ends.
+    /// </summary>
     public const uint WaitMillisecondsMax = 3_600_000;
 
-    /// <summary>Milliseconds of a delay that follows from a response time, so that a timeout does not stop a host for long.</summary>
+    /// <summary>
+    /// The longest delay in milliseconds that is derived from a host's response time, so that one timeout does not stall the host for long.
+    /// </summary>
     public const uint AdaptiveMillisecondsMax = 60_000;
 
-    /// <summary>Milliseconds of a delay for which other crawls wait, so that the owner of one cannot stop them. Then they go on.</summary>
+    /// <summary>
+    /// The longest time in milliseconds for which one crawl's delay for a host holds up other crawls, so that no user can block the crawls
+    /// of others.
+    /// </summary>
     public const uint SharedDelayMillisecondsMax = 30_000;
 
-    /// <summary>Leases of a URL that end without a result. Then it has failed, because it may be what kills the nodes.</summary>
+    /// <summary>
+    /// The maximum number of leases of a URL that end without a result. The URL then fails, because it may be what crashes the nodes.
+    /// </summary>
     public const uint LeasesMax = 20;
 
-    /// <summary>Distinct URLs of a crawl: half of a packed queue, which also takes redirects. Further links are over budget.</summary>
+    /// <summary>
+    /// The maximum number of distinct URLs of a crawl: half the capacity of a packed queue, which also holds redirects. Further links count
+    /// as over budget.
+    /// </summary>
     public const ulong UrlsMax = 1_000_000_000;
 
     /// <summary>Links in one command, so that it takes a few milliseconds. A page with more takes several commands.</summary>
@@ -36,28 +48,43 @@ internal static class CrawlLimits
     /// <summary>Regular expressions of a crawl, each of which has an automaton on every node. Crawls with more are refused.</summary>
     public const int ExpressionsMax = 16;
 
-    /// <summary>Visits for each worker that hold a whole body. Further bodies wait for them.</summary>
+    /// <summary>The number of visits per worker that may hold a whole body in memory. Further visits wait.</summary>
     public const int WorkerBodiesMax = 4;
 
-    /// <summary>Visits for each worker, with those that wait for a server, because each has a socket. Then some are broken off.</summary>
+    /// <summary>
+    /// The number of visits per worker, including those that wait for a server, because each has a socket. At the limit, slow ones are
+    /// aborted.
+    /// </summary>
     public const int WorkerVisitsMax = 32;
 
-    /// <summary>Visits of all crawls in a process. Beyond them, a worker has only as many visits as bodies.</summary>
+    /// <summary>The number of visits of all crawls in a process. At the limit, each partition keeps only a small share.</summary>
     public const int ProcessVisitsMax = 2048;
 
-    /// <summary>Milliseconds that a first attempt is sure to have, enough for most servers. Then it can be broken off.</summary>
+    /// <summary>
+    /// The milliseconds that a first attempt is guaranteed, which is enough for most servers. After that, it can be aborted to free its
+    /// slot.
+    /// </summary>
     public const int FirstAttemptMillisecondsMin = 1000;
 
-    /// <summary>Milliseconds by which a URL is put off if repeated attempts have half of the visits. Each time costs a lease.</summary>
+    /// <summary>
+    /// The milliseconds by which a retry is deferred if retries already occupy half of the visit slots. Each deferral costs a lease.
+    /// </summary>
     public const uint PutOffMilliseconds = 5000;
 
-    /// <summary>Bytes of robots.txt files whose rules a node keeps for a crawl. Then it reads them from the cluster again.</summary>
+    /// <summary>
+    /// The bytes of robots.txt files whose rules a node caches for a crawl. Beyond the limit, it reads the files from the cluster again.
+    /// </summary>
     public const int RobotsCacheBytesMax = 8 << 20;
 
-    /// <summary>Sitemaps of a crawl: two full indexes. Further ones are counted in the result of their index.</summary>
+    /// <summary>
+    /// The maximum number of sitemaps of a crawl: two full indexes. Further ones are skipped, and counted in the result of their index.
+    /// </summary>
     public const int SitemapsMax = 100_000;
 
-    /// <summary>Files on the way to a page: a robots.txt, and up to six sitemaps within each other. Deeper ones are counted.</summary>
+    /// <summary>
+    /// The maximum number of files on the way to a page: a robots.txt and up to six nested sitemaps. Deeper sitemaps are skipped and
+    /// counted.
+    /// </summary>
     public const int SitemapLevelsMax = 7;
 
     /// <summary>
@@ -65,7 +92,7 @@ internal static class CrawlLimits
     /// </summary>
     public const int TargetCharactersMax = 1 << 20;
 
-    /// <summary>Requests of all programs to a host at a time, as for a crawl. Further ones wait.</summary>
+    /// <summary>The maximum number of concurrent requests of all programs to one host, as for a crawl. Further requests wait.</summary>
     public const int HostPermitsMax = 16;
 
     /// <summary>Milliseconds that the request of a program waits for its host. Then it fails, and can be repeated.</summary>
@@ -74,18 +101,26 @@ internal static class CrawlLimits
     /// <summary>Milliseconds for which a crawl waits for a host that is down, unless it says otherwise: enough for a reboot.</summary>
     public const uint HostWaitMilliseconds = 300_000;
 
-    /// <summary>Milliseconds between two requests to a host that is down. The crawl continues at most so long after its return.</summary>
+    /// <summary>
+    /// The longest interval in milliseconds between requests to a host that is down. The crawl resumes at most this long after the host is
+    /// back.
+    /// </summary>
     public const uint OutageRestMillisecondsMax = 10_000;
 
     /// <summary>Hosts whose health a node tracks for a crawl. Beyond them, it forgets those that are up.</summary>
     public const int CircuitsMax = 10_000;
 
-    /// <summary>Milliseconds of a wait that the status explains. Shorter ones are not worth a key.</summary>
+    /// <summary>
+    /// The shortest wait in milliseconds that the crawl's status explains. Shorter waits are not worth storing a key for.
+    /// </summary>
     public const uint WaitNoteMillisecondsMin = 1000;
 
     /// <summary>Waits that a status explains, so that it fits a few lines.</summary>
     public const int WaitNotesShownMax = 3;
 
-    /// <summary>Bytes of the anchors of a page, and of its links with fragments, so that its result fits a message. More go unchecked.</summary>
+    /// <summary>
+    /// The maximum bytes of a page's anchors, and of its links with fragments, so that its result fits in a message. The rest are not
+    /// checked.
+    /// </summary>
     public const int FragmentBytesMax = 768 << 10;
 }

@@ -2,15 +2,15 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The queues for some registrable domains of a crawl, in one placement group.</summary>
-/// <param name="Urls">Their frontier.</param>
-/// <param name="Archive">Their WARC records, if the crawl keeps them.</param>
+/// <summary>The queues for one partition of a crawl: a subset of its registrable domains, stored in one placement group.</summary>
+/// <param name="Urls">The frontier, the queue of URLs to fetch.</param>
+/// <param name="Archive">The partition's WARC records, if the crawl keeps them.</param>
 internal readonly record struct CrawlPartition(QueueId Urls, QueueId Archive = default)
 {
     /// <summary>Bits of an offset in a reference. The number of the partition is above them.</summary>
     private const int OffsetBits = 56;
 
-    /// <summary>Names a message in the archive of a partition.</summary>
+    /// <summary>Combines a partition and an offset in its archive into a reference to that message.</summary>
     public static ulong Refer(int partition, ulong offset) => ((ulong)partition << OffsetBits) | offset;
 
     public static (int Partition, ulong Offset) Resolve(ulong reference) =>

@@ -7,7 +7,7 @@ namespace Wetware.Crawler;
 /// <summary>The settings that all workers of a crawl share.</summary>
 /// <param name="Partitions">The frontier. The first partition is in the group of the results and keys.</param>
 /// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
-/// <param name="Keys">The start of the keys that are removed when the crawl ends.</param>
+/// <param name="Keys">The prefix of the keys that are removed when the crawl ends.</param>
 /// <param name="Request">The options.</param>
 /// <param name="Scope">Which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
@@ -23,13 +23,21 @@ internal sealed record CrawlPlan(
     /// <summary>The queue that orders the WARC records of all partitions.</summary>
     public QueueId Archive => Partitions[0].Archive;
 
-    /// <summary>Changes nothing, but fails when the frontier is gone. So no key of its transaction outlives the crawl.</summary>
+    /// <summary>
+    /// An operation that changes nothing, but fails if the frontier was removed. A transaction that includes it cannot write keys after the
+    /// crawl has ended.
+    /// </summary>
     public QueueOperation Guard => Pace(new LaneRateLimit(0, 0, 0));
 
-    /// <summary>Whether all pages of a depth come before those of the next, so that each URL gets its least one.</summary>
+    /// <summary>
+    /// Whether the crawl is strictly breadth-first: all pages of one depth come before those of the next, so that each URL gets its
+    /// smallest depth.
+    /// </summary>
     public bool HasRounds => Request is { DepthMax: < uint.MaxValue, Scores.Count: 0 } && Partitions.Count == 1;
 
-    /// <summary>How pages are read. A link check wants all links and assets, whatever a page asks of search engines.</summary>
+    /// <summary>
+    /// The settings for reading pages. A link check wants all links and assets, even if a page's robots directives say otherwise.
+    /// </summary>
     public FetchSettings Reading { get; } =
         Request.CheckLinks
             ? Request.Fetch with
@@ -39,7 +47,10 @@ internal sealed record CrawlPlan(
             }
             : Request.Fetch;
 
-    /// <summary>Tells the cookies of a renewed login from those of the first one, whose name is empty.</summary>
+    /// <summary>
+    /// The name of the cookie jar. It keeps the cookies of a renewed login apart from those of the first login, whose jar has an empty
+    /// name.
+    /// </summary>
     public string CookieJar { get; init; } = "";
 
     /// <summary>Whether all nodes know how to wait for a host that is down, and how to skip a URL that is done.</summary>
@@ -50,10 +61,13 @@ internal sealed record CrawlPlan(
 
     public bool Accepts(Visit visit) => Request.AcceptedStatuses.Contains((ushort)visit.Status);
 
-    /// <summary>Whether a host asks for a longer rest than the crawl may wait.</summary>
+    /// <summary>Whether a host asks for a longer pause than the crawl may wait.</summary>
     public bool IsTooLong(ulong restMilliseconds) => restMilliseconds > Request.HostWait?.TotalMilliseconds;
 
-    /// <summary>Whether a redirect at a depth must yield the links of its target, which may have been fetched at a greater one.</summary>
+    /// <summary>
+    /// Whether a redirect at this depth must also yield the links of its target. The target may already have been fetched at a greater
+    /// depth, where its links were too deep to follow.
+    /// </summary>
     public bool NeedsLinksAt(uint depth) => HasRounds && depth < Request.DepthMax;
 
     /// <summary>Whether the next page of a task is outside the scope of a link check, so that only its status matters.</summary>
@@ -72,7 +86,10 @@ internal sealed record CrawlPlan(
         return Math.Max(rules.CrawlDelayMilliseconds, (uint)Math.Max(adaptive, Request.Delay.TotalMilliseconds));
     }
 
-    /// <summary>The lane of a host. Its remainder is the partition, which follows from the registrable domain.</summary>
+    /// <summary>
+    /// The lane (the per-host subqueue of the frontier) of a URL. The lane modulo the number of partitions is its partition, which depends
+    /// only on the registrable domain.
+    /// </summary>
     public ulong LaneOf(CanonicalUrl url)
     {
         var count = (ulong)Partitions.Count;
@@ -92,11 +109,15 @@ internal sealed record CrawlPlan(
 
     public QueueOperation Pace(LaneRateLimit pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
 
-    /// <summary>Ends a lease, and lets its URL wait for the host of its next request. It does not count as another URL.</summary>
+    /// <summary>
+    /// Ends a lease, and queues its task again in the lane of the host that gets its next request. The task does not count as a new URL.
+    /// </summary>
     public QueueOperation[] Continue(LeasedUrl leased, UrlTask next) =>
         [QueueOperation.Ack(UrlsOf(leased), leased.Lease.Token), Resume(next)];
 
-    /// <summary>Adds a task without a key, before the others of its host. No budget counts it.</summary>
+    /// <summary>
+    /// Queues a task ahead of the others of its host. It has no deduplication key, so it does not count against any page budget.
+    /// </summary>
     public QueueOperation Resume(UrlTask task) =>
         QueueOperation.Enqueue(UrlsOf(LaneOf(task.Next)), CrawlCodec.Encode(task)) with
         {
@@ -109,8 +130,9 @@ internal sealed record CrawlPlan(
         Frontier.Add(UrlsOf(LaneOf(task.Url)), Frontier.KeyOf(Request, task.Url), task, LaneOf(task.Url), Scope.ScoreOf(task.Url));
 
     /// <summary>
-    /// Only messages can leave the group of a transaction. So keys and paces for other groups get earlier ones, which are safe to repeat.
-    /// Counts are not, and stay with the lease.
+    /// Splits a decision that touches several placement groups. A transaction can only send messages to other groups, so their keys and
+    /// rate limits move to earlier transactions, which are safe to repeat. Counter increments are not, so they stay in the transaction that
+    /// ends the lease.
     /// </summary>
     public CrawlDecision Separate(LeasedUrl leased, CrawlDecision decision)
     {
@@ -125,7 +147,7 @@ internal sealed record CrawlPlan(
             from one in stays[false]
             where one.NewPace?.Counts is not null
             select Pace(new LaneRateLimit(leased.Lane, 0, 0, Counts: one.NewPace!.Counts));
-        // The keys come last, so that a host has its Crawl-delay before other workers find its robots.txt.
+        // The group with the keys is written last, so that a host's Crawl-delay is set before other workers find its robots.txt.
         var earlier =
             from one in stays[false]
             group one.NewPace is { } pace ? Pace(pace with { Counts = null }) : one by one.Queue.Group into all

@@ -65,7 +65,7 @@ internal sealed class CrawlScope
     /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not be included by a pattern.</summary>
     /// <param name="url">Its target.</param>
     /// <param name="depth">The depth that the target would have.</param>
-    /// <param name="site">A host to which the crawl has come. It is in scope if it differs from another one only by "www.".</param>
+    /// <param name="site">A host that the crawl has reached. It is in scope if it differs from a host of the scope only by "www.".</param>
     public LinkVerdict Judge(CanonicalUrl url, uint depth, string site = "") =>
         !HasHostOf(url) && !(url.Authority == site && IsTwin(site)) ? LinkVerdict.OutOfScope
         : IsFiltered(url, depth) ? LinkVerdict.Filtered
@@ -98,7 +98,9 @@ internal sealed class CrawlScope
         return ScoreDefault;
     }
 
-    /// <summary>Whether one of a page's languages is wanted (basic filtering of RFC 4647). A page that declares none is.</summary>
+    /// <summary>
+    /// Whether one of a page's languages is wanted (basic filtering of RFC 4647). A page that declares no language is wanted.
+    /// </summary>
     public bool Wants(string languages) =>
         _request.Languages.Count == 0
         || languages.Length == 0

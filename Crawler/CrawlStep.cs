@@ -6,18 +6,19 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Turns what happened during a lease into one transaction. It ends the lease, sets the pace of the host, and stores links and result.
-/// So whenever a node dies, a URL is either still in the frontier, or done with its links and its result. Safe for concurrent use.
+/// Turns the outcome of a URL's lease into one transaction. The transaction ends the lease, sets the host's rate limit, and stores the
+/// links and the result. So whenever a node dies, a URL is either still in the frontier, or done with its links and its result. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class CrawlStep(CrawlPlan plan)
 {
     private readonly KnownUrls _known = new();
     private readonly SimilarPages? _similar = plan.Request.SkipSimilar ? new() : null;
 
-    /// <summary>The URL has a response, or its request has failed.</summary>
+    /// <summary>Decides how a lease ends after the URL has got a response, or its request has failed.</summary>
     /// <param name="leased">The URL.</param>
     /// <param name="visit">The response.</param>
-    /// <param name="page">What the response says.</param>
+    /// <param name="page">The links and directives found in the response.</param>
     /// <param name="rules">The robots.txt of its host.</param>
     public CrawlDecision Decide(LeasedUrl leased, Visit visit, PageLinks page, RobotsRules rules)
     {
@@ -41,7 +42,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
             twin is not null ? $"trap: nearly the same as {twin}"
             : leased.Task.IsSitemap || plan.Scope.Wants(page.Language) ? null
             : "language not wanted";
-        // A start page in another language leads to those in the right one.
+        // The links of a start page are followed even if its language is not wanted, because they may lead to pages in the wanted one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
         var follows = !page.NoFollow && (refusal is null || leased.Task.Depth == 0);
         var (links, skipped) = Sort(
@@ -84,9 +85,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
         };
     }
 
-    /// <summary>The URL gets its result without a request, so its host need not rest.</summary>
+    /// <summary>Stores a result for a URL that was not requested. The host's next request need not wait for a delay.</summary>
     /// <param name="leased">The URL.</param>
-    /// <param name="visit">Says why.</param>
+    /// <param name="visit">The reason why the URL was not requested.</param>
     /// <param name="rules">The robots.txt of its host.</param>
     /// <param name="trap">Why it looks like a trap; null if it has another problem.</param>
     public CrawlDecision Skip(LeasedUrl leased, Visit visit, RobotsRules rules, string? trap = null)
@@ -100,7 +101,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(leased), Pace(pace), Append(item))) { Item = item };
     }
 
-    /// <summary>The URL has its result from another task, which the frontier does not count.</summary>
+    /// <summary>Ends a lease without a result, because another task reports the URL.</summary>
     public CrawlDecision Drop(LeasedUrl leased, RobotsRules rules)
     {
         var pace = PaceAfter(leased, new Visit { FinalUrl = leased.Task.Url }, rules);
@@ -109,7 +110,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         );
     }
 
-    /// <summary>A redirect must wait for a lease of its target.</summary>
+    /// <summary>Ends a lease at a redirect. The task is queued again, and waits for a lease on the host of the redirect's target.</summary>
     public CrawlDecision Redirect(LeasedUrl leased, Visit visit, RobotsRules rules, UrlTask next)
     {
         Invariant.Check(next.Url.Equals(leased.Task.Url) && next.Hops.Count > leased.Task.Hops.Count);
@@ -118,11 +119,11 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new(QueueCommand.Transact(end)) { EarlyParts = early };
     }
 
-    /// <summary>The lease was used for the robots.txt. The URL gets the next one.</summary>
+    /// <summary>Gives the URL back without using up an attempt, for example because the lease was used to fetch robots.txt.</summary>
     public CrawlDecision Yield(LeasedUrl leased, LaneRateLimit pace, params QueueOperation[] more) =>
         new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(leased), leased.Lease.Token, givesBack: true), .. more]));
 
-    /// <summary>The host is down. It rests, and the URL keeps its attempts.</summary>
+    /// <summary>Gives the URL back because its host is down. The host is paused, and the URL does not use up an attempt.</summary>
     public CrawlDecision Postpone(LeasedUrl leased, Visit visit, RobotsRules rules, uint rest, params QueueOperation[] more)
     {
         var pace = PaceAfter(leased, visit, rules);
@@ -131,7 +132,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return Yield(leased, pace, [.. more, .. WaitNote.Put(plan, leased, visit, pace.RestMilliseconds)]) with { IsRetry = true };
     }
 
-    /// <summary>A request has failed, and is repeated after a delay.</summary>
+    /// <summary>Ends the lease of a failed request, which is retried after a delay.</summary>
     public CrawlDecision Retry(LeasedUrl leased, LaneRateLimit pace, uint delay, params QueueOperation[] more)
     {
         pace.Counts![(int)HostCounter.Retries]++;
@@ -141,7 +142,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         };
     }
 
-    /// <summary>A message cannot be worked on. Its result says why.</summary>
+    /// <summary>Removes a message that cannot be processed, and stores a result that says why.</summary>
     public CrawlDecision Discard(QueueId urls, in LeasedMessage lease, UrlTask? task, string error)
     {
         var name = task?.Url.Text ?? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"message {lease.Token.Offset}");
@@ -163,7 +164,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
         };
     }
 
-    /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
+    /// <summary>
+    /// The rate limit of a host after a response. A host that reports overload is paused, and then restarts with one request at a time.
+    /// </summary>
     public LaneRateLimit PaceAfter(LeasedUrl leased, Visit visit, RobotsRules rules)
     {
         var rest =
@@ -171,14 +174,16 @@ internal sealed class CrawlStep(CrawlPlan plan)
             : AskedRest(visit) is > 0 and var asked ? asked
             : visit.Status == 429 ? plan.Retry.PauseAfter(leased.Lease.Attempts, leased.Task.Url)
             : 0;
-        // The hosts of a domain can have different delays, which hold only if their requests do not overlap.
+        // When the hosts of a domain share a lane, they can have different delays. Those are only kept if their requests do not overlap.
         var leases = rest > 0 || visit.Problem == FetchProblem.Timeout || plan.Request.ByDomain ? 1 : plan.Request.HostRequestsMax;
         var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);
         Invariant.Check(leases > 0 && delay <= QueueLimits.DelayMillisecondsMax);
         return new LaneRateLimit(leased.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
     }
 
-    /// <summary>Remembers the links of a transaction that tend to come again: known ones, and those to another partition.</summary>
+    /// <summary>
+    /// Caches the links of a transaction that are likely to recur: those that the frontier already had, and those to another partition.
+    /// </summary>
     public void Learn(QueueCommand command, QueueReply reply)
     {
         Invariant.Check(reply.Outcomes.Count == command.Operations.Count);
@@ -193,7 +198,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         }
     }
 
-    /// <summary>Tells later crawls of a Retry-After.</summary>
+    /// <summary>The operations that store a response's Retry-After, so that later crawls obey it too.</summary>
     public QueueOperation[] Rest(Visit visit) => plan.Accepts(visit) ? [] : ShareRest(visit);
 
     /// <inheritdoc cref="Rest"/>
@@ -220,13 +225,16 @@ internal sealed class CrawlStep(CrawlPlan plan)
 
     private static PageItem WithTargets(PageItem item, List<ScoredLink> links)
     {
-        // A reader charges each text of a list for its overhead too.
+        // Count at least 32 characters per URL, because the message's reader also charges an overhead for each text in a list.
         var room = CrawlLimits.TargetCharactersMax;
         string[] targets = [.. links.Select(static link => link.Url.Text).TakeWhile(url => (room -= Math.Max(url.Length, 32)) >= 0)];
         return item with { Targets = targets, LinksCut = item.LinksCut + (uint)(links.Count - targets.Length) };
     }
 
-    /// <summary>An error page in place of an image has none, because its relative references could lead on for ever.</summary>
+    /// <summary>
+    /// The assets of a page that must be fetched too. An HTML page that was served in place of an asset has none, because its relative
+    /// references could lead on forever.
+    /// </summary>
     private IReadOnlySet<CanonicalUrl>? RequisitesOf(UrlTask task, Visit visit, PageLinks page) =>
         plan.Request is { PageRequisites: true, CheckLinks: false } && !(plan.IsOnlyRequisite(task) && ContentType.IsHtml(visit.MediaType))
             ? page.Assets
@@ -283,7 +291,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         ];
         var (task, bytes) = (leased.Task, 0);
 
-        // The last depth adds no links, so it need not wait for its round. In a link check, that is one more.
+        // In a breadth-first crawl, links are held back until their depth is due. Pages at the last depth add no links, so they need not
+        // wait. A link check goes one level deeper.
         var isHeld = plan.HasRounds && task.Depth + (plan.Request.CheckLinks ? 0 : 1) < plan.Request.DepthMax;
         foreach (var (url, score) in links)
         {

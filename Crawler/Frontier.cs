@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The URLs of a crawl: a queue that accepts each once, with a lane for each host.</summary>
+/// <summary>The frontier of a crawl: a queue that accepts each URL once, with a lane (a rate-limited subqueue) for each host.</summary>
 internal static class Frontier
 {
     /// <summary>The options of the queues for results and archives.</summary>
@@ -26,11 +26,11 @@ internal static class Frontier
             IsCompressed = true,
         };
 
-    /// <summary>A partition's part of a total. The parts of all add up to it.</summary>
+    /// <summary>A partition's share of a total. The shares of all partitions add up to the total.</summary>
     public static ulong Share(ulong total, CrawlRequest request, int partition) =>
         (total / request.Partitions) + ((ulong)partition < total % request.Partitions ? 1u : 0);
 
-    /// <summary>The lane of a host. A dot at the end of its name makes no other server.</summary>
+    /// <summary>The lane of a host. A trailing dot in the name is ignored, because it names the same server.</summary>
     public static ulong LaneOf(CanonicalUrl url) => LaneOf(url.Host.TrimEnd('.') + url.Authority[url.Host.Length..]);
 
     public static ulong LaneOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
@@ -64,7 +64,8 @@ internal static class Frontier
         var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
         return status with
         {
-            // Sitemaps have no keys in the frontier.
+            // Accepted does not count sitemaps, which have no keys in the frontier. So use the open and finished URLs if there are more of
+            // them.
             Found = Math.Max(Total(static one => one.Lanes!.Accepted), Total(static one => one.Stats.Open) + results),
             Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
             Leased = Total(static one => one.Stats.Leased),

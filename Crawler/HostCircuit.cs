@@ -1,17 +1,19 @@
 namespace Wetware.Crawler;
 
 /// <summary>
-/// The circuit breaker of one host. Failures alone do not tell an outage from broken pages, and a crawl must not wait minutes for those.
-/// So after some failures in a row, it probes a page that has worked. Times are in milliseconds. One thread uses it at a time.
-/// Invariant: a URL keeps its attempt only during an outage, and an outage lasts at most the wait.
+/// The circuit breaker of one host. Failures alone do not tell an outage from broken pages, and a crawl must not wait minutes for broken
+/// pages. So after some failures in a row, it probes a page that has worked before. Times are in milliseconds. One thread uses it at a
+/// time. Invariant: a failure leaves a URL's attempts unchanged only during an outage, and an outage lasts at most <c>wait</c>.
 /// </summary>
 /// <param name="wait">The longest outage; null for the default, which applies only to a host that has answered.</param>
 internal sealed class HostCircuit(TimeSpan? wait)
 {
-    /// <summary>Failures in a row before a probe. It is half of the attempts of a URL, so none fails before its host is probed.</summary>
+    /// <summary>
+    /// The number of failures in a row before a probe. It is half of a URL's attempts, so no URL fails for good before its host was probed.
+    /// </summary>
     private const int FailuresMin = 3;
 
-    /// <summary>Each probe that finds the host up doubles the failures before the next one, up to this.</summary>
+    /// <summary>Each probe that finds the host up doubles the number of failures before the next probe, up to this limit.</summary>
     private const int FailuresMax = 48;
 
     private readonly ulong _wait = (ulong)(wait?.TotalMilliseconds ?? CrawlLimits.HostWaitMilliseconds);
@@ -20,7 +22,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
     private bool _needsProbe;
     private ulong? _downSince;
 
-    /// <summary>Until then, URLs fail without a request.</summary>
+    /// <summary>The circuit is open until this time: URLs fail without a request.</summary>
     private ulong _openUntil;
 
     public enum Admission
@@ -28,10 +30,10 @@ internal sealed class HostCircuit(TimeSpan? wait)
         /// <summary>The URL gets its request.</summary>
         Request,
 
-        /// <summary>The lease is used for <see cref="GoodPage"/>.</summary>
+        /// <summary>The lease is used to probe <see cref="GoodPage"/> instead of the URL.</summary>
         Probe,
 
-        /// <summary>The URL fails, because the wait is over.</summary>
+        /// <summary>The URL fails without a request, because the crawl has stopped waiting for the host.</summary>
         Fail,
     }
 
@@ -55,7 +57,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
         return admission;
     }
 
-    /// <summary>The host has given a final answer, also an error such as 404.</summary>
+    /// <summary>Called when the host has given a final answer, even an error such as 404. This closes the circuit.</summary>
     public void OnAnswer(CanonicalUrl? page, bool isProbe)
     {
         _threshold = isProbe && !IsDown ? Math.Min(2 * _threshold, FailuresMax) : FailuresMin;
@@ -66,14 +68,19 @@ internal sealed class HostCircuit(TimeSpan? wait)
         _openUntil = 0;
     }
 
-    /// <summary>The host has asked for a longer rest than the crawl waits. It gets no request meanwhile.</summary>
+    /// <summary>
+    /// Called when the host has asked for a longer pause than the crawl waits. Its URLs fail without a request until the pause ends.
+    /// </summary>
     public void OnRefusal(Visit visit, ulong now)
     {
         Cause = WaitNote.CauseOf(visit);
         _openUntil = now + CrawlStep.AskedRest(visit);
     }
 
-    /// <summary>Takes a failure that may be temporary. Returns the rest of the host if it is down; null if the attempt counts.</summary>
+    /// <summary>
+    /// Records a failure that may be temporary. Returns the milliseconds to pause the host if it is down; null if the failure counts as an
+    /// attempt of the URL.
+    /// </summary>
     /// <param name="visit">The failure.</param>
     /// <param name="now">Its time.</param>
     /// <param name="isProbe">Whether the request was one that a working host would answer.</param>
@@ -92,7 +99,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
             _downSince ??= now;
         }
 
-        // During an outage, URLs and probes take turns, because either page can be broken by itself.
+        // During an outage, URLs and probes alternate, because either page may be broken while the host is up.
         _needsProbe = GoodPage is not null && !isProbe && !isUnreachable && (IsDown || _failures % _threshold == 0);
         if (_downSince is not { } since)
         {

@@ -1,6 +1,8 @@
 namespace Wetware.Crawler;
 
-/// <summary>What the counters of a host's lane mean. They are stored, so the numbers must not change. 7 is taken.</summary>
+/// <summary>
+/// What the counters of a host's lane mean. They are stored, so the numbers must not change. The number 7 is not free for a new counter.
+/// </summary>
 internal enum HostCounter
 {
     Pages = 0,
@@ -10,6 +12,6 @@ internal enum HostCounter
     Traps = 4,
     Bytes = 5,
 
-    /// <summary>Links that were not sent to the frontier, because the node knew that it has them.</summary>
+    /// <summary>Links that were not sent to the frontier, because the node knew that the frontier already has them.</summary>
     Known = 6,
 }

@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>A leased URL. Its lease is also the permission to ask its host.</summary>
+/// <summary>A leased URL. The lease is also the permission to send a request to its host.</summary>
 /// <param name="Lease">The lease.</param>
 /// <param name="Task">The URL.</param>
 /// <param name="Lane">The lane of its host.</param>

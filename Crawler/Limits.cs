@@ -68,13 +68,18 @@ public static class Limits
     /// <summary>Bytes of a response's headers, more than common proxies pass on. A response with more is refused.</summary>
     internal const int HeaderBytesMax = 64 << 10;
 
-    /// <summary>Header lines of a response, far more than sites send. With more, only a 429 or a 503 is not refused.</summary>
+    /// <summary>
+    /// The maximum number of header lines of a response, far more than sites send. A response with more is refused, unless it is a 429 or a
+    /// 503.
+    /// </summary>
     internal const int HeadersMax = 256;
 
     /// <summary>Content codings of a body. Each costs one pass over it. A body with more counts as broken.</summary>
     internal const int CodingsMax = 5;
 
-    /// <summary>Decoded bytes for each byte that was sent, just above the best of gzip. The body is cut there.</summary>
+    /// <summary>
+    /// The maximum ratio of decoded to received bytes, just above the best that gzip can reach. The body is truncated at this ratio.
+    /// </summary>
     internal const int DecompressionRatioMax = 1100;
 
     /// <summary>Decoded bytes that are allowed at any ratio, because they cost little.</summary>
@@ -92,16 +97,21 @@ public static class Limits
     /// <summary>Bytes of memory for a host's cookies, so that their header stays below 8 KiB. The oldest cookies are dropped.</summary>
     internal const int CookieBytesPerHostMax = 16 << 10;
 
-    /// <summary>Sends of a request to a host without a delay, while used connections turn out to be closed. Then it fails.</summary>
+    /// <summary>
+    /// How often a request to a host without a delay is sent while reused connections turn out to be closed. Then it fails.
+    /// </summary>
     internal const int SendsMax = 8;
 
-    /// <summary>Bytes of a body that all workers can decode at once. Those with larger ones take turns.</summary>
+    /// <summary>The largest body in bytes that all workers may decode concurrently. Larger bodies are decoded one at a time.</summary>
     internal const int SmallBodyBytesMax = 1 << 20;
 
     /// <summary>Bytes of all downloads of a node, besides the first 64 KiB of each. Further ones go to files.</summary>
     internal const int DownloadBytesMax = 48 << 20;
 
-    /// <summary>Bytes of all downloads of a node in temporary files, which some systems keep in memory. Then all but one wait.</summary>
+    /// <summary>
+    /// The maximum bytes of all downloads of a node in temporary files, which some systems keep in memory. At the limit, all downloads but
+    /// one wait.
+    /// </summary>
     internal const int SpilledBytesMax = 256 << 20;
 
     /// <summary>Lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
@@ -137,7 +147,10 @@ public static class Limits
     /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
     internal const int ErrorBodyBytesMax = 64 << 10;
 
-    /// <summary>Such a body gets this fraction of the timeout of a request, because the crawl does not need it. Then it is cut.</summary>
+    /// <summary>
+    /// The body of a redirect or an error gets the request's timeout divided by this, because the crawl does not need it. Then it is
+    /// truncated.
+    /// </summary>
     internal const int ErrorBodyTimeoutDivisor = 10;
 
     /// <summary>

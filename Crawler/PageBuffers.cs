@@ -5,8 +5,8 @@ using Wetware.Core;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Lends the memory for bodies and their texts. Large arrays would overflow <see cref="ByteArrays"/>, and pile up as garbage. Here they are
-/// garbage too, but are lent again until they are collected. Safe for concurrent use.
+/// A pool for the buffers of bodies and their texts. Large arrays would overflow <see cref="ByteArrays"/> and pile up as garbage. This pool
+/// holds them by weak references, so they are reused until the garbage collector frees them. Safe for concurrent use.
 /// </summary>
 internal static class PageBuffers
 {

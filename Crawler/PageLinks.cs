@@ -45,7 +45,7 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <inheritdoc cref="PageItem.IsGuess"/>
     internal bool IsGuess { get; init; }
 
-    /// <summary>Why a sitemap was not read, or not whole; null if it was, or if the page is none.</summary>
+    /// <summary>Why a sitemap could not be read completely; null if it could, or if the page is not a sitemap.</summary>
     internal string? Defect { get; init; }
 
     /// <inheritdoc cref="PageItem.Anchors"/>

@@ -17,18 +17,20 @@ public static class PageReader
         return Read(visit.FinalUrl, visit, settings, isSitemap: false);
     }
 
-    /// <summary>Reads the outcome of a visit that began at a URL. A robots.txt is one wherever its redirects lead.</summary>
+    /// <summary>
+    /// Reads the outcome of a visit that began at <c>asked</c>. A request for /robots.txt is read as one, wherever its redirects lead.
+    /// </summary>
     internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings, bool isSitemap)
     {
         var isRobots = settings.Sitemaps && asked.PathAndQuery is "/robots.txt";
-        // What limits the links of pages does not apply to sitemaps.
+        // The crawl's limits on the kinds and the number of a page's links do not apply to sitemaps.
         var page = new PageDraft(
             visit.FinalUrl,
             isRobots || isSitemap ? settings with { Follow = settings.Follow | LinkKinds.Pages, LinksMax = Limits.LinksMax } : settings
         );
         if (isRobots)
         {
-            // The sitemaps of an unchanged file are among the URLs of the recrawl.
+            // A 304 yields no links: the sitemaps of an unchanged robots.txt are already among the URLs of the recrawl.
             page.ListsSitemaps = true;
             foreach (var sitemap in visit.Status == 304 ? [] : RobotsParser.Sitemaps(visit.Body.Span))
             {
@@ -75,7 +77,10 @@ public static class PageReader
         }
     }
 
-    /// <summary>Reads a sitemap by its content, whatever its type. Returns why it is unreadable or incomplete; null if it is not.</summary>
+    /// <summary>
+    /// Reads a sitemap by its content, whatever its content type. Returns why it is unreadable or incomplete; null if it was read
+    /// completely.
+    /// </summary>
     private static string? ReadSitemap(Visit visit, PageDraft page)
     {
         page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), isHtml: false);
@@ -92,7 +97,9 @@ public static class PageReader
     private static ReadOnlySpan<char> WholeLinks(ReadOnlySpan<char> text, bool isCut) =>
         isCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
 
-    /// <summary>Returns false for a list that lacks its end although its response is whole.</summary>
+    /// <summary>
+    /// Reads the links of a body. Returns false for a sitemap or feed that lacks its end although the response is complete.
+    /// </summary>
     private static bool ReadBody(Visit visit, PageDraft page)
     {
         var type = visit.MediaType;

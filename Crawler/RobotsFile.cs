@@ -11,7 +11,7 @@ namespace Wetware.Crawler;
 /// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
 internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Problem, ulong FreshUntil)
 {
-    /// <summary>The time 8, the length 4 and the problem 1. The compressed body follows.</summary>
+    /// <summary>The header: 8 bytes for the time, 4 for the length and 1 for the problem. The compressed body follows.</summary>
     private const int HeadBytes = 13;
 
     /// <summary>Returns null if the bytes are malformed.</summary>
@@ -31,7 +31,7 @@ internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Proble
             : null;
     }
 
-    /// <summary>Encodes it for the values of at most two keys.</summary>
+    /// <summary>Encodes the file, so that it fits in the values of at most two keys.</summary>
     public byte[] Encode()
     {
         var body = Body.Span[..Math.Min(Body.Length, Limits.RobotsBytesMax + 1)];

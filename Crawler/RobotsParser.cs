@@ -14,7 +14,9 @@ public static class RobotsParser
 {
     private const string White = " \t\v\f";
 
-    /// <summary>Google takes every key that starts with one of these spellings for the first one in its row.</summary>
+    /// <summary>
+    /// Google accepts misspelled keys: a key that starts with any spelling in a row is read as the first one in that row.
+    /// </summary>
     private static readonly string[][] GoogleKeys =
     [
         ["user-agent", "useragent", "user agent"],
@@ -74,7 +76,9 @@ public static class RobotsParser
         return new RobotsRules([.. chosen.Rules], chosen.Delay, dialect);
     }
 
-    /// <summary>The references in the Sitemap lines, which apply to all crawlers; or else the usual place.</summary>
+    /// <summary>
+    /// The references in the Sitemap lines, which apply to all crawlers. Without any, the conventional location of a sitemap.
+    /// </summary>
     internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) => ListedSitemaps(file).DefaultIfEmpty("/sitemap.xml");
 
     internal static IEnumerable<string> ListedSitemaps(ReadOnlySpan<byte> file) =>
@@ -90,7 +94,7 @@ public static class RobotsParser
         {
             var line = text[range];
 
-            // Each script that writes a part of the file can leave its byte order mark at the start.
+            // A file that several scripts have generated can start with several byte order marks.
             while (range.Start.Value == 0 && line.StartsWith("\u00EF\u00BB\u00BF"))
             {
                 line = line[Encoding.UTF8.Preamble.Length..];

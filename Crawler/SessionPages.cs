@@ -4,18 +4,18 @@ using Wetware.Crawler.Urls;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Ends the crawl of a site that begins a new session on each page. Such a link is fetched only if this node has not had its page under
-/// another id. Safe for concurrent use.
+/// Detects the crawler trap of a site that starts a new session on each page. A link with a new session id is fetched only if this node has
+/// not seen its page under another id. Safe for concurrent use.
 /// </summary>
 internal sealed class SessionPages
 {
-    /// <summary>Pages that are remembered, in 5 MB. Then each link to a new session is a trap.</summary>
+    /// <summary>The maximum number of remembered pages, which take 5 MB. Beyond it, each link to a new session counts as a trap.</summary>
     private const int PagesMax = 100_000;
 
-    /// <summary>For the hash of a URL without ids, that of its first spelling.</summary>
+    /// <summary>Maps the hash of a URL without its session ids to the hash of the first full URL that was seen for it.</summary>
     private readonly ConcurrentDictionary<ulong, ulong> _first = [];
 
-    /// <summary>Returns why a link is a trap. If it is none, remembers its page.</summary>
+    /// <summary>Returns why a link is a trap; null if it is not. Remembers the page of a link with a session id.</summary>
     public string? FindOrAdd(UrlTask task)
     {
         if (SessionIds.Of(task.Url.Text) is not { Length: > 0 } id)

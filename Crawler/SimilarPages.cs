@@ -6,7 +6,8 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// Finds pages with nearly the same text by their simhash (Manku, Jain and Das Sarma, 2007). Two hashes that differ in at most three bits
-/// agree in one of four blocks, so a page is listed under each block. A newer page can take its places. Safe for concurrent use.
+/// agree in one of four blocks, so a page is listed under each block. A newer page can replace an older one in these lists. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class SimilarPages
 {
@@ -78,7 +79,10 @@ internal sealed class SimilarPages
         return pairs.Count is < WordsMin or PairsMax ? null : hash;
     }
 
-    /// <summary>The bytes of the tag or comment at the start, or of an element that the pages of a site have in common.</summary>
+    /// <summary>
+    /// The length in bytes of the tag or comment at the start. For an element that the pages of a site have in common, the length of the
+    /// whole element.
+    /// </summary>
     private static int MarkupLength(ReadOnlySpan<byte> html)
     {
         foreach (var name in s_common)

@@ -24,7 +24,7 @@ internal static class SitemapLinks
             return (page, []);
         }
 
-        // A page can link to a sitemap before its index is read, so a usual name is enough.
+        // A page can link to a sitemap before the sitemap index has been read, so a conventional sitemap name on the same host is enough.
         var kinds = page.Links.ToLookup(url =>
             isIndex || listed!.Contains(url.Text) || (url.Authority == task.Target.Authority && HasNameOfSitemap(url))
         );

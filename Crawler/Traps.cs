@@ -4,13 +4,15 @@ using Wetware.Core;
 
 namespace Wetware.Crawler;
 
-/// <summary>Recognizes the URLs with which a site has no end.</summary>
+/// <summary>Recognizes crawler traps: URLs through which a site generates endless pages.</summary>
 internal static partial class Traps
 {
     /// <summary>Real paths repeat a name up to three times, as in /log/log/log/index.html.</summary>
     private const int RepeatsMax = 3;
 
-    /// <summary>Real paths have a few names again at another place, as in /src/app/src/app/app.c.</summary>
+    /// <summary>
+    /// The number of repeated names that a path may have. Real paths repeat a few in other positions, as in /src/app/src/app/app.c.
+    /// </summary>
     private const int ReturnsMax = 6;
     private const int YearsAheadMax = 2;
     private const int YearFirst = 1900;
@@ -29,7 +31,10 @@ internal static partial class Traps
             ? "trap: an endless calendar"
         : null;
 
-    /// <summary>Whether a run of segments or parameters follows itself too often. Runs of digits do so in versions and hashes.</summary>
+    /// <summary>
+    /// Whether a sequence of path segments or parameters repeats too often in a row. Purely numeric sequences may repeat four times as
+    /// often, because they do so in versions and hashes.
+    /// </summary>
     private static bool Repeats(ReadOnlySpan<char> path, int most)
     {
         Invariant.Check(path is ['/', ..]);
@@ -50,7 +55,10 @@ internal static partial class Traps
         return false;
     }
 
-    /// <summary>If a server answers each path with the same relative links, their names come back in every order.</summary>
+    /// <summary>
+    /// Whether a path keeps growing by names that it already contains. That happens if a server answers every path with the same relative
+    /// links.
+    /// </summary>
     private static bool Wanders(UrlTask task)
     {
         var folder = task.Referrer.Split('?')[0];
@@ -59,7 +67,7 @@ internal static partial class Traps
             && Returns(folder) >= ReturnsMax
             && Returns(task.Url.Path.ToString()) > Math.Max(Returns(folder), ReturnsMax);
 
-        // Numbers and single characters also come back in dates, hashes and indexes.
+        // Counts the repeated names. Numbers and single characters are ignored, because they also repeat in dates, hashes and indexes.
         static int Returns(string path) =>
             path.Split('/')
                 .Where(static name => name.Length > 1 && !name.All(char.IsAsciiDigit))
@@ -67,7 +75,10 @@ internal static partial class Traps
                 .Sum(static name => name.Value - 1);
     }
 
-    /// <summary>Whether a page links to the same page for a nearby year, far from the present and away from it.</summary>
+    /// <summary>
+    /// Whether a link steps through an endless calendar: it leads to the same page for a nearby year, which is far from the present and
+    /// further away than the referrer's.
+    /// </summary>
     private static bool IsCalendar(string url, string referrer, int now)
     {
         var date = Date().Match(url);
@@ -77,7 +88,7 @@ internal static partial class Traps
             : year is > 0 and < YearFirst ? -1
             : 0;
         var from = step == 0 ? 0 : YearOf(Date().Match(referrer));
-        // A number that may be an id counts only where it crosses the limit.
+        // A number that may be an id instead of a year counts only on the step that leaves the allowed range of years.
         return (year - from) * step is > 0 and <= YearStepMax
             && (!date.Groups["vague"].Success || (from >= YearFirst && from <= last))
             && Digits().Replace(url, "0") == Digits().Replace(referrer, "0");

@@ -58,7 +58,10 @@ internal sealed partial class UrlPattern
             || ((_spelled != _parts || url.Spelled != url.Text) && Matches(_spelled, url.Spelled.AsSpan(start)));
     }
 
-    /// <summary>A number at the end of a pattern can be the start of an address, so it stays as it is.</summary>
+    /// <summary>
+    /// Normalizes the scheme and host of a pattern. A host that ends the pattern with a number can be the prefix of an IP address, so it is
+    /// left unchanged.
+    /// </summary>
     private static string Canonical(Match origin) =>
         CanonicalUrl.TryParse($"{origin.Groups["scheme"]}://{origin.Groups["host"]}", out var url)
         && (origin.Groups["path"].Success || !char.IsAsciiDigit(url.Host.TrimEnd('.').LastOrDefault()))
@@ -91,7 +94,7 @@ internal sealed partial class UrlPattern
 
     private static Regex Compile(string expression)
     {
-        // The cost of an automaton grows with the square of its distinct characters.
+        // Allow only ASCII, because the cost of the regex automaton grows with the square of its distinct characters.
         if (
             !System.Text.Ascii.IsValid(expression)
             || expression.Split('\\').Skip(1).Any(static rest => rest is ['u' or 'x' or 'p' or 'P' or (>= '0' and <= '9'), ..])

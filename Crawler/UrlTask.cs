@@ -6,7 +6,7 @@ namespace Wetware.Crawler;
 /// <param name="Referrer">The page that contains the link; empty for a seed.</param>
 public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
 {
-    /// <summary>What an earlier result says about the version of the page; empty for nothing.</summary>
+    /// <summary>The cache validators of an earlier result for the page; empty for none.</summary>
     public string Validators { get; init; } = "";
 
     /// <summary>The targets of the redirects so far.</summary>

@@ -53,13 +53,13 @@ public sealed record Visit
     /// <summary>What has caused the problem, if more is known than its kind.</summary>
     internal string Cause { get; init; } = "";
 
-    /// <summary>The requests and responses of this turn, if the crawl keeps an archive.</summary>
+    /// <summary>The requests and responses of this lease, if the crawl keeps an archive.</summary>
     internal IReadOnlyList<Exchange> Exchanges { get; init; } = [];
 
     /// <summary>The body as text, in the encoding that a browser would choose.</summary>
     internal string ReadText() => DetectEncoding().Decode(Body.Span);
 
-    /// <summary>The same, in room for as many characters as the body has bytes.</summary>
+    /// <summary>Like the other overload, but decodes into a buffer that has at least as many characters as the body has bytes.</summary>
     internal ReadOnlyMemory<char> ReadText(char[] room)
     {
         var text = DetectEncoding().Decode(Body.Span, room);

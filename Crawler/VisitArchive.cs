@@ -9,8 +9,8 @@ namespace Wetware.Crawler;
 internal static class VisitArchive
 {
     /// <summary>
-    /// The messages for the command with which the visit ends, and the parts of responses that are stored before it: a large last one, and
-    /// all that stay in another partition than the first.
+    /// Returns the archive messages for the visit's final command, and the parts of responses that must be stored before it. Those are the
+    /// responses that are too large for one command, and all responses of a partition other than the first.
     /// </summary>
     public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(LeasedUrl leased, Visit visit)
     {
@@ -51,7 +51,7 @@ internal static class VisitArchive
             earlier is null ? "response" : "revisit",
             "application/http; msgtype=response",
             [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
-            // Replay tools serve the head of a revisit, if it has one. With a 304, that would be an empty page.
+            // A revisit record gets no HTTP head. Replay tools would serve it, and a 304 would show as an empty page.
             earlier is null
                 ? Encoding.Latin1.GetBytes(HeadOf(exchange))
                 : [],

@@ -5,9 +5,10 @@ using Wetware.Crawler.Pages;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// One lease of a URL, from its first request to its outcome: redirects, cookie walls, and probes of targets that have their own results.
-/// Its driver answers what <see cref="State"/> asks for.
-/// Invariant: it ends with a page only at the URL of its task, or at a URL whose claim it has won. So each final URL yields one page.
+/// The state machine for one lease of a URL, from its first request to its outcome. It handles redirects, cookie walls (pages that set a
+/// cookie and send the client back), and probes of redirect targets that have their own results. The caller supplies what
+/// <see cref="State"/> asks for. Invariant: it ends with a page only at its task's own URL, or at a URL whose claim it has won. So each
+/// final URL yields one page.
 /// </summary>
 internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redirectsMax, UrlTask task)
 {
@@ -18,13 +19,13 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     /// <summary>The task with the redirects so far.</summary>
     public UrlTask Progress { get; private set; } = task;
 
-    /// <summary>The URL that the state is about.</summary>
+    /// <summary>The URL that the current state refers to: the one to fetch, look up or claim.</summary>
     public CanonicalUrl Subject { get; private set; } = task.Target;
 
     /// <summary>The last response; in the end, the outcome.</summary>
     public Visit Visit { get; private set; } = new() { FinalUrl = task.Target };
 
-    /// <summary>Whether the host has a delay, so that each request takes a turn.</summary>
+    /// <summary>Whether the host has a crawl delay, so that each request needs its own lease.</summary>
     public bool IsPaced { get; } = plan.DelayAfter(rules, 0) > 0;
 
     /// <param name="response">The response for the subject.</param>
@@ -58,7 +59,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     public void OnLookUp(bool isKnown, bool wasReached)
     {
         Invariant.Check(State == VisitState.LookingUp);
-        // A known target can be a wall that leads back, or have a greater depth than this redirect gives it.
+        // A known target is still worth requesting in two cases. It may be a cookie wall that redirects back. Or it was fetched at a
+        // greater depth than this redirect gives it, so its links are needed again.
         var isWorthProbe = !wasReached && ((plan.Request.Fetch.Cookies && _isTemporary) || plan.NeedsLinksAt(Progress.Depth));
         if (isKnown && !isWorthProbe)
         {
@@ -76,7 +78,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         State = VisitState.Done;
         if (!isWon)
         {
-            // The other result may have seen the page before a cookie opened it.
+            // Keep the links, because the other task may have seen the page before a cookie unlocked its content.
             EndAsDuplicate(keepsLinks: true);
         }
     }
@@ -102,7 +104,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         {
             End(FetchProblem.RedirectBroken, Subject);
         }
-        // A wall can lead back some steps after it has set its cookie, so a URL then gets a second request.
+        // A cookie wall can redirect back some hops after it has set its cookie. So with cookies, a URL may be requested twice before this
+        // counts as a loop.
         else if (RequestsFor(next) > (hasCookies ? 1 : 0) && !response.ChangedCookies)
         {
             End(FetchProblem.RedirectLoop, Subject);
@@ -133,7 +136,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
     }
 
-    /// <summary>A response that is no redirect may be a wall that refreshes, or belong to another result.</summary>
+    /// <summary>
+    /// Handles a response that is not a redirect. It may be a cookie wall with a meta refresh, or a page that another task reports.
+    /// </summary>
     private void OnArrival(bool hasNewCookie, bool hasCookies)
     {
         var mayBeWall = Progress.Hops.Count < redirectsMax && (hasNewCookie || (hasCookies && Progress.Hops.Count > 0));
@@ -158,13 +163,13 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
         else
         {
-            // A sitemap takes no claim, because the page to which a missing one redirects must get its own result.
+            // A sitemap task makes no claim: if a missing sitemap redirects to an ordinary page, that page must still get its own result.
             var isShared = (Visit.IsPage || Visit.Status == 304) && !IsOwn(Subject) && !Progress.IsSitemap;
             State = isShared ? VisitState.Claiming : VisitState.Done;
         }
     }
 
-    /// <summary>Whether the crawl has a login, and the task asks one of its sites for something else than a sign-in page.</summary>
+    /// <summary>Whether the crawl has a login, and this task requests a page of its sites that is not itself a sign-in page.</summary>
     private bool NeedsLogin() =>
         Login.IsGiven(plan.Request.Fetch)
         && !Login.IsSignIn(Progress.Url)
@@ -173,10 +178,12 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
 
     private bool LosesLoginAt(CanonicalUrl target) => NeedsLogin() && Login.IsSignIn(target);
 
-    /// <summary>Only the end of the redirects counts, because a sign-in page can renew a session and lead back.</summary>
+    /// <summary>
+    /// Whether the visit ended at a sign-in page. Only the last hop counts, because a sign-in page can renew the session and redirect back.
+    /// </summary>
     private bool IsAtSignIn() => NeedsLogin() && ((IsRedirected() && Login.IsSignIn(Subject)) || AsksForPassword());
 
-    /// <summary>The search of the bytes spares most pages a second decoding.</summary>
+    /// <summary>Whether the page asks for a password. Searching the bytes first saves decoding most pages a second time.</summary>
     private bool AsksForPassword() =>
         Visit.IsPage
         && ContentType.IsHtml(Visit.MediaType)
@@ -195,7 +202,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     private void End(FetchProblem problem, CanonicalUrl finalUrl) =>
         (State, Visit) = (VisitState.Done, Visit with { Problem = problem, FinalUrl = finalUrl });
 
-    /// <summary>The page belongs to another result. At most its links count.</summary>
+    /// <summary>Ends the visit because another task reports the page. Only its links are kept, if <c>keepsLinks</c> is set.</summary>
     private void EndAsDuplicate(bool keepsLinks)
     {
         var page = keepsLinks ? Read() : PageLinks.None;
@@ -219,7 +226,10 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
 
     private PageLinks Read() => Visit.IsPage && !plan.OnlyChecks(Progress) ? PageReader.Read(Visit, plan.Reading) : PageLinks.None;
 
-    /// <summary>A refresh counts as a redirect if it leads back after a cookie, or if its page has only a cookie to give.</summary>
+    /// <summary>
+    /// Whether a page is a cookie wall, whose refresh then counts as a redirect. It is one if it leads back to an earlier URL, or if it
+    /// sets a new cookie and has no link but its refresh.
+    /// </summary>
     private bool IsWall(PageLinks page, bool hasNewCookie) =>
         page.Refresh is { } next
         && (
@@ -228,14 +238,17 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
                 : RequestsFor(next) == 1 && !next.Equals(Subject)
         );
 
-    /// <summary>Sitemaps can be anywhere, and so can the targets of checked links. A site may move between its bare name and www.</summary>
+    /// <summary>
+    /// Whether to follow a redirect. Sitemaps and the targets of checked links may be on any host. A site may also redirect between its
+    /// bare name and www.
+    /// </summary>
     private bool MayFollow(CanonicalUrl next) =>
         Progress.IsSitemap
         || (plan.Request.CheckLinks && Progress.Referrer.Length > 0)
         || (plan.IsOnlyRequisite(Progress) && plan.Scope.JudgeRequisite(next, next.Authority) == LinkVerdict.Follow)
         || plan.Scope.Judge(next, Progress.Depth, next.Authority) == LinkVerdict.Follow;
 
-    /// <summary>With normalization, a URL can redirect to another spelling of itself.</summary>
+    /// <summary>Whether a URL is the task's own. With normalization, a URL can redirect to another spelling of itself.</summary>
     private bool IsOwn(CanonicalUrl url) =>
         url.Equals(Progress.Url) || Frontier.KeyOf(plan.Request, url) == Frontier.KeyOf(plan.Request, Progress.Url);
 

@@ -3,16 +3,16 @@ namespace Wetware.Crawler;
 /// <summary>What a <see cref="VisitMachine"/> needs next, or how it has ended.</summary>
 internal enum VisitState
 {
-    /// <summary>It needs the response for its subject.</summary>
+    /// <summary>The machine needs the response for its current URL.</summary>
     Fetching,
 
-    /// <summary>It needs to know whether its subject, the target of a redirect, has or will have another result.</summary>
+    /// <summary>The machine needs to know whether another task reports, or will report, the target of a redirect.</summary>
     LookingUp,
 
-    /// <summary>It has reached a page by redirects, and needs the right to report it.</summary>
+    /// <summary>The machine has reached a page by redirects, and needs the claim that lets it report the page.</summary>
     Claiming,
 
-    /// <summary>It leaves its subject to another result, and needs to know whether the redirects of that one end.</summary>
+    /// <summary>The machine leaves the redirect's target to another task, and needs to know whether the redirects form a loop.</summary>
     Tracing,
 
     /// <summary>The next request must wait for a lease of its host.</summary>

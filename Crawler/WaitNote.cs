@@ -3,10 +3,12 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>Why a crawl waits for a host: a key that expires with the wait, so that every node can tell its clients.</summary>
+/// <summary>
+/// Records why a crawl waits for a host, in a key that expires with the wait, so that every node can report it to its clients.
+/// </summary>
 internal static class WaitNote
 {
-    /// <summary>Follows the start of the crawl's keys.</summary>
+    /// <summary>The part of the key that follows the crawl's key prefix.</summary>
     public const string Folder = "waits/";
 
     public static QueueOperation[] Put(CrawlPlan plan, LeasedUrl leased, Visit visit, uint milliseconds)

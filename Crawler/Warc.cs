@@ -46,7 +46,9 @@ public static class Warc
         return $"{key} {Date(response.FetchedAt, "yyyyMMddHHmmss")} {fields.ToJsonString()}";
     }
 
-    /// <summary>Writes a record, and returns its id. That is a hash of all that it says, so that it needs no random numbers.</summary>
+    /// <summary>
+    /// Writes a record, and returns its id. The id is a hash of the record's headers, so that no random numbers are needed.
+    /// </summary>
     internal static string Write(
         MemoryStream output,
         string type,
@@ -82,7 +84,7 @@ public static class Warc
         return id;
     }
 
-    /// <summary>A line for each field that has a value. A value cannot start another line.</summary>
+    /// <summary>Formats a header line for each field that has a value. A value cannot inject a line break.</summary>
     internal static string Lines(IEnumerable<(string Name, string? Value)> fields) =>
         string.Concat(
             fields.Where(one => one.Value is not null).Select(one => $"{one.Name}: {one.Value!.Replace('\r', ' ').Replace('\n', ' ')}\r\n")

@@ -5,22 +5,24 @@ namespace Wetware.Crawler.Encodings;
 /// <summary>Guesses a legacy encoding from the frequencies of characters (WHATWG HTML, section 13.2.3.2, step 8).</summary>
 internal static class EncodingGuess
 {
-    /// <summary>Bytes of text that decide. The rest of a page costs no time.</summary>
+    /// <summary>The bytes of text that are sampled for the guess. The rest of a page is not examined.</summary>
     private const int SampleBytesMax = 2048;
 
-    /// <summary>Bytes of the ASCII text around other characters that count too. Latin alphabets differ in such pairs.</summary>
+    /// <summary>
+    /// The bytes of ASCII context that are sampled with non-ASCII characters. Latin encodings are told apart by pairs of such characters.
+    /// </summary>
     private const int ContextBytesMax = 40;
 
-    /// <summary>Bytes outside ASCII below which a guess is worse than the default.</summary>
+    /// <summary>The minimum number of non-ASCII bytes. With fewer, a guess is less reliable than the default.</summary>
     private const int EvidenceBytesMin = 8;
 
     /// <summary>The detector's confidence, from 0 to 1, below which a guess is ignored.</summary>
     private const float ConfidenceMin = 0.3f;
 
-    /// <summary>The same for Latin alphabets, which resemble the default.</summary>
+    /// <summary>The minimum confidence for Latin encodings. It is higher because they resemble the default.</summary>
     private const float LatinConfidenceMin = 0.7f;
 
-    /// <summary>Returns null if the bytes say too little.</summary>
+    /// <summary>Guesses the encoding of a page. Returns null if there is too little evidence.</summary>
     public static WebEncoding? Of(ReadOnlySpan<byte> html)
     {
         var sample = Sample(html);
@@ -37,7 +39,7 @@ internal static class EncodingGuess
         return guesses.FirstOrDefault();
     }
 
-    /// <summary>The encoding that the web uses for nearly the same letters.</summary>
+    /// <summary>Maps the detector's name to the encoding that the web uses for nearly the same characters.</summary>
     private static string Usual(string name) =>
         name switch
         {
@@ -61,7 +63,7 @@ internal static class EncodingGuess
             html = html[length..];
         }
 
-        // The last passage can end inside a character, which a blank would make invalid.
+        // Drop the final separator. The last passage can end inside a character, and a space after it would make that sequence invalid.
         return [.. sample.SkipLast(1)];
     }
 }

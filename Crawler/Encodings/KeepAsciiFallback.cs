@@ -6,7 +6,7 @@ namespace Wetware.Crawler.Encodings;
 /// Replaces an invalid sequence with U+FFFD, but keeps an ASCII byte at its end, as the Encoding standard does. Otherwise a stray lead byte
 /// would swallow the quote or bracket after it, and with it the page's next link.
 /// </summary>
-/// <param name="lenient">A code page that also knows the second codes of characters that have two.</param>
+/// <param name="lenient">A code page that also decodes the duplicate codes of characters that have two.</param>
 internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
 {
     public override int MaxCharCount => 2;
@@ -22,7 +22,8 @@ internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
 
         public override bool Fallback(byte[] bytesUnknown, int index)
         {
-            // Code pages answer an unknown sequence with a question mark, a middle dot or a private character.
+            // Code pages decode an unknown sequence as a question mark, a middle dot or a private-use character, so those results count as
+            // invalid.
             _at = 0;
             _text =
                 lenient.GetString(bytesUnknown) is [> '\u00FF' and not '\u30FB' and (< '\uE000' or > '\uF8FF')] known ? known

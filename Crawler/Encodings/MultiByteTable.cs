@@ -9,7 +9,7 @@ internal sealed class MultiByteTable
 {
     private const int TrailMin = 0x40;
 
-    /// <summary>For the first bytes of a character, its text by the last byte.</summary>
+    /// <summary>Maps the leading bytes of a character to a row of texts, which is indexed by the character's last byte.</summary>
     private readonly Dictionary<int, string?[]> _rows = [];
 
     public MultiByteTable(string name)

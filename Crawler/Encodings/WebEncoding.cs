@@ -56,7 +56,7 @@ public sealed class WebEncoding
         return Decode(bytes, text.Room).ToString();
     }
 
-    /// <summary>Decodes into room for as many characters as there are bytes. No encoding needs more.</summary>
+    /// <summary>Decodes into a buffer that has at least as many characters as there are bytes. No encoding needs more.</summary>
     internal ReadOnlySpan<char> Decode(ReadOnlySpan<byte> bytes, Span<char> room) =>
         Name switch
         {

@@ -16,7 +16,9 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
 
-    /// <summary>Reads a stream. The length that a server announces counts only after the first 64 KiB have arrived.</summary>
+    /// <summary>
+    /// Reads a stream. The length that a server announces is trusted for allocation only after the first 64 KiB have arrived.
+    /// </summary>
     public static async ValueTask<Body> ReadAsync(
         Stream stream,
         long? expected,
@@ -49,7 +51,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 continue;
             }
 
-            // Slow downloads may hold the memory for long. This one does not wait for them, unless there is no room for a file either.
+            // The memory budget is used up, and slow downloads may hold it for long. So spill to a temporary file, and wait only if that
+            // has no room either.
             using var rest = new SpilledBytes(permit.Budget, permit.Account);
             isWhole = await rest.FillAsync(stream, bytesMax + 1 - count, cancellationToken).ConfigureAwait(false);
             length = Math.Max(isWhole ? 0 : length, count + rest.Count + 1);
@@ -109,7 +112,10 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         return buffer;
     }
 
-    /// <summary>The decoder of gzip always looks for another member. A whole member ends with its length (RFC 1952).</summary>
+    /// <summary>
+    /// Whether the bytes end with a plausible gzip trailer, which holds the decoded length (RFC 1952). The gzip decoder always reads on to
+    /// look for another member, so running out of input does not prove truncation.
+    /// </summary>
     private bool EndsGzipOf(Body decoded) =>
         IsGzip
         && Bytes.Count >= GzipBytesMin
@@ -121,7 +127,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
     {
         switch (coding)
         {
-            // Without its signature, the body counts as one with an unknown coding, which may be plain text.
+            // Without the gzip signature, the coding is treated as unknown, because the body may be plain text.
             case "gzip" or "x-gzip" when IsGzip:
                 return new GZipStream(source, CompressionMode.Decompress);
             case "deflate" when Bytes.AsSpan() is [var method, var flags, ..] && (method & 15) == 8 && ((method << 8) | flags) % 31 == 0:
@@ -139,7 +145,10 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         }
     }
 
-    /// <summary>Notices a decoder that wants more than there is. Those of the base library then end without an error.</summary>
+    /// <summary>
+    /// An input stream that records whether a decoder tried to read past its end. .NET's decoders do not report truncated input as an
+    /// error.
+    /// </summary>
     private sealed class Source(ArraySegment<byte> bytes) : MemoryStream(bytes.Array!, bytes.Offset, bytes.Count)
     {
         public bool IsDrained { get; private set; }

@@ -3,11 +3,13 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// What one visit holds of the memory that all crawls of a node share for bodies. One visit at a time decodes, reads and archives a large
-/// body, which takes several times its size. That begins after the download, so a slow server cannot delay it.
+/// One visit's share of the memory that all crawls of a node use for bodies. Only one visit at a time may decode, read and archive a large
+/// body, which takes several times its size. It gets that right after its download, so a slow server cannot hold up other visits.
 /// </summary>
 /// <param name="budget">The budget of the node.</param>
-/// <param name="stop">Ends the wait for decoding. The time for a request does not, because the server is not at fault.</param>
+/// <param name="stop">
+/// Cancels the wait for decoding. The request's timeout does not apply to that wait, because the server is not at fault.
+/// </param>
 internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : IDisposable
 {
     private readonly CrawlBudget.Download _download = new(account: 0);
@@ -16,14 +18,14 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
 
     public CrawlBudget Budget => budget;
 
-    /// <summary>Who pays for it.</summary>
+    /// <summary>The account that is charged for the memory.</summary>
     public uint Account
     {
         get => _download.Account;
         init => _download = new(value);
     }
 
-    /// <summary>The time of the current request.</summary>
+    /// <summary>The deadline of the current request.</summary>
     public FetchDeadline? Deadline { get; set; }
 
     /// <summary>The visit, if a worker runs it.</summary>
@@ -49,7 +51,7 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Moves bytes to a larger buffer, which is valid as long as the permit. Later visits use it again.</summary>
+    /// <summary>Moves bytes to a larger pooled buffer, which is valid until the permit is disposed.</summary>
     public ArraySegment<byte> Resize(ArraySegment<byte> full, int length)
     {
         _buffers.Add(PageBuffers.Rent(length));

@@ -6,7 +6,9 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Reads the date of an Expires attribute by RFC 6265, section 5.1.1.</summary>
 internal static partial class CookieDate
 {
-    /// <summary>Each expression takes linear time. A limit would only fail a crawl after a pause of its process.</summary>
+    /// <summary>
+    /// Each expression takes linear time, so no timeout is needed. One would only fail a crawl after a pause of the process.
+    /// </summary>
     private const int TimeoutMilliseconds = Timeout.Infinite;
 
     private static readonly string[] s_months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];

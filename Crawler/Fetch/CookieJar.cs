@@ -13,7 +13,7 @@ internal sealed class CookieJar
     private const int OverheadBytes = 160;
     private const int SecureBit = 1;
 
-    /// <summary>Marks a cookie that subdomains get too. Only crawls of cluster level 2 store it.</summary>
+    /// <summary>The flag of a cookie that subdomains receive too. Only crawls from cluster level 2 on store it.</summary>
     private const int WideBit = 2;
 
     private readonly List<Cookie> _cookies = [];
@@ -34,7 +34,9 @@ internal sealed class CookieJar
     /// <summary>The host or domain that it belongs to.</summary>
     public string Domain { get; init; } = "";
 
-    /// <summary>The cookies with which the crawl began. The jar keeps an expired cookie that deletes one of them.</summary>
+    /// <summary>
+    /// The cookies that the user gave to the crawl. If a site deletes one of them, the jar keeps the expired cookie as a record of that.
+    /// </summary>
     public IReadOnlyList<SiteCookie> Given { get; init; } = [];
 
     /// <summary>The domains whose cookies a URL can get: its host, and those above it up to the registrable one (section 5.1.3).</summary>
@@ -61,7 +63,7 @@ internal sealed class CookieJar
             domain._cookies.Where(static one => (one.Flags & WideBit) != 0).Select(one => one with { Inherited = domain.Domain })
         );
 
-    /// <summary>Whether the site has changed or deleted a given cookie.</summary>
+    /// <summary>Whether the site has changed or deleted a cookie that the user gave to the crawl.</summary>
     public bool Replaces(SiteCookie given) =>
         _cookies.Exists(one => (one.Inherited ?? Domain).Equals(given.Domain, StringComparison.OrdinalIgnoreCase) && one.Replaces(given));
 
@@ -69,11 +71,11 @@ internal sealed class CookieJar
     public string HeaderFor(CanonicalUrl url) =>
         string.Join("; ", _cookies.Where(one => Applies(one, url)).OrderByDescending(one => one.Path.Length).Select(one => one.Pair));
 
-    /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them adds a cookie.</summary>
+    /// <summary>Applies the Set-Cookie headers of a response. Returns whether one of them adds a cookie.</summary>
     /// <param name="url">The URL of the response.</param>
     /// <param name="headers">Its headers.</param>
     /// <param name="domain">
-    /// The domain of this jar, which takes only its own cookies. Null keeps all with their host, as level 1 does.
+    /// The domain of this jar, which stores only its own cookies. With null, all cookies are stored for their host, as at cluster level 1.
     /// </param>
     public bool Take(CanonicalUrl url, ResponseHeaders headers, string? domain = null)
     {
@@ -156,7 +158,7 @@ internal sealed class CookieJar
 
     private sealed record Cookie(string Pair, string Path, int Flags, DateTimeOffset Expires)
     {
-        /// <summary>The domain of its jar, if that is another one.</summary>
+        /// <summary>The domain of the jar that the cookie was inherited from; null if it belongs to this jar.</summary>
         public string? Inherited { get; init; }
 
         public ReadOnlySpan<char> Name => Pair.AsSpan(0, Pair.IndexOf('=', StringComparison.Ordinal) + 1);

@@ -4,8 +4,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// What all crawls of a node share: memory for downloads, room in temporary files, the permit for a large body, and a number of visits.
-/// Beyond the memory, one download at a time may go on, so that they cannot all wait for each other. Safe for concurrent use.
+/// The resources that all crawls of a node share: memory for downloads, space in temporary files, the permit for a large body, and the
+/// number of visits. When the memory is used up, one download at a time may exceed it (the overdraft), so that downloads cannot deadlock.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class CrawlBudget
 {
@@ -79,7 +80,7 @@ internal sealed class CrawlBudget
         }
     }
 
-    /// <summary>Takes back all that a download holds, and admits those that fit then.</summary>
+    /// <summary>Releases all memory of a download, and admits the waiting downloads that then fit.</summary>
     public void Release(Download download)
     {
         lock (_lock)
@@ -106,7 +107,7 @@ internal sealed class CrawlBudget
 
     private bool TryCharge(Download download, int bytes)
     {
-        // Large bodies leave half of the budget to ordinary pages.
+        // Large bodies may use only half of the budget, so that ordinary pages always have room.
         if (!_memory.Fits(download.Account, bytes, Limits.DownloadBytesMax / (download.Bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1)))
         {
             return false;
@@ -117,12 +118,12 @@ internal sealed class CrawlBudget
         return true;
     }
 
-    /// <summary>The charge of one visit.</summary>
+    /// <summary>The memory that one visit is charged for.</summary>
     internal sealed class Download(uint account)
     {
         public uint Account => account;
 
-        /// <summary>What it is charged. Only the budget changes it, under its lock.</summary>
+        /// <summary>The charged bytes. Only the budget changes this, under its lock.</summary>
         public long Bytes { get; set; }
     }
 

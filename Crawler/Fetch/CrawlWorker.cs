@@ -16,7 +16,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
     private readonly TimeProvider _time = TimeProvider.System;
 
-    /// <summary>Why the cluster has refused the outcome of a visit; null if it takes data.</summary>
+    /// <summary>The reason why the cluster refused to store a visit's outcome; null while it accepts data.</summary>
     private volatile string? _refusal;
 
     /// <summary>The partition from which it leases.</summary>
@@ -58,7 +58,10 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    /// <summary>A full cluster still grants leases. Their pages would be fetched again and again, until their URLs fail.</summary>
+    /// <summary>
+    /// Waits until a full cluster accepts data again. It would still grant leases, but their pages would be fetched again and again until
+    /// their URLs fail.
+    /// </summary>
     private async ValueTask WaitForRoomAsync(CancellationToken drain)
     {
         if (_refusal is not { } reason)
@@ -132,7 +135,10 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    /// <summary>Whether a worker is free, and a host without a request is due.</summary>
+    /// <summary>
+    /// Whether another visit should start while others wait for their servers: a worker is free, and a host without a running request is
+    /// due.
+    /// </summary>
     private async ValueTask<bool> CanLendAsync(FetchSlots slots)
     {
         if (slots.Workers <= 0)
@@ -153,7 +159,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         {
             await caughtUp.WaitAsync(abort).ConfigureAwait(false);
 
-            // After an election or a frozen process, the lease may be over, and another node may have leased the host.
+            // If much time has passed, as after an election or a process pause, the lease may have expired and another node may have leased
+            // the host. Extend the lease first, which fails in that case.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
                 var extend = QueueOperation.Extend(Urls, visit.Message.Token, options.VisibilityMilliseconds);
@@ -191,7 +198,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    /// <summary>Does all but the last command, and extends the lease meanwhile. Returns null if a command failed.</summary>
+    /// <summary>
+    /// Visits the URL and commits all commands but the last, while it keeps the lease alive. Returns null if a command failed.
+    /// </summary>
     private async ValueTask<CrawlDecision?> DecideAsync(RunningVisit visit, ulong now, Activity? span, CancellationToken abort)
     {
         var message = visit.Message;
@@ -239,7 +248,10 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         return decision;
     }
 
-    /// <summary>Stores the early parts of a response. Readers get them only if the returned operation succeeds.</summary>
+    /// <summary>
+    /// Stores the parts of a response in the archive ahead of the final transaction. Readers see them only if the returned operation is
+    /// committed.
+    /// </summary>
     private async ValueTask<QueueOperation?> ArchiveAsync(List<byte[]> response, CancellationToken cancellationToken)
     {
         var offsets = new List<ulong>();

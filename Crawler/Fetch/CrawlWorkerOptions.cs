@@ -1,8 +1,10 @@
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>The options of a node's worker.</summary>
-/// <param name="Parallelism">The number of concurrent visits, without some that wait for a server.</param>
-/// <param name="VisibilityMilliseconds">How long the leases of a dead node block its URLs. A worker extends them after each third.</param>
+/// <param name="Parallelism">The number of concurrent visits, not counting some that wait for a server.</param>
+/// <param name="VisibilityMilliseconds">
+/// How long the leases of a dead node block its URLs. A worker extends its leases after each third of this time.
+/// </param>
 /// <param name="SocketsMax">The number of descriptors that the requests of all crawls of this node should use.</param>
 internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMilliseconds = 5000, int SocketsMax = int.MaxValue)
 {

@@ -3,7 +3,9 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>The time for one request. It stands still while the download waits for the node, because the server is not at fault.</summary>
+/// <summary>
+/// The timeout of one request. It is paused while the download waits for this node's resources, because the server is not at fault.
+/// </summary>
 internal sealed class FetchDeadline : IDisposable
 {
     private readonly TimeProvider _time;
@@ -20,7 +22,7 @@ internal sealed class FetchDeadline : IDisposable
 
     public CancellationToken Token => _end.Token;
 
-    /// <summary>Ends the time now. The request is broken off on another thread.</summary>
+    /// <summary>Expires the timeout now. The request is aborted on another thread.</summary>
     public void Expire() => _ = _end.CancelAsync();
 
     public void Pause()

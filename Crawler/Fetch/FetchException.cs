@@ -8,6 +8,6 @@ internal sealed class FetchException(FetchProblem problem) : IOException(problem
     /// <summary>What has caused the problem, if more is known than its kind.</summary>
     public string Cause { get; init; } = "";
 
-    /// <summary>Whether the server has closed a used connection, and so may not have seen the request.</summary>
+    /// <summary>Whether the server closed a reused connection, and so may not have seen the request.</summary>
     public bool IsStale { get; init; }
 }

@@ -8,7 +8,8 @@ internal static class FetchProblems
         var problem = (failure as HttpRequestException)?.HttpRequestError switch
         {
             _ when failure.GetBaseException() is FetchException known => known.Problem,
-            // A load balancer without a working server accepts the connection and closes it, which is an outage.
+            // A load balancer without a working backend accepts the connection and closes it during the handshake. That is an outage, not a
+            // TLS error.
             HttpRequestError.SecureConnectionError when failure.InnerException is IOException => FetchProblem.ProtocolBroken,
             HttpRequestError.SecureConnectionError => FetchProblem.TlsFailed,
             HttpRequestError.ConnectionError => FetchProblem.ConnectFailed,

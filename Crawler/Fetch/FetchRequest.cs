@@ -7,7 +7,7 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>Whether the response is read as a robots.txt: of any type, and up to the limit of such files.</summary>
     public bool IsRobots { get; init; }
 
-    /// <summary>The validators of an earlier result. If they are about this URL, the request is conditional.</summary>
+    /// <summary>The cache validators of an earlier result. If they belong to this URL, the request is conditional.</summary>
     public string Validators { get; init; } = "";
 
     /// <summary>The Cookie header; empty for none.</summary>
@@ -19,15 +19,17 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>Whether only the status matters, so that the body is not read.</summary>
     internal bool SkipsBody { get; init; }
 
-    /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
+    /// <summary>
+    /// Whether the host has a crawl delay. If so, the request is not sent again when its connection turns out to be closed.
+    /// </summary>
     internal bool IsPaced { get; init; }
 
     /// <summary>Whether telemetry counts the request.</summary>
     internal bool IsWatched { get; init; } = true;
 
-    /// <summary>Pays for the memory of the body; null for no limit.</summary>
+    /// <summary>The permit that is charged for the body's memory; null for no limit.</summary>
     internal BodyPermit? Permit { get; init; }
 
-    /// <summary>What the sites have set or deleted, which takes the place of given cookies; null for nothing.</summary>
+    /// <summary>The cookies that sites have set or deleted, which override those that the user gave; null for none.</summary>
     internal CookieJar? Jar { get; init; }
 }

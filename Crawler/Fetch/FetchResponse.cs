@@ -48,7 +48,7 @@ public sealed record FetchResponse
     public RobotsRules AsRobots(FetchSettings settings) =>
         this switch
         {
-            // These problems concern the whole site, and tell the user more than that a file is missing.
+            // These problems affect the whole site. Keep them, because they tell the user more than "robots.txt is unreachable".
             { Problem: FetchProblem.AddressForbidden or FetchProblem.TlsFailed or FetchProblem.ProxyFailed } => new RobotsRules(Problem),
             { Problem: FetchProblem.NameUnknown or FetchProblem.ConnectFailed } => new RobotsRules(Problem),
             { Problem: not FetchProblem.None } => RobotsRules.DisallowAll,

@@ -6,11 +6,13 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>
 /// Limits the concurrent fetches of a crawl's partition on one node. A fetch that waits for a server keeps its slot, but frees its worker
 /// for another host. When all slots are taken, slow first attempts are preempted. Retries get their whole timeout, but only half of the
-/// slots. So silent hosts cannot starve those that were not tried. Only the worker's loop uses it.
+/// slots. So unresponsive hosts cannot starve those that were not tried yet. Only the worker's loop uses it.
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
-    /// <summary>Limits the waits for a due host, because one that fails ends at once.</summary>
+    /// <summary>
+    /// Limits how often a wait for a due host starts. A wait that fails ends at once, and would otherwise cause a busy loop.
+    /// </summary>
     private const int HostWaitsPerSecondMax = 20;
 
     private static readonly TimeSpan s_firstAttemptMin = TimeSpan.FromMilliseconds(CrawlLimits.FirstAttemptMillisecondsMin);
@@ -32,18 +34,23 @@ internal sealed class FetchSlots : IDisposable
         options.Budget.AddPartitions(1);
     }
 
-    /// <summary>Whether each worker has a visit, or no more fit. Then only hosts without a request get another one.</summary>
+    /// <summary>
+    /// Whether every worker has a visit, or no slot is left. If so, only hosts without a running request get another visit.
+    /// </summary>
     public bool IsBusy => _visits.Count >= Math.Min(_options.Parallelism, VisitsMax);
 
     public bool HasFailed => _visits.Exists(static visit => visit.Task.IsFaulted);
 
-    /// <summary>The number of workers that are free or lent.</summary>
+    /// <summary>The number of workers that are free, including those whose visit is waiting for a server.</summary>
     public int Workers => _options.Parallelism - (IsBusy ? _visits.Count(static visit => !visit.IsWaiting) : _visits.Count);
 
     /// <summary>The number of further visits that fit.</summary>
     public int Free => VisitsMax - _visits.Count;
 
-    /// <summary>The slots that other partitions leave. A quarter more is kept for those below their equal shares.</summary>
+    /// <summary>
+    /// The number of slots for this partition: what other partitions leave of the process's limit. A partition below its fair share may
+    /// exceed that limit by up to a quarter.
+    /// </summary>
     private int VisitsMax
     {
         get
@@ -59,10 +66,15 @@ internal sealed class FetchSlots : IDisposable
         }
     }
 
-    /// <summary>Says whether a host without a request was due at the last look. If not, a lent worker is no news.</summary>
+    /// <summary>
+    /// Records whether a host without a running request was due at the last check. If not, a worker that becomes free does not wake the
+    /// loop.
+    /// </summary>
     public void Want(bool isWanted) => _isWanted = isWanted;
 
-    /// <summary>While it is busy, waits until a visit may start or be preempted that could not at the last <see cref="Sweep"/>.</summary>
+    /// <summary>
+    /// If <c>IsBusy</c>, waits until something has changed since the last <see cref="Sweep"/> that may let a visit start or be preempted.
+    /// </summary>
     /// <param name="whenHostIsDue">Waits until a host without a request is probably due. Later calls reuse an unfinished wait.</param>
     /// <param name="cancellationToken">Ends the wait without an exception.</param>
     public async Task WhenChangedAsync(Func<CancellationToken, Task> whenHostIsDue, CancellationToken cancellationToken)
@@ -88,7 +100,7 @@ internal sealed class FetchSlots : IDisposable
 
     public Task WhenEmptyAsync() => Task.WhenAll(_visits.Select(static visit => visit.Task));
 
-    /// <summary>Forgets the visits that have ended well.</summary>
+    /// <summary>Removes the visits that have completed successfully.</summary>
     public void Sweep()
     {
         (_changed, _sweptAt) = (_changes.Next, _time.GetTimestamp());
@@ -109,7 +121,7 @@ internal sealed class FetchSlots : IDisposable
         Guard.Unowned.ContinueAfter(visit.Task, _changes.Raise);
     }
 
-    /// <summary>Preempts the oldest first attempts. Those without any answer go first.</summary>
+    /// <summary>Preempts the oldest first attempts, beginning with those that have not received any response.</summary>
     public void Preempt(int count)
     {
         var slow = _visits.Where(visit =>

@@ -30,7 +30,7 @@ internal static class FetchWarmUp
         return new Server();
     }
 
-    /// <summary>Answers late, because the code for a wait is compiled only when there is one.</summary>
+    /// <summary>A fake server that answers asynchronously, so that the code for waiting is compiled too.</summary>
     private sealed class Server()
         : MemoryStream("HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: 10\r\n\r\n<a href=a>"u8.ToArray())
     {

@@ -40,11 +40,11 @@ internal readonly struct FetchWatch : IDisposable
         return new FetchWatch(span);
     }
 
-    /// <summary>The request is sent again.</summary>
+    /// <summary>Records that the request is sent again.</summary>
     public void Resends(int count) => _span?.SetTag("http.request.resend_count", count);
 
     /// <summary>Records the response, or why there is none.</summary>
-    /// <returns>The same.</returns>
+    /// <returns>The response that was passed in.</returns>
     public FetchResponse End(FetchResponse response)
     {
         if (_started == 0)

@@ -17,7 +17,7 @@ internal sealed class HandlerProcessor(PageHandler handler, TimeSpan timeout, Ti
             return ItemExtract.None;
         }
 
-        // The handler can outlive the visit, whose memory is used again.
+        // Copy the body, because the handler can outlive the visit, whose buffer is then reused.
         var page = new FetchedPage(task.Url, task.Depth, visit with { Body = visit.Body.ToArray(), Exchanges = [] });
         using var deadline = new FetchDeadline(timeout, time, cancellationToken);
         var token = deadline.Token;

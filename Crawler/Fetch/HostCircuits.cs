@@ -1,15 +1,18 @@
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The circuit breakers of a crawl on this node. Each node finds an outage by itself, and the rests that it sets hold for all. Safe for
-/// concurrent use.
+/// The per-host circuit breakers of a crawl on this node. Each node detects an outage by itself, but the pauses that it sets for a host
+/// apply to all nodes. Safe for concurrent use.
 /// </summary>
 internal sealed class HostCircuits(CrawlPlan plan)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, HostCircuit> _circuits = new(StringComparer.Ordinal);
 
-    /// <summary>Returns the page to request in place of a URL, or why the URL fails without a request, or neither.</summary>
+    /// <summary>
+    /// Decides what to do with a URL. Returns a page to probe instead of it, or the reason why it fails without a request, or neither if it
+    /// may be requested.
+    /// </summary>
     public (CanonicalUrl? Probe, string? Failure) Admit(CanonicalUrl url, ulong now)
     {
         lock (_gate)
@@ -24,7 +27,10 @@ internal sealed class HostCircuits(CrawlPlan plan)
         }
     }
 
-    /// <summary>Takes the outcome of a lease that began at a time. Returns the rest of its host if that is down; else null.</summary>
+    /// <summary>
+    /// Records the outcome of a lease that started at <c>began</c>. Returns the milliseconds to pause the host if it is down; otherwise
+    /// null.
+    /// </summary>
     public uint? Record(UrlTask task, Visit visit, ulong began, bool isProbe, bool hasAnswered)
     {
         if (!plan.HandlesOutages)
@@ -38,7 +44,8 @@ internal sealed class HostCircuits(CrawlPlan plan)
             var circuit = CircuitOf(origin);
             if (!plan.MayPass(visit))
             {
-                // A proxy often serves files while the application behind it is down.
+                // Only an HTML page is remembered for probes, because a proxy often serves static files while the application behind it is
+                // down.
                 var isGood = visit.IsPage && !isProbe && ContentType.IsHtml(visit.MediaType);
                 circuit.OnAnswer(isGood ? visit.FinalUrl : null, isProbe);
                 return null;
@@ -62,7 +69,7 @@ internal sealed class HostCircuits(CrawlPlan plan)
             return circuit;
         }
 
-        // A host that is down must keep the start of its outage. The frontier bounds the number of those.
+        // Forget only hosts that are up: one that is down must keep the start time of its outage. The frontier bounds the number of those.
         if (_circuits.Count > 0 && _circuits.Count % CrawlLimits.CircuitsMax == 0)
         {
             foreach (var (name, _) in _circuits.Where(static one => !one.Value.IsDown))

@@ -5,21 +5,25 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// A lock on a host for crawls that have different lanes for it. A key exists from before a request until the delay
-/// after it is over. A crawl that finds it leaves its name in a second key, and is next. Both keys expire. Safe for concurrent use.
+/// A distributed lock on a host, for crawls that do not share a rate limit for it because they put it in different lanes. The lock is a key
+/// that exists from before a request until the delay after it has passed. A crawl that finds the lock taken writes its name to a second
+/// key, the reservation, and is next. Both keys expire. Safe for concurrent use.
 /// </summary>
 internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
     /// <summary>The delay of a retry after another crawl has won the race for the lock.</summary>
     public const uint RetryMilliseconds = 100;
 
-    /// <summary>How late a crawl may come for its reservation.</summary>
+    /// <summary>How long a reservation is kept for a crawl that is late, in milliseconds.</summary>
     public const uint GraceMilliseconds = 1000;
 
-    /// <summary>How long a lock outlasts its crawl or its node, beside the delay. It is renewed after each third, like a lease.</summary>
+    /// <summary>
+    /// The time to live of the lock in milliseconds, in addition to the host's delay. It is renewed after each third of this time, like a
+    /// lease.
+    /// </summary>
     public const uint LifeMilliseconds = 6000;
 
-    /// <summary>The end of the second key.</summary>
+    /// <summary>The suffix of the reservation's key.</summary>
     public const string Next = "/next";
 
     /// <summary>The interval of renewals.</summary>
@@ -28,13 +32,13 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
     /// <summary>
-    /// Takes the lock of a host. Returns null if it has, or else how the lease ends. The next crawl waits for the end of a request in
-    /// progress, as it would for a server, because the rest of its lane follows from that. Others wait until it is no longer next.
+    /// Takes the lock of a host. Returns null on success, or else the decision that gives the URL back. The crawl that is next waits for
+    /// the request in progress to end, because only then is the remaining delay known. Other crawls wait until the reservation changes.
     /// </summary>
     /// <param name="leased">The URL.</param>
     /// <param name="delay">The delay of its lane.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
-    /// <param name="visit">Lends its worker while it waits; null if no worker runs it.</param>
+    /// <param name="visit">The visit, which frees its worker while it waits; null if no worker runs it.</param>
     /// <param name="cancellationToken">Cancels the wait for the queues.</param>
     public async Task<CrawlDecision?> TakeAsync(
         LeasedUrl leased,
@@ -72,13 +76,13 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
             rest = 0;
         }
 
-        // There was no request, so the lease ends without the delay.
+        // No request was made, so the lease ends with a delay of zero. The lane's normal delay is restored afterwards.
         var pace = plan.Pace(new LaneRateLimit(leased.Lane, 1, delay));
         QueueOperation[] more = isNext ? [pace, QueueOperation.Put(nextKey, _name, rest + GraceMilliseconds)] : [pace];
         return step.Yield(leased, new LaneRateLimit(leased.Lane, 1, 0, rest), more);
     }
 
-    /// <summary>Keeps a lock that was taken until its visit is over, and returns the decision with the end of the lock.</summary>
+    /// <summary>Renews a held lock until its visit is over, and returns the visit's decision with the release of the lock added.</summary>
     public async Task<CrawlDecision> KeepAsync(
         LeasedUrl leased,
         uint delay,
@@ -101,7 +105,7 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     {
         while (true)
         {
-            // The visit ends by the same token, and must not outlive this call.
+            // Do not pass the token: it cancels the visit itself, and this method must not return before the visit has ended.
             Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(RenewMilliseconds), time, CancellationToken.None);
             await waited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (visit.IsCompleted)
@@ -117,7 +121,10 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     private QueueOperation Hold(LeasedUrl leased, uint delay) =>
         QueueOperation.Put(KeyOf(leased.Task.Next, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
 
-    /// <summary>Adds the end of a lock to the command that ends its lease. The first pace in it is that of the host.</summary>
+    /// <summary>
+    /// Adds the release of the lock to the command that ends the lease. The lock lasts for the delay in the command's first rate limit,
+    /// which is the host's.
+    /// </summary>
     private static CrawlDecision End(LeasedUrl leased, CrawlDecision decision)
     {
         Invariant.Check(decision.Command.Kind == CommandKind.Transact);
@@ -126,7 +133,7 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
             ? 0
             : Math.Min(Math.Max(pace.DelayMilliseconds, pace.RestMilliseconds), CrawlLimits.SharedDelayMillisecondsMax);
 
-        // The clock is rounded down, so a pause takes one millisecond more.
+        // The replicated clock is rounded down, so add one millisecond to get the full pause.
         var end =
             pause == 0
                 ? QueueOperation.Delete(KeyOf(leased.Task.Next, ""))

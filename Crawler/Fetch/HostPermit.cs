@@ -6,19 +6,21 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The permission of the cluster for one request without a frontier. It consists of keys that expire: one of the slots of a host, and if
-/// the request must be alone, also the key of <see cref="HostLock"/>. Not safe for concurrent use.
+/// The cluster-wide permission for one request that is made outside a crawl. It consists of expiring keys: one of the host's slots and, if
+/// the request must be exclusive, also the key of <see cref="HostLock"/>. Not safe for concurrent use.
 /// </summary>
 /// <param name="store">The replicated keys.</param>
 /// <param name="url">The URL.</param>
-/// <param name="delay">The delay of its host in milliseconds; null if it is not known. Unless it is 0, the request is alone.</param>
+/// <param name="delay">The delay of its host in milliseconds; null if it is not known. Unless it is 0, the request is exclusive.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? delay, TimeProvider time)
 {
-    /// <summary>Exists while such requests have delays or rests that running crawls must look for.</summary>
+    /// <summary>This key exists while requests outside a crawl have left delays or pauses that running crawls must check for.</summary>
     public const string InUseKey = "ww/crawls/turns/programs";
 
-    /// <summary>How long a request must find the lock's reservation vacant before it takes it, so that a crawl can find it too.</summary>
+    /// <summary>
+    /// How long the lock's reservation must stay vacant before this request takes it, so that a waiting crawl gets a chance too.
+    /// </summary>
     private const uint VacantMillisecondsMin = 3 * HostLock.RetryMilliseconds;
 
     private readonly byte[] _name = Guid.NewGuid().ToByteArray();
@@ -29,7 +31,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
 
     private bool IsAlone => delay != 0;
 
-    /// <summary>Returns false if the host stays busy or at rest for too long.</summary>
+    /// <summary>Takes the permit. Returns false if the host stays busy or paused for too long.</summary>
     /// <param name="waiters">Lets one request at a time watch a host, so that a free slot does not wake them all.</param>
     /// <param name="stop">Cancels the call.</param>
     /// <exception cref="WetwareException">The queues did not answer, or are full.</exception>
@@ -53,7 +55,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
 
         async Task<bool> WatchAsync()
         {
-            // The deadline ends no transaction, which could take a slot that nobody releases.
+            // The deadline does not cancel the transaction: a canceled one could still take a slot, which nobody would release.
             while (await TryTakeAsync(stop).ConfigureAwait(false) is { } blocker)
             {
                 using var timer = new FetchDeadline(TimeSpan.FromMilliseconds(blocker.Milliseconds), time, deadline.Token);
@@ -69,11 +71,11 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     public Task<T> KeepAsync<T>(Task<T> request, CancellationToken stop) =>
         HostLock.RenewAsync(request, QueueCommand.Transact(Hold(_name, HostLock.LifeMilliseconds, delay ?? 0)), store, time, stop);
 
-    /// <summary>Lets the next request begin after a pause, and after the rest that a response asks for.</summary>
+    /// <summary>Releases the permit. The next request can begin after <c>pause</c>, and after any Retry-After of the response.</summary>
     public Task ReleaseAsync(uint pause, Visit? visit)
     {
         var rest = visit is null ? [] : CrawlStep.ShareRest(visit);
-        // The clock is rounded down, so a pause takes one millisecond more.
+        // The replicated clock is rounded down, so add one millisecond to get the full pause.
         var end =
             pause > 0 ? Hold([], 1, pause)
             : IsAlone ? [QueueOperation.Delete(_slot), QueueOperation.Delete(_lock)]
@@ -88,7 +90,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <returns>Null if it has taken the permit.</returns>
     private async Task<Blocker?> TryTakeAsync(CancellationToken stop)
     {
-        // These reads only spare the log. The conditions of the transaction decide.
+        // These local reads only avoid writing a hopeless transaction to the log. The transaction's own conditions decide.
         var restKey = Frontier.RestKeyOf(url);
         var rest = await store.AskAsync(QueueQuery.Get(restKey), isLinear: false).ConfigureAwait(false);
         var locks = await store.AskAsync(QueueQuery.List(_lock, default, isReserved: true), isLinear: false).ConfigureAwait(false);
@@ -112,7 +114,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             return Find(_next) is null ? await ReserveAsync(busy, now, stop).ConfigureAwait(false) : busy;
         }
 
-        // The first slot is for requests that are alone, so that the others cannot keep a node from its robots.txt.
+        // Slot 0 is reserved for exclusive requests, so that other requests cannot keep a node from fetching robots.txt.
         var free = (IsAlone ? [0] : Enumerable.Range(1, CrawlLimits.HostPermitsMax - 1))
             .Select(slot => HostLock.KeyOf(url, $"/{slot}"))
             .Where(key => Find(key) is null)
@@ -128,7 +130,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         var isTaken = await TransactAsync([QueueOperation.Expect(restKey, 0), QueueOperation.Expect(_slot, 0), .. locking, .. hold], stop)
             .ConfigureAwait(false);
 
-        // This replica is behind, and does not know which key is in the way.
+        // If the transaction failed, this replica is behind and does not know which key is in the way. So retry after a short time.
         return isTaken ? null : busy with { Milliseconds = HostLock.RetryMilliseconds };
 
         KeyValue? Find(byte[] key) => live.FindIndex(one => one.Key.Span.SequenceEqual(key)) is >= 0 and var at ? live[at] : null;
@@ -148,7 +150,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         return busy with { Milliseconds = Math.Min(busy.Milliseconds, HostLock.GraceMilliseconds) };
     }
 
-    /// <summary>The slot lasts for the whole pause, and the lock only as long as crawls wait for each other.</summary>
+    /// <summary>The slot is held for the whole pause, but the lock only up to the longest time that crawls wait for each other.</summary>
     private QueueOperation[] Hold(byte[] value, uint life, uint pause)
     {
         var slot = QueueOperation.Put(_slot, value, life + pause);
@@ -163,6 +165,6 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             var status => throw new WetwareException(FailureReason.Exhausted, $"the cluster cannot store the lock of a host: {status}"),
         };
 
-    /// <summary>What a request waits for: a change of one of some keys, or else the end of a time.</summary>
+    /// <summary>What a request waits for: a change of one of the keys, or the end of the time.</summary>
     private readonly record struct Blocker(IReadOnlyList<KeyValue> Keys, ulong Milliseconds);
 }

@@ -2,12 +2,14 @@ using System.Text;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Judges the end of a page whose response has no length, so that HTTP cannot tell its end from a broken connection.</summary>
+/// <summary>
+/// Detects a truncated HTML page when the response has no length, so that HTTP cannot tell its end from a broken connection.
+/// </summary>
 internal static class HtmlEnd
 {
     /// <summary>
-    /// Whether a page stops within a tag, or lacks the end tags that its start promises. HTML allows leaving out all of them, but who
-    /// writes the end tag of the head also writes that of the body.
+    /// Whether a page seems truncated: it has no end tag for html or body, and either stops inside a tag or has an end tag for head. HTML
+    /// allows omitting all three end tags, but a page that closes its head normally closes its body too.
     /// </summary>
     public static bool IsMissing(ReadOnlySpan<byte> page)
     {

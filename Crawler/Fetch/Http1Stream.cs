@@ -7,8 +7,9 @@ using Wetware.Crawler.Pages;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Stands between the base library's client and a server of HTTP/1. It mends the status line and drops malformed header lines, as browsers
-/// do. It turns a close without a response into a failure, because the library would repeat the request at once, whatever the delay.
+/// A stream between .NET's HTTP client and an HTTP/1 server. It repairs the status line and drops malformed header lines, as browsers do.
+/// It turns a close without a response into a failure, because the client would otherwise resend the request at once and ignore the crawl
+/// delay.
 /// </summary>
 internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.ReadWrite)
 {
@@ -26,7 +27,7 @@ internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.Re
     {
         if (_unread.IsEmpty)
         {
-            // The library can begin to read before it writes the request.
+            // The HTTP client can start a read before it writes the request, so _awaitsHead is only checked after the read.
             int read;
             try
             {

@@ -10,7 +10,9 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 public sealed class HttpFetcher : IFetcher, IDisposable
 {
-    /// <summary>The server must receive the path and query that robots.txt was asked about.</summary>
+    /// <summary>
+    /// Turns off Uri's canonicalization, so that the server receives exactly the path and query that were checked against robots.txt.
+    /// </summary>
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     private readonly FetchSettings _settings;

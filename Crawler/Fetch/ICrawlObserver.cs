@@ -20,6 +20,9 @@ internal interface ICrawlObserver
     /// <summary>The cluster has no room for what a visit has found. The URL is visited again.</summary>
     void QueueFull();
 
-    /// <summary>The worker waits because disks or memory are full, so that not even a pause can be stored. Null when it goes on.</summary>
+    /// <summary>
+    /// Reports that the worker waits because disks or memory are so full that not even a pause can be stored. The reason is null when the
+    /// worker continues.
+    /// </summary>
     void Stalled(string? reason);
 }

@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Chooses the servers whose connections stay open. The base library has no limit over all servers, so a wide crawl would take all
-/// descriptors of its node. A server keeps its place until its connections are idle for long enough to be closed. Safe for concurrent use.
+/// Chooses the servers whose connections stay open. The base library has no limit over all servers, so a crawl of many sites would use up
+/// its node's file descriptors. A server keeps its place until its connections are idle for long enough to be closed. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class KeptOrigins
 {

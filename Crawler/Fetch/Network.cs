@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>The two things that a fetcher asks of the network. Tests replace them.</summary>
+/// <summary>The two network operations that a fetcher needs. Tests replace them.</summary>
 internal sealed record Network(
     Func<string, CancellationToken, Task<IPAddress[]>> ResolveAsync,
     Func<IPEndPoint, CancellationToken, Task<Stream>> ConnectAsync
@@ -26,7 +26,10 @@ internal sealed record Network(
         };
     }
 
-    /// <summary>The system's resolver blocks. On threads of the pool, silent name servers would stop the whole node.</summary>
+    /// <summary>
+    /// Resolves a name on a dedicated thread. The system's resolver blocks, so unresponsive name servers would otherwise starve the thread
+    /// pool.
+    /// </summary>
     internal static async Task<IPAddress[]> LookUpAsync(
         SemaphoreSlim lookups,
         Func<IPAddress[]> resolve,

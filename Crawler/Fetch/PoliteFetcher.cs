@@ -13,7 +13,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 {
     private const int SiteBytes = 200;
 
-    /// <summary>The rest after a 429 without a time, and how long a robots.txt counts as unreachable.</summary>
+    /// <summary>The pause after a 429 without a Retry-After, and how long a robots.txt counts as unreachable.</summary>
     private const uint BackoffMilliseconds = 1000;
 
     private readonly HttpFetcher _fetcher = new(new FetcherOptions { Settings = settings }, time, network);

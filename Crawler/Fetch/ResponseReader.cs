@@ -42,7 +42,10 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
         message is { Version.Major: 1, Content.Headers: { ContentLength: null, ContentEncoding.Count: 0 } }
         && message.Headers.TransferEncodingChunked != true;
 
-    /// <summary>Only the archive wants the body of a redirect or an error. If it breaks off or stalls, the head still counts.</summary>
+    /// <summary>
+    /// Reads the body of a redirect or an error, which only the archive needs. If the body is truncated or stalls, the response is still
+    /// valid.
+    /// </summary>
     private async Task<Body> ReadErrorBodyAsync(Stream stream, CancellationToken cancellationToken)
     {
         var (buffer, count) = (new byte[Limits.ErrorBodyBytesMax + 1], 0);
@@ -78,7 +81,9 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
         return new Exchange(url, [.. asked], message.Version, head.Status, message.ReasonPhrase, headers, sent.Bytes, sent.IsCut);
     }
 
-    /// <summary>The parser of robots.txt needs one more byte to see that the last line is incomplete.</summary>
+    /// <summary>
+    /// The size limit for a body. A robots.txt gets one more byte, so that its parser can see that the last line is incomplete.
+    /// </summary>
     private int BytesMaxOf(FetchRequest request) =>
         request.IsRobots ? Limits.RobotsBytesMax + 1
         : request.IsSitemap ? Math.Max(Limits.SitemapBytesMax, settings.BodyBytesMax)
@@ -98,7 +103,8 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
     {
         var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request, type));
 
-        // No text starts as gzip does. Its server has left out the coding, or has applied it twice.
+        // No text starts with the gzip signature. If a text body does, the server has omitted the coding header or compressed twice, so it
+        // is unpacked.
         var mayBePacked = isSitemap || request.IsRobots || type.StartsWith("text/", StringComparison.Ordinal) || ContentType.IsXml(type);
         await (request.Permit?.HoldAsync(isLarge: false) ?? Task.CompletedTask).ConfigureAwait(false);
         var decoded = await UnpackAsync(head, sent, mayBePacked, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
@@ -108,7 +114,7 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             decoded = await UnpackAsync(head, sent, mayBePacked, most, request.Permit).ConfigureAwait(false);
         }
 
-        // A robots.txt that breaks off may have lost the rule that matters.
+        // A truncated robots.txt counts as broken, because it may have lost the rule that matters.
         if (decoded is not { } body || (request.IsRobots && body.IsCut && !sent.IsCut && body.Bytes.Count < most))
         {
             return head with { Problem = FetchProblem.CodingBroken };
@@ -129,7 +135,9 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             };
     }
 
-    /// <summary>Sitemaps are often packed with gzip, and only their names or their listing tell them from other archives.</summary>
+    /// <summary>
+    /// Whether a response may be a compressed sitemap. Only its name, or its being listed as a sitemap, tells it from other gzip files.
+    /// </summary>
     private static bool MayBeSitemapFile(FetchRequest request, string type) =>
         IsSitemapName(request.Url, type)
         || (request.IsSitemap && !type.StartsWith("text/", StringComparison.Ordinal) && !ContentType.IsXml(type));
@@ -159,7 +167,7 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             }
         }
 
-        // A server that asks for a rest is heard, however odd its response is.
+        // A 429 or 503 is accepted even with too many headers, so that the server's request to slow down is obeyed.
         var headers = new ResponseHeaders(lines);
         return lines.Count > Limits.HeadersMax && (int)message.StatusCode is not (429 or 503)
             ? new FetchResponse { Status = (int)message.StatusCode, Problem = FetchProblem.TooLarge }
@@ -173,7 +181,9 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
             };
     }
 
-    /// <summary>A date counts from the server's own Date, because its clock may be wrong.</summary>
+    /// <summary>
+    /// Parses Retry-After. A date is taken relative to the response's Date header, because the server's clock may be wrong.
+    /// </summary>
     private ulong RetryAfter(string? text, HttpResponseHeaders headers)
     {
         // A proxy can join two such headers with a comma.

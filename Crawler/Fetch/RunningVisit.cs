@@ -2,11 +2,11 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>A visit as its worker sees it. The visit tells when it waits for a server, and the worker can break that wait off.</summary>
+/// <summary>A visit as its worker sees it. The visit reports when it waits for a server, and the worker can abort that wait.</summary>
 /// <param name="message">Its lease.</param>
 /// <param name="started">The timestamp of its start.</param>
-/// <param name="bodies">For the visits of its worker that hold a whole body.</param>
-/// <param name="lend">Called when it begins to wait.</param>
+/// <param name="bodies">Limits how many of the worker's visits hold a whole body.</param>
+/// <param name="lend">Called when the visit begins to wait, so that its worker can start another one.</param>
 internal sealed class RunningVisit(LeasedMessage message, long started, SemaphoreSlim bodies, Action lend)
 {
     private readonly Lock _gate = new();
@@ -19,7 +19,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
 
     public Task Task { get; set; } = Task.CompletedTask;
 
-    /// <summary>Whether it must give its URL back, because repeated attempts have used up their share of the slots.</summary>
+    /// <summary>Whether the visit must give its URL back, because retries have used up their share of the slots.</summary>
     public bool IsDeferred { get; init; }
 
     public bool IsRepeated => message.Attempts > 1;
@@ -60,10 +60,10 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     }
 
     /// <summary>
-    /// Waits until a key that another visit holds has changed or expired, and lends its worker meanwhile. It waits no longer than locks
-    /// take to be renewed, and a worker that needs its slot can end the wait.
+    /// Waits until a key that another visit holds has changed or expired, and frees its worker meanwhile. The wait lasts at most one lock
+    /// renewal interval, and a worker that needs the slot can end it.
     /// </summary>
-    /// <param name="store">Has the key.</param>
+    /// <param name="store">The store that contains the key.</param>
     /// <param name="held">The key, which expires after <paramref name="now"/>.</param>
     /// <param name="now">The replicated clock.</param>
     /// <param name="time">Times the wait.</param>

@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
 {
-    /// <summary>The start of the error of a page that may succeed on a machine with less load.</summary>
+    /// <summary>The prefix of the error for a page whose extraction timed out. It may succeed on a machine with less load.</summary>
     public const string TooSlow = "extraction took longer than";
 
     /// <summary>The error of a page that may succeed with more free memory.</summary>
@@ -19,7 +19,7 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
 
     public const string NoBody = "the response has no content";
 
-    /// <summary>Each page holds a thread and its tree, so the others wait.</summary>
+    /// <summary>Limits concurrent extractions, because each occupies a thread and holds a DOM tree.</summary>
     private readonly SemaphoreSlim _slots = new(Environment.ProcessorCount);
     private readonly ArrayPool<char> _texts = ArrayPool<char>.Create(Limits.SmallBodyBytesMax, Environment.ProcessorCount);
 
@@ -29,7 +29,7 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         var start = visit.Body.Span.TrimStart(" \t\r\n"u8);
         var isBlank = start.IsEmpty && (type is "" || ContentType.IsHtml(type) || (scraper.ReadsJson && ContentType.IsJson(type)));
 
-        // Many servers give JSON the type of their other responses.
+        // Many servers send JSON with the content type of their other responses.
         var mayBeJson =
             scraper.ReadsJson
             && (ContentType.IsJson(type) || (type is "text/plain" or "text/html" && start is [(byte)'{' or (byte)'[', ..]));
@@ -45,7 +45,7 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
 
         await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
 
-        // As a string, each large page would hasten a full garbage collection.
+        // Decode into a pooled buffer. As a string, each large page would bring the next full garbage collection closer.
         var room = _texts.Rent(visit.Body.Length);
         try
         {

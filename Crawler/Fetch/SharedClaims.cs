@@ -8,8 +8,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Decides for all nodes which task reports a URL that the frontier alone cannot assign: the target of redirects, or a sitemap. Such a URL
-/// has a key with its owner. Safe for concurrent use.
+/// Decides across all nodes which task reports a URL that the frontier alone cannot deduplicate: the target of redirects, or a sitemap.
+/// Such a URL has a claim, a key that names the task that owns it. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// A page that is only linked needs no key. So a redirect first writes a tentative claim, then asks the frontier, and confirms the claim
@@ -18,11 +18,11 @@ namespace Wetware.Crawler.Fetch;
 /// </remarks>
 internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 {
-    /// <summary>Sitemaps in one transaction, so that the longest URLs fit.</summary>
+    /// <summary>The number of sitemaps in one transaction, chosen so that even the longest URLs fit.</summary>
     private const int BatchMax = 128;
     private const int HashBytes = 16;
 
-    /// <summary>Exists once the crawl has a claim. Until then, tasks need not look for theirs.</summary>
+    /// <summary>This key exists once the crawl has any claim. Until then, tasks need not look for claims on their URLs.</summary>
     private readonly byte[] _marker = Encoding.UTF8.GetBytes(plan.Keys + "claims/");
     private readonly byte[] _sitemaps = Encoding.UTF8.GetBytes(plan.Keys + "sitemaps");
     private volatile bool _areUsed;
@@ -46,7 +46,10 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         }
     }
 
-    /// <summary>For a URL of the frontier: as what another task reports it; none if this task may.</summary>
+    /// <summary>
+    /// For a URL from the frontier, returns the kind of claim that another task has on it; <c>None</c> if this task may report it. Takes
+    /// over a tentative claim.
+    /// </summary>
     public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop)
     {
         while (_areUsed && await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim && !Owns(url, claim))
@@ -62,15 +65,16 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         return Kind.None;
     }
 
-    /// <summary>Whether another task than that of a URL has or will have the target of its redirect.</summary>
-    /// <remarks>Even if others have reached the target, this task may own it from an attempt that died.</remarks>
+    /// <summary>Whether a redirect's <c>target</c> is or will be reported by a task other than the one for <c>url</c>.</summary>
+    /// <remarks>Even if other tasks have reached the target, this task may own it from an earlier attempt that crashed.</remarks>
     public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, bool wasReached, CancellationToken stop) =>
         _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
             ? !Owns(url, claim)
             : wasReached || await IsInFrontierAsync(target, stop).ConfigureAwait(false);
 
     /// <summary>
-    /// Whether the task of a URL may report the page to which it redirects. The answer stays the same for a repeated attempt.
+    /// Claims a redirect's <c>target</c> for the task of <c>url</c>. Returns whether that task may report the page. A repeated attempt gets
+    /// the same answer.
     /// </summary>
     public async Task<bool> ClaimAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop)
     {
@@ -85,7 +89,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
                     return Owns(url, claim);
                 }
 
-                // Its writer may have died, so any task may confirm it as its own.
+                // The task that wrote the tentative claim may have died, so any task may confirm it as its own.
                 revision = claim.Revision;
             }
 
@@ -104,8 +108,9 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     }
 
     /// <summary>
-    /// Records that a URL leaves its result to the task of another one, and returns whether such records form a loop from there. Each task
-    /// writes before it reads, so the last one of a loop sees all of it.
+    /// Records that <c>url</c> redirects to <c>target</c>, which another task reports, and returns whether such records form a loop.
+    /// Example: A redirects to B and B to A, and each task leaves the page to the other. Each task writes its record before it reads, so
+    /// the later one sees the whole loop.
     /// </summary>
     public async Task<bool> TraceAsync(CanonicalUrl url, CanonicalUrl target, int stepsMax, CancellationToken stop)
     {
@@ -128,7 +133,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     /// <summary>
     /// Adds the sitemaps that the crawl does not have yet. They enter the frontier without keys, so that its budgets do not count them.
     /// </summary>
-    /// <returns>The number of those beyond the limit.</returns>
+    /// <returns>The number of sitemaps that were refused because of the limit.</returns>
     public async Task<int> AddSitemapsAsync(IEnumerable<UrlTask> sitemaps, CancellationToken stop)
     {
         var refused = 0;
@@ -158,7 +163,8 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         var counter = fresh.Length == 0 ? null : await store.GetAsync(_sitemaps, stop).ConfigureAwait(false);
         var count = counter is { } known ? BinaryPrimitives.ReadInt32LittleEndian(known.Value.Span) : 0;
 
-        // Each start site has a robots.txt, so only what these lead to counts.
+        // The robots.txt files of the start sites have no referrer. They do not count against the limit; only the sitemaps that they lead
+        // to do.
         var areSources = batch[0].Referrer.Length == 0;
         var added = fresh[..(areSources ? fresh.Length : Math.Min(fresh.Length, CrawlLimits.SitemapsMax - count))];
         var total = new byte[sizeof(int)];

@@ -5,12 +5,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches with the cookies of a crawl. Those of each host or domain are the value of a key, so that all nodes send the same. They are
-/// stored before the links of their response. Safe for concurrent use.
+/// Fetches with the cookies of a crawl. The cookies of each host or domain are stored under a replicated key, so that all nodes send the
+/// same ones. A response's cookies are stored before its links. Safe for concurrent use.
 /// </summary>
 internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, TimeProvider time) : IFetcher
 {
-    /// <summary>Attempts to store a cookie while other responses of its host store theirs. Then it is dropped.</summary>
+    /// <summary>
+    /// The maximum number of attempts to store a cookie while other responses from its host change the same key. Then the cookie is
+    /// dropped.
+    /// </summary>
     private const int AttemptsMax = 16;
 
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes($"{plan.Keys}cookies{plan.CookieJar}/");
@@ -19,7 +22,7 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     /// <summary>Whether this node knows that the crawl has a cookie.</summary>
     public bool AreUsed => _areUsed;
 
-    /// <summary>Nodes of the first level look only for the cookies of a host.</summary>
+    /// <summary>Whether cookies can be stored per domain. Nodes at cluster level 1 look only for the cookies of a host.</summary>
     private bool HasDomains => plan.Request.Level >= Protocol.ClusterLevel.Second;
 
     /// <summary>Learns whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>
@@ -80,7 +83,8 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             var jar = JarOf(stored, domain);
-            // If responses overlap, either value of a cookie can be the last. So only a new name is worth another attempt.
+            // If responses overlap, either one's value for a cookie may win. So after a conflict, only a cookie with a new name is worth
+            // another attempt.
             var (hasNewName, value) = (jar.Take(url, headers, HasDomains ? domain : null), jar.Encode());
             isNew |= hasNewName;
             var isNeeded = (attempt == 0 || hasNewName) && !value.AsSpan().SequenceEqual(stored.GetValueOrDefault().Value.Span);

@@ -6,8 +6,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches each robots.txt once for the cluster. The worker that misses it claims it, uses its lease for it, and stores it under a key.
-/// Safe for concurrent use.
+/// Fetches each robots.txt once for the whole cluster. The first worker that needs the file claims it, uses its URL's lease to fetch it,
+/// and stores it under a key. Safe for concurrent use.
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
 {
@@ -20,7 +20,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private const string Claim = "/claim";
     private const string More = "/more";
 
-    /// <summary>How long a host rests while a redirect of its file waits for a lease. Then its next URL asks for the file too.</summary>
+    /// <summary>
+    /// How long a host is paused while a redirect of its robots.txt waits for a lease of another host. After that, its next URL asks for
+    /// the file too.
+    /// </summary>
     private const uint AwayMilliseconds = 1000;
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
     private int _bytes;
@@ -30,10 +33,12 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <summary>The rules of a site that this node has read, however old; null if it has none.</summary>
     public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
 
-    /// <summary>How a lease ends if its host has asked any crawl for a rest; null if it has not.</summary>
+    /// <summary>
+    /// If the URL's host has sent any crawl a Retry-After that has not passed, returns the decision that ends the lease; otherwise null.
+    /// </summary>
     public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken)
     {
-        // The key can be in a group with another clock.
+        // Check the expiry against this lease's clock too, because the key can be in a placement group with another clock.
         if (
             await store.GetAsync(Frontier.RestKeyOf(leased.Task.Next), cancellationToken).ConfigureAwait(false) is not { } key
             || key.Expires <= now
@@ -105,7 +110,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         );
     }
 
-    /// <summary>Waits for the worker that fetches the file, and ends the lease. If it has just finished, this is a retry.</summary>
+    /// <summary>
+    /// Waits for the worker that is fetching the robots.txt, and gives the URL back. If that worker has already finished, the URL is
+    /// retried after a short delay.
+    /// </summary>
     private async Task<CrawlDecision> YieldToClaimAsync(LeasedUrl leased, ulong now, RunningVisit? visit, CancellationToken stop)
     {
         var rest = HostLock.RetryMilliseconds;
@@ -127,7 +135,9 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private QueueOperation Rest(ulong lane, uint milliseconds) => plan.Pace(new LaneRateLimit(lane, 0, 0, milliseconds));
 
-    /// <summary>Lets a URL wait for the host of the last hop, or for its own if there is none.</summary>
+    /// <summary>
+    /// Queues a URL again in the lane of the last redirect of its robots.txt, or in its own lane if <c>hops</c> is empty.
+    /// </summary>
     private CrawlDecision Move(LeasedUrl leased, List<CanonicalUrl> hops, QueueOperation[] more) =>
         new(QueueCommand.Transact([.. plan.Continue(leased, leased.Task with { RobotsHops = hops }), .. more]));
 
@@ -145,7 +155,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private CrawlDecision Conclude(LeasedUrl leased, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
-        // A host that answers all with an accepted status has no file.
+        // In a link check, a status that the user accepts counts as 404 here: a host that answers everything with it has no robots.txt.
         var verdict = new FetchResponse
         {
             Problem = visit.Problem,
@@ -160,7 +170,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             leased.Task.Target
         );
 
-        // With a wait of the user's choice, time bounds the requests for the file, and attempts do not.
+        // If the user has set how long to wait for a host, that time limits the requests for robots.txt, instead of the number of attempts.
         var isAwaited = plan.HandlesOutages && plan.Request.HostWait is not null && old is null && home.Lane == leased.Lane;
         if (isAwaited && Circuits.Record(leased.Task, visit, now, isProbe: true, hasAnswered: false) is { } rest)
         {
@@ -176,7 +186,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             && plan.Retry.ShouldRetry(visit, leased.Lease.Attempts, leased.Task.Url, out var pause)
         )
         {
-            // The whole host rests, and the same URL asks again. So its attempts count those for the file. Another host keeps its pace.
+            // Pause the whole host and retry the same URL, so that its attempts count the attempts for robots.txt. A host that was only
+            // reached by a redirect keeps its limit of concurrent requests.
             var slow = step.PaceAfter(leased, visit, RobotsRules.AllowAll) with { LeasesMax = home.Lane == leased.Lane ? 1u : 0 };
             return step.Retry(
                 leased,
@@ -209,7 +220,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return Move(leased, [], more);
         }
 
-        // The URL fails now. Among many hosts, its next lease can come so late that it would be used for the file again.
+        // Fail the URL now. With many hosts, its next lease could come after the cached failure has expired, and would be used to fetch
+        // robots.txt again.
         var failed = step.Skip(
             home,
             new Visit
@@ -251,7 +263,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         };
     }
 
-    /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>
+    /// <summary>
+    /// Fetches a robots.txt and follows its redirects. After too many redirects, or an invalid one, the site counts as having no file (RFC
+    /// 9309, section 2.3.1.2).
+    /// </summary>
     /// <returns>The last response, or null if the last hop needs a lease of its own.</returns>
     private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(
         LeasedUrl leased,

@@ -6,7 +6,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// The headers and cookies that the owner of a crawl has given. Each request chooses them by its own URL, so no redirect carries them to
-/// another site. No message here contains a value. Safe for concurrent use.
+/// another site. No error message contains a header's or cookie's value. Safe for concurrent use.
 /// </summary>
 internal sealed class SiteAccess(FetchSettings settings)
 {

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="Sitemaps">The URLs of the sitemaps that it names; null if the crawl does not ask for them.</param>
 internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil, IReadOnlySet<string>? Sitemaps)
 {
-    /// <summary>Whether the file names no sitemap, so that the crawl tries the usual place.</summary>
+    /// <summary>Whether the file names no sitemap, so that the crawl tries the conventional sitemap URL.</summary>
     public bool GuessesSitemap { get; init; }
 
     /// <summary>What has caused the problem, if more is known than its kind.</summary>

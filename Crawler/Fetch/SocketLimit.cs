@@ -4,15 +4,17 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Keeps the connections of all crawls from taking the last descriptors of their process, which would abort it. A request waits before its
-/// time begins, because its server is not at fault. A new socket gets the lowest free number, which shows how many are in use. Safe for
-/// concurrent use.
+/// Keeps the connections of all crawls from using up the process's file descriptors, which would abort it. A request waits before its
+/// timeout starts, because its server is not at fault. The system gives a new socket the lowest free descriptor number, which shows how
+/// many are in use. Safe for concurrent use.
 /// </summary>
 /// <param name="descriptorsMax">The number of open descriptors at which a new request waits.</param>
 /// <param name="waits">Called whenever a request begins or continues to wait.</param>
 internal sealed class SocketLimit(int descriptorsMax, Action waits)
 {
-    /// <summary>Requests that never wait, so that crawls go on even if the rest of the process has used up their part.</summary>
+    /// <summary>
+    /// This many requests never wait, so that crawls continue even if the rest of the process has used up the descriptors.
+    /// </summary>
     public const int RequestsMin = 4;
 
     private readonly Lock _gate = new();
@@ -24,7 +26,9 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     public static SocketLimit None { get; } = new(int.MaxValue, static () => { });
 
-    /// <summary>Whether half of them were in use recently. Then connections must not stay open for further requests.</summary>
+    /// <summary>
+    /// Whether half of the allowed descriptors were in use recently. If so, connections must not be kept open for further requests.
+    /// </summary>
     public bool IsTight => Now < Volatile.Read(ref _tightUntil);
 
     private static long Now => (long)TimeProvider.System.GetElapsedTime(0).TotalMilliseconds;
@@ -73,7 +77,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     private bool TryEnter()
     {
-        // The others may not have their sockets yet.
+        // Add the admitted requests to the descriptors in use, because they may not have opened their sockets yet.
         var fits = _requests < RequestsMin || (!IsTight && _waiting.Count == 0) || LowestFree() + _requests < descriptorsMax;
         _requests += fits ? 1 : 0;
         return fits;

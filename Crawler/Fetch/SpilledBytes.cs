@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The rest of a download for which there is no memory. Its file has no name, so it cannot outlive the process.
-/// Invariant: the first <c>_stored</c> bytes are in the file and count for the node, and the others are in the chunk.
+/// Spills the rest of a download to a temporary file when there is no memory for it. Its file has no name, so it cannot outlive the
+/// process. Invariant: the first <c>_stored</c> bytes are in the file and count for the node, and the others are in the chunk.
 /// </summary>
 internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposable
 {

@@ -20,7 +20,7 @@ internal sealed class Visitor
     private readonly HostCircuits _circuits;
     private readonly SessionPages _sessions = new();
 
-    /// <summary>Pages that this node has reached by redirects. They need no probe.</summary>
+    /// <summary>Pages that this node has already reached by redirects. Another redirect to one of them need not request it again.</summary>
     private readonly KnownUrls _targets = new();
 
     public Visitor(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, FetcherOptions options, IItemProcessor? processor = null)
@@ -36,7 +36,10 @@ internal sealed class Visitor
 
     public CrawlStep Step { get; }
 
-    /// <summary>The milliseconds since a crawl with other lanes for the same hosts has run. The frontier shares no pace with it.</summary>
+    /// <summary>
+    /// Returns the milliseconds since another crawl ran that puts the same hosts in different lanes, and so does not share their rate
+    /// limits.
+    /// </summary>
     public Func<double> SinceOtherLanes { get; init; } = static () => double.PositiveInfinity;
 
     /// <summary>Learns what other nodes have stored. Call it once for each batch of leases, before their visits.</summary>
@@ -47,7 +50,8 @@ internal sealed class Visitor
     public void Learn(PageItem item)
     {
         var isReached = item.Outcome == PageOutcome.Page || item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
-        // At the last depth, the links of the target were ignored.
+        // Below, a target that was reached at the last depth is not remembered: its links were ignored, so a shallower redirect must fetch
+        // it again.
         var isSitemap = item is { Depth: 0, Referrer.Length: > 0 };
         if (
             item.Redirects > 0
@@ -261,8 +265,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Links that need several commands take as much memory as a large body. If another visit has the turn for that, this returns null,
-    /// so that they are not held during the wait.
+    /// Reads the links of a page. Links that need several commands take as much memory as a large body, so they need the permit for one. If
+    /// another visit holds it, this returns null, so that the links are not kept in memory during the wait.
     /// </summary>
     private PageLinks? TryRead(UrlTask task, Visit visit, BodyPermit permit)
     {

@@ -20,7 +20,7 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
     private ReadOnlySpan<char> _rawText;
     private Nesting _nesting;
 
-    /// <summary>Is left out of the names of tags. It ends with a colon.</summary>
+    /// <summary>A namespace prefix, with its colon, that is removed from tag names.</summary>
     public ReadOnlySpan<char> Prefix { get; init; }
 
     /// <summary>The last start tag that was found.</summary>

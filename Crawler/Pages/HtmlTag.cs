@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Pages;
 /// <summary>A tag in a page's text. An attribute is decoded only when it is asked for.</summary>
 internal readonly ref struct HtmlTag
 {
-    // Sets of characters below 64, as bits. Names are too short for a vectorized search to pay.
+    // Sets of characters below 64, as bit masks. Names are too short for a vectorized search to be faster.
     private const ulong White = (1UL << ' ') | (1UL << '\t') | (1UL << '\n') | (1UL << '\f') | (1UL << '\r');
     private const ulong UnquotedEnd = White | (1UL << '>');
     private const ulong NameEnd = UnquotedEnd | (1UL << '/');
@@ -98,7 +98,7 @@ internal readonly ref struct HtmlTag
             return false;
         }
 
-        // An equals sign in the first place is part of the name.
+        // Start the search after the first character, because a leading equals sign is part of the name.
         name = at..Find(text, at + 1, AttributeNameEnd);
         at = SkipWhite(text, name.End.Value);
         if (at < text.Length && text[at] == '=')

@@ -91,7 +91,7 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
         return null;
     }
 
-    /// <summary>The script that would load an image may not run from disk, so the image gets the attribute that it lacks.</summary>
+    /// <summary>Adds the real attribute to a lazy-loaded image, because the script that would set it may not run from disk.</summary>
     private void AddEager(HtmlTag tag, string name, ImmutableArray<string> lazy, string html, List<(int, int, string)> edits)
     {
         if (
@@ -109,7 +109,7 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
     private string? ValueFor(HtmlTag tag, string name, string value) =>
         name switch
         {
-            // With these, a browser refuses a file from disk.
+            // With these attributes, a browser refuses to load a local file, so they are removed.
             "integrity" or "crossorigin" => IsLocal(tag["src"] ?? tag["href"]) ? null : value,
             "href" when tag.Is("base") => null,
             "style" => RewriteStyle(value),

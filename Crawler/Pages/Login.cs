@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Pages;
 /// </summary>
 internal static partial class Login
 {
-    /// <summary>A page with a password field and more links has other content too, unless its title says otherwise.</summary>
+    /// <summary>A page with a password field and more links than this is not a sign-in page, unless its title says so.</summary>
     private const int SignInLinksMax = 10;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
     private const string Start = "[/?&=;.:]((do|wp|my|users?|customer|account|member|auth|session|sso|saml|oidc|admin)?[-_]?)";
@@ -52,7 +52,7 @@ internal static partial class Login
     public static bool IsGiven(FetchSettings settings) =>
         settings.GivenCookies.Count > 0 || settings.Headers.Any(static one => CredentialName.IsMatch(one.Name));
 
-    /// <summary>Whether a header chooses the form of the content.</summary>
+    /// <summary>Whether a header only selects the representation of the content.</summary>
     public static bool ChoosesContent(SiteHeader header) =>
         header.Name.ToLowerInvariant()
             is "accept"
@@ -70,7 +70,9 @@ internal static partial class Login
     public static bool IsSignIn(CanonicalUrl url) =>
         SignInUrl.IsMatch(url.PathAndQuery) || url.Host.Split('.') is ["login" or "signin" or "sso" or "auth" or "accounts", _, _, ..];
 
-    /// <summary>Whether a page is there to ask for a password. A form that changes one has more such fields, or a sign-out link.</summary>
+    /// <summary>
+    /// Whether a page is a sign-in page. A form for changing a password is not: it has several password fields, or a sign-out link.
+    /// </summary>
     /// <param name="html">The page.</param>
     /// <param name="isRedirected">Whether a redirect has led to it. If not, a whole part of its title must ask to sign in.</param>
     public static bool IsSignInPage(ReadOnlySpan<char> html, bool isRedirected)

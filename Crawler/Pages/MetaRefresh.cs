@@ -5,7 +5,7 @@ namespace Wetware.Crawler.Pages;
 /// <summary>Reads a meta refresh or a Refresh header: "5; url=next.html" (WHATWG HTML, shared declarative refresh steps).</summary>
 internal static class MetaRefresh
 {
-    /// <summary>A page that stays longer is meant to be read.</summary>
+    /// <summary>The longest refresh delay, in seconds, that counts as soon. A page that stays longer is meant to be read.</summary>
     private const int SoonSecondsMax = 10;
 
     public static bool IsSoon(ReadOnlySpan<char> content) =>

@@ -12,14 +12,19 @@ internal struct Nesting
     private const int Math = 5;
     private const int LevelBits = 4;
 
-    /// <summary>The roots of foreign content, each followed by its elements that contain HTML again.</summary>
+    /// <summary>
+    /// The elements that switch between HTML and foreign content: svg and math, each followed by its integration points, which contain HTML
+    /// again.
+    /// </summary>
     private static readonly string[] Borders = ["svg", "foreignobject", "desc", "title", "math", "mi", "mo", "mn", "ms", "mtext"];
     private static readonly string[] Breakouts = (
         "b big blockquote body br center code dd div dl dt em embed h1 h2 h3 h4 h5 h6 head hr i img li listing menu meta nobr ol p pre "
         + "ruby s small span strong strike sub sup table tt u ul var"
     ).Split(' ');
 
-    /// <summary>A stack of the open borders, numbered from 1. The innermost is in the lowest bits.</summary>
+    /// <summary>
+    /// A stack of the open elements from Borders, four bits each, as indexes from 1. The innermost is in the lowest bits.
+    /// </summary>
     private ulong _levels;
     private int _templates;
 
@@ -27,7 +32,7 @@ internal struct Nesting
 
     public readonly bool InTemplate => _templates > 0;
 
-    /// <summary>Takes a start tag. Returns whether it starts an element of SVG or MathML.</summary>
+    /// <summary>Handles a start tag. Returns whether it starts an element of SVG or MathML.</summary>
     public bool Open(scoped in HtmlTag tag)
     {
         BreakOut(tag);
@@ -38,7 +43,7 @@ internal struct Nesting
             _levels = (_levels << LevelBits) | (uint)border;
         }
 
-        // The content of a declarative shadow root is shown.
+        // A template with shadowrootmode is a declarative shadow root. Browsers show its content, so it does not count as a template.
         _templates += !isForeign && tag.Is("template") && (InTemplate || tag["shadowrootmode"] is null) ? 1 : 0;
         return isForeign || isRoot;
     }

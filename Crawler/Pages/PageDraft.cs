@@ -15,7 +15,9 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private readonly HashSet<CanonicalUrl> _known = [];
     private readonly HashSet<CanonicalUrl> _signOuts = [];
 
-    /// <summary>The links for references with a fragment, by their text up to it. A manual or an index has hundreds to each target.</summary>
+    /// <summary>
+    /// Caches resolved references that have a fragment, by their text before it. A manual or an index has hundreds of them for each target.
+    /// </summary>
     private readonly Dictionary<string, CanonicalUrl> _resolved = new(StringComparer.Ordinal);
     private HashSet<CanonicalUrl>? _assets;
     private int _room = Limits.LinkCharactersPerPageMax;
@@ -80,8 +82,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             return;
         }
 
-        // Every reference is charged, so that short references to a long base cannot multiply the page's cost. Nor can a long
-        // URL of the page, which is stored with each link.
+        // Charge each reference by its resolved length, so that short references to a long base URL cannot multiply the page's cost. The
+        // charge is at least the length of the page's own URL, which is stored with each link.
         var link = _room > 0 ? LinkOf(reference) : null;
         var cost = link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0));
         _room = Math.Max(_room - Math.Max(cost, url.Text.Length), 0);
@@ -102,7 +104,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         }
     }
 
-    /// <summary>Takes a link with its relations, of which nofollow keeps it out.</summary>
+    /// <summary>Adds a link, unless its relations include nofollow.</summary>
     public void Add(LinkKinds kind, string? reference, string[] relations)
     {
         var isBarred = !settings.IgnoreRobotsTags && relations.Contains("nofollow");
@@ -110,19 +112,21 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         Add(isBarred ? LinkKinds.None : kind, reference);
     }
 
-    /// <summary>Takes a link whose label says that it ends the login. No other link of the page leads there either.</summary>
+    /// <summary>
+    /// Handles a link whose label says that it signs out. Its target is excluded even if other links of the page lead there.
+    /// </summary>
     public void AddSignOut(string? reference)
     {
         Add(LinkKinds.Pages, reference);
 
-        // Scripts sign out through links to the page itself, or to the home page.
+        // Do not exclude the page itself or the home page: a link that signs out by script often points there.
         if (_room > 0 && CanonicalUrl.Of(Resolve(reference)) is { PathAndQuery: not "/" } link && !link.Equals(url))
         {
             _signOuts.Add(link);
         }
     }
 
-    /// <summary>Takes a meta refresh or a Refresh header.</summary>
+    /// <summary>Handles a meta refresh or a Refresh header.</summary>
     /// <param name="content">Its text.</param>
     /// <param name="target">The reference in it; empty for the page itself; null if it is invalid.</param>
     public void AddRefresh(string? content, string? target)
@@ -135,7 +139,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         Add(LinkKinds.Pages, target is "" ? null : target);
     }
 
-    /// <summary>Takes a link element or an entry of a Link header.</summary>
+    /// <summary>Handles a link element or an entry of a Link header.</summary>
     public void AddRelated(string? relations, string? reference)
     {
         var words = HtmlText.Relations(relations);
@@ -148,7 +152,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         Add(kinds.HasFlag(LinkKinds.Assets) ? LinkKinds.Assets : kinds, reference, words);
     }
 
-    /// <summary>Takes an X-Robots-Tag header or a robots meta element. "name:" limits the directives after it to one crawler.</summary>
+    /// <summary>Applies an X-Robots-Tag header or a robots meta element. "name:" limits the directives after it to one crawler.</summary>
     public void Obey(string? directives)
     {
         var isForUs = true;
@@ -217,7 +221,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         return link;
     }
 
-    /// <summary>Such a reference is often too long for a URL, but leads nowhere.</summary>
+    /// <summary>Whether a reference is a data: URL. These often exceed the length limit of URLs, but are not links to follow.</summary>
     private static bool IsData(string reference) => reference.AsSpan().TrimStart().StartsWith("data:", StringComparison.OrdinalIgnoreCase);
 
     private static LinkKinds KindOf(string relation) =>

@@ -6,16 +6,16 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Divides the page of an article into blocks of text, and notes what the markup says about each.</summary>
 internal sealed class ArticleBlocks
 {
-    /// <summary>Characters of a caption that only its place beside an image shows.</summary>
+    /// <summary>The longest text, in characters, that counts as a caption only because it is next to an image.</summary>
     private const int CaptionCharactersMax = 300;
 
     private readonly PageTree _tree;
     private readonly TextContext[] _contexts;
 
-    /// <summary>For each text, the characters of the article before it.</summary>
+    /// <summary>For each text node, the number of characters before it that Readability has assigned to the article.</summary>
     private readonly int[] _foundBefore;
 
-    /// <summary>For each text, all characters before it.</summary>
+    /// <summary>For each text node, the number of all characters before it.</summary>
     private readonly int[] _lengthBefore;
 
     public ArticleBlocks(PageTree tree, HashSet<int> found)
@@ -53,10 +53,13 @@ internal sealed class ArticleBlocks
 
     public TextContext this[int element] => _contexts[element];
 
-    /// <summary>Whether an element holds much of the article.</summary>
+    /// <summary>Whether an element contains at least 40% of the article's text.</summary>
     public bool IsMajor(int element) => 5 * FoundIn(element) >= 2 * FoundIn(0);
 
-    /// <summary>The texts and elements outside the kept blocks. An image within the article stays, although its caption goes.</summary>
+    /// <summary>
+    /// The text nodes and elements to omit: those outside the kept blocks. An image within the article is kept, although its caption is
+    /// omitted.
+    /// </summary>
     public HashSet<INode> Omitted()
     {
         var texts = All.ToLookup(static one => one.IsKept, static one => one.Texts);
@@ -86,7 +89,7 @@ internal sealed class ArticleBlocks
         return omitted;
     }
 
-    /// <summary>Whether an element is within the parent of the block of a text.</summary>
+    /// <summary>Whether an element is inside the parent of the block that contains a text node.</summary>
     private bool IsBeside(int element, int text) =>
         _tree[_contexts[_tree.Texts[text].Parent].Block].Parent is >= 0 and var parent && element > parent && element < _tree[parent].End;
 
@@ -95,8 +98,8 @@ internal sealed class ArticleBlocks
     private int LengthOf(int element) => _lengthBefore[_tree[element].TextEnd] - _lengthBefore[_tree[element].FirstText];
 
     /// <summary>
-    /// A name says nothing if the elements that have it hold much of the article. Such a name is that of the layout, as in "with-sidebar",
-    /// or the site has it on every paragraph.
+    /// Computes each element's context from its markup. A class name is ignored if the elements that have it contain much of the article:
+    /// it then describes the layout, as in "with-sidebar", or the site puts it on every paragraph.
     /// </summary>
     private void ReadContexts()
     {

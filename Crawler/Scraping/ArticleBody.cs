@@ -3,24 +3,30 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses the blocks of an article. It starts with those that Readability has found, less those that their markup, their links or their
-/// words speak against. It adds what Readability tends to miss: further parts of the text, code, tables, notes, the title and the lead.
+/// Chooses the blocks of an article. It starts with those that Readability has found, and removes those whose markup, links or wording
+/// suggest boilerplate. It adds what Readability tends to miss: further parts of the text, code, tables, notes, the title and the lead
+/// paragraph.
 /// </summary>
 internal sealed class ArticleBody
 {
-    /// <summary>Characters of a line that may be a label or an appeal. A longer one is text that only starts like one.</summary>
+    /// <summary>
+    /// The longest line, in characters, that can be a label ("Read more:") or a call to action. A longer line is article text that only
+    /// starts like one.
+    /// </summary>
     private const int LabelCharactersMax = 320;
 
-    /// <summary>Characters of a lead.</summary>
+    /// <summary>The minimum length of a lead paragraph in characters.</summary>
     private const int LeadCharactersMin = 70;
 
-    /// <summary>Characters of an entry of a list before the text. Shorter ones name the author or the date.</summary>
+    /// <summary>
+    /// The minimum length in characters of a list entry before the article's text. Shorter entries name the author or the date.
+    /// </summary>
     private const int EntryCharactersMin = 30;
 
-    /// <summary>Blocks between a heading and its text. With more, the heading is that of something else.</summary>
+    /// <summary>The maximum number of blocks between a heading and its text. With more, the heading belongs to something else.</summary>
     private const int HeadBlocksMax = 60;
 
-    /// <summary>Levels between a block and a container of paragraphs within which it is beside them.</summary>
+    /// <summary>A block is near the article's paragraphs if their container is within this many levels of ancestors.</summary>
     private const int NearLevelsMax = 4;
 
     private readonly PageTree _tree;
@@ -63,10 +69,10 @@ internal sealed class ArticleBody
         return body.StartAfter(-1) >= 0;
     }
 
-    /// <summary>The place of the first running text after a block; -1 if there is none.</summary>
+    /// <summary>The index of the first kept block of running text after <c>at</c>; -1 if there is none.</summary>
     private int StartAfter(int at) => _blocks.FindIndex(at + 1, static one => one.IsKept && one.IsProse);
 
-    /// <summary>Whether nothing speaks against a block. A long paragraph outweighs a doubtful name.</summary>
+    /// <summary>Whether a block shows no sign of being boilerplate. A long paragraph is accepted despite a suspicious class name.</summary>
     private bool IsFit(int at)
     {
         _tree.CheckTime();
@@ -76,7 +82,9 @@ internal sealed class ArticleBody
             : !block.IsDoubted && !IsLink(at) && (block.IsUnit || !ArticleMarkup.IsLabel(block.Text));
     }
 
-    /// <summary>Whether a block only leads elsewhere. A bare URL, and an entry of a list that also has text, are content.</summary>
+    /// <summary>
+    /// Whether a block is only a link to somewhere else. A bare URL counts as content, and so does an entry of a list that also has text.
+    /// </summary>
     private bool IsLink(int at)
     {
         var block = _blocks[at];
@@ -88,12 +96,12 @@ internal sealed class ArticleBody
 
         var isAmongText = block.Element.LocalName == "li" && _blocks.Skip(at - 2).Take(5).Any(one => IsSibling(one) && !one.IsMostlyLinks);
 
-        // The links under "In progress:" are what that entry says.
+        // Links in a nested list are content if the outer entry has its own text, such as "In progress:".
         isAmongText |=
             block is { IsFound: true, Element: { LocalName: "li", ParentElement.ParentElement: { LocalName: "li" } outer } }
             && outer.ChildNodes.Any(static one => one is IText text && !string.IsNullOrWhiteSpace(text.Data));
 
-        // A review links the heading of each section to its product.
+        // A linked heading before running text is content: a review links the heading of each section to its product.
         var headsText =
             block.HeadingLevel > 1
             && _blocks.ElementAtOrDefault(at + 1) is { IsProse: true } next
@@ -104,7 +112,10 @@ internal sealed class ArticleBody
         bool IsSibling(TextBlock other) => other.Element.Parent == block.Element.Parent;
     }
 
-    /// <summary>A site builds all paragraphs of an article alike, also where advertisements or images divide it.</summary>
+    /// <summary>
+    /// Adds blocks that Readability has missed, mainly those with the same markup as the kept paragraphs. A site marks up all paragraphs of
+    /// an article alike, even where advertisements or images divide it.
+    /// </summary>
     private void AddMissed()
     {
         var prose = Kept.Where(static one => one.IsProse).ToList();
@@ -124,7 +135,10 @@ internal sealed class ArticleBody
         }
     }
 
-    /// <summary>If the long paragraphs after the title are far more than the text so far, that was only their introduction.</summary>
+    /// <summary>
+    /// Adds the long paragraphs after the title if they have more than twice as much text as the kept blocks, which were then only an
+    /// introduction.
+    /// </summary>
     private void AddOutweighing(int title)
     {
         var frame = title < 0 ? 0 : Ancestors(_blocks[title].Owner).FirstOrDefault(i => _tree[i].Element.LocalName is "article" or "main");
@@ -150,7 +164,10 @@ internal sealed class ArticleBody
 
     private int ContainerOf(TextBlock block) => block.Element.LocalName == "p" ? _tree[block.Owner].Parent : block.Owner;
 
-    /// <summary>The names of its element and of those around it; null if they are too plain to tell anything.</summary>
+    /// <summary>
+    /// A signature of a block's markup: the tag and class names of its element and two ancestors. Null if the element and its parent have
+    /// no class.
+    /// </summary>
     private string? ShapeOf(TextBlock block)
     {
         var elements = Ancestors(block.Owner).Take(3).Select(i => _tree[i].Element).ToList();
@@ -163,7 +180,7 @@ internal sealed class ArticleBody
     }
 
     /// <summary>
-    /// The place of the heading that the title of the page repeats, or else of the last main heading before the text; -1 if there is none.
+    /// The index of the heading that the page's title repeats, or else of the last h1 before the text; -1 if there is none.
     /// </summary>
     private int FindTitle()
     {
@@ -193,7 +210,7 @@ internal sealed class ArticleBody
             );
     }
 
-    /// <summary>Whether a short line is written just like the paragraphs beside it, as a verse, a result or a price is.</summary>
+    /// <summary>Whether a short line has the same plain markup as the article's paragraphs, as a verse, a score or a price has.</summary>
     private bool IsPlainParagraph(TextBlock block) =>
         block is { Element: { LocalName: "p", Attributes.Length: 0 }, Linked: 0, Aside: 0 } && _page.IsMajor(_tree[block.Owner].Parent);
 
@@ -221,7 +238,7 @@ internal sealed class ArticleBody
         }
     }
 
-    /// <summary>Drops the short lines and the appeals after the text, up to a quarter of it.</summary>
+    /// <summary>Drops the short lines and calls to action after the text, up to a quarter of the text's length.</summary>
     private void TrimEnd(bool keepsNotes)
     {
         var room = Kept.Sum(static one => one.Length) / 4;
@@ -248,7 +265,7 @@ internal sealed class ArticleBody
         }
     }
 
-    /// <summary>A heading or a short line goes if the links that it announces have gone, as with "More stories".</summary>
+    /// <summary>Drops a heading or a short line if the links that it introduces were dropped, as with "More stories".</summary>
     private void DropEmptySections()
     {
         for (var i = _blocks.Count - 1; i >= 0; i--)
@@ -283,7 +300,7 @@ internal sealed class ArticleBody
         _blocks.ForEach(static block => block.IsKept |= block is { IsFound: true, IsForeign: false });
     }
 
-    /// <summary>Adds the title, and the lead between it and the text.</summary>
+    /// <summary>Adds the title, and the lead paragraph between the title and the text.</summary>
     private void AddHead(int title)
     {
         var start = Math.Max(title + 1, StartAfter(title));

@@ -48,12 +48,12 @@ internal sealed class ArticleFinder
                     .Select(static mark => int.Parse(mark.GetAttribute("value")!, CultureInfo.InvariantCulture))
             );
 
-            // The library would go on to format it.
+            // Empty the article, so that SmartReader spends no time on formatting it.
             article.TextContent = "";
         });
         _ = reader.GetArticle();
 
-        // The library catches every exception.
+        // SmartReader swallows every exception, including a timeout. So check the time again.
         tree.CheckTime();
         return kept;
     }
@@ -83,7 +83,7 @@ internal sealed class ArticleFinder
         var children = element.ChildNodes.Length;
         _cost += depth + ((long)children * children / ScrapeLimits.ArticleSiblingPairsPerCost);
 
-        // The tokens of highlighted code say nothing about the article.
+        // Skip the children of code: the elements of syntax highlighting do not help to find the article.
         foreach (var child in element.LocalName is "pre" or "code" ? [] : _tree.ChildrenOf(index))
         {
             CopyTexts(next, _tree[child].FirstText, depth);
@@ -95,7 +95,9 @@ internal sealed class ArticleFinder
         _copy.Append(element.LocalName == "br" ? "" : $"</{element.LocalName}>");
     }
 
-    /// <summary>A page that scrolls on for ever has further articles after its own, each with a main heading.</summary>
+    /// <summary>
+    /// Whether an element is a further article on a page with infinite scrolling. Each such article has its own main heading.
+    /// </summary>
     private bool IsNextArticle(int index)
     {
         if (_tree[index].Element is not { LocalName: "article" } article || article.QuerySelector("h1") is null)

@@ -8,7 +8,10 @@ internal static partial class ArticleMarkup
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
-    /// <summary>Characters of an appeal that only names a channel. A longer text is news about that channel.</summary>
+    /// <summary>
+    /// The longest text with a link, in characters, that counts as a call to action only because it names a channel such as Twitter. A
+    /// longer text is news about that channel.
+    /// </summary>
     private const int ChannelCharactersMax = 160;
 
     [GeneratedRegex(
@@ -62,7 +65,7 @@ internal static partial class ArticleMarkup
     )]
     private static partial Regex Appeal { get; }
 
-    /// <summary>Words of appeals that news can have too.</summary>
+    /// <summary>Words that suggest a call to action, but that can also occur in news.</summary>
     [GeneratedRegex(@"twitter|facebook|instagram|whatsapp|telegram|@\w|patreon|donat|spende|cookie", Options, Timeout.Infinite)]
     private static partial Regex Channel { get; }
 
@@ -76,14 +79,14 @@ internal static partial class ArticleMarkup
         || element.GetAttribute("itemprop") is "author"
         || ForeignName.IsMatch(names);
 
-    /// <summary>Whether an element is no part of the running text.</summary>
+    /// <summary>Whether an element's markup suggests that it is not part of the running text.</summary>
     public static bool IsDoubted(IElement element, string names) =>
         element.LocalName is "form" or "time" or "article"
         || Boilerplate.IsLandmark(element)
         || DoubtedName.IsMatch(names)
         || IsSwitchedOff(element);
 
-    /// <summary>Whether an element is a dialog about cookies, or the comments. Their long texts can outweigh a short article.</summary>
+    /// <summary>Whether an element is a cookie dialog or a comment section. Their long texts can outweigh a short article.</summary>
     public static bool IsRival(IElement element) =>
         element.LocalName is "div" or "section" or "ol" or "ul" or "aside"
         && RivalName.IsMatch($"{element.Id} {element.ClassName}")
@@ -94,7 +97,9 @@ internal static partial class ArticleMarkup
 
     public static bool IsLabel(string text) => Label.IsMatch(text);
 
-    /// <summary>Whether a text at the end of an article speaks of the site or asks something of the reader.</summary>
+    /// <summary>
+    /// Whether a text at the end of an article is a call to action: it promotes the site or asks something of the reader.
+    /// </summary>
     public static bool IsAppeal(TextBlock block)
     {
         var isAside = 5 * block.Aside > 4 * block.Length;
@@ -103,7 +108,10 @@ internal static partial class ArticleMarkup
             || ((isAside || (block.Linked > 0 && block.Length <= ChannelCharactersMax)) && Channel.IsMatch(block.Text));
     }
 
-    /// <summary>Its class and id, with a hyphen between the words of camel case. The id of a heading or a section is made of its text.</summary>
+    /// <summary>
+    /// An element's class and id, with a hyphen between the words of camel case. The id of a heading or a section is left out, because it
+    /// is derived from its text.
+    /// </summary>
     public static string NamesOf(IElement element)
     {
         var id = element.LocalName is "section" or ['h', _] or "a" or "span" && element.Id != "comments" ? null : element.Id;

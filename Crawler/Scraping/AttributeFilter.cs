@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Tells the attributes that some selectors may read from the others, which would take much of a tree's memory. Safe for concurrent use.
+/// Decides which attributes the selectors may read. The parser drops the others, which would take much of a tree's memory. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed partial class AttributeFilter(string selectors, bool takesText)
 {
@@ -24,10 +25,13 @@ internal sealed partial class AttributeFilter(string selectors, bool takesText)
     public static AttributeFilter? For(IEnumerable<string> selectors, bool takesText) =>
         string.Join(' ', selectors) is var all && Indirect.IsMatch(all) ? null : new(all, takesText);
 
-    /// <summary>The attributes of other tags can change how the tree is built or how links are resolved, or they are few.</summary>
+    /// <summary>
+    /// Whether to keep an attribute. Only common tags are filtered: the attributes of other tags can affect the tree or the resolution of
+    /// links, or are few.
+    /// </summary>
     public bool Keeps(ReadOnlySpan<char> tag, ReadOnlySpan<char> name) =>
         tag is not ("span" or "div" or "a" or "li" or "p" or "td" or "tr" or "img" or "path" or "dt" or "dl" or "ul")
-        // These decide the text of an element: formulas, twins, line numbers and icons.
+        // These attributes affect an element's text: formulas, duplicates for screen readers, line numbers and icons.
         || (
             takesText
             && name

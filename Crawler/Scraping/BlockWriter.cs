@@ -8,7 +8,7 @@ internal sealed class BlockWriter
     private readonly StringBuilder _text = new();
     private readonly List<(string Mark, string Indent)> _containers = [];
 
-    /// <summary>The number of outer containers that have their first line.</summary>
+    /// <summary>The number of open containers, from the outermost, whose first line has been written.</summary>
     private int _started;
     private bool _needsBlankLine;
 

@@ -32,7 +32,9 @@ internal static partial class Boilerplate
     [GeneratedRegex("comment|disqus|sidebar|footer|navbox|(?<!elementor-)widget|related", Options, Timeout.Infinite)]
     private static partial Regex Beside { get; }
 
-    /// <summary>Whether even its code and its tables are not those of the page's author.</summary>
+    /// <summary>
+    /// Whether an element's class or id marks it as side content, so that even its code and tables are not part of the page's own text.
+    /// </summary>
     public static bool IsBeside(IElement element) => Beside.IsMatch($"{element.ClassName} {element.Id}");
 
     public static bool IsNeverText(IElement element) =>
@@ -51,7 +53,7 @@ internal static partial class Boilerplate
                 or "video"
                 or "audio";
 
-    /// <summary>Whether it declares itself as something around the content.</summary>
+    /// <summary>Whether an element's tag or role declares it as something around the content, such as navigation or a footer.</summary>
     public static bool IsLandmark(IElement element) =>
         element.GetAttribute("role") is "navigation" or "banner" or "contentinfo" or "complementary" or "search" or "dialog"
         || (element.GetAttribute("hidden") is not (null or "until-found") && element.GetAttribute("role") != "tabpanel")
@@ -79,7 +81,9 @@ internal static partial class Boilerplate
     public static bool IsFootnote(IElement element) =>
         Footnote.IsMatch($"{element.GetAttribute("role")} {element.GetAttribute("epub:type")} {element.ClassName} {element.Id}");
 
-    /// <summary>Whether its names suggest clutter. The id of a section is made of its heading, and says nothing.</summary>
+    /// <summary>
+    /// Whether an element's class or id suggests clutter. The id of a section is ignored, because it is derived from its heading.
+    /// </summary>
     public static bool IsSuspect(IElement element) =>
         element.LocalName is "div" or "section" or "ul" or "ol" or "form" or "header" or "p" or "figure"
         && (

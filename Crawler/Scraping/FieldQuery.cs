@@ -14,7 +14,7 @@ internal sealed partial class FieldQuery
     private readonly Step? _path;
     private readonly List<Step> _steps = [];
 
-    /// <summary>The names with which the path starts: <c>$.data.items</c> of <c>$.data.items[*]</c>.</summary>
+    /// <summary>The leading member names of the path: <c>$.data.items</c> for <c>$.data.items[*]</c>.</summary>
     private readonly JsonPath? _start;
 
     /// <summary>Whether it ends with a path to at most one value, such as <c>$.tags</c>. If that is an array, it stands for its entries.</summary>
@@ -34,7 +34,7 @@ internal sealed partial class FieldQuery
         _start = _path is not null && JsonPath.TryParse(LeadingNames.Match(text).Value, out var start) ? start : null;
         Selector = _path is null ? new(text[..end]) { KeepsScripts = end < text.Length } : null;
 
-        // An expression can have any brackets, so a step ends only where the next one starts.
+        // A regular expression can contain unbalanced brackets, so a step ends only where the next one starts.
         foreach (var step in end < text.Length ? StepStart.Split(text[end..]).Skip(1).Chunk(2) : [])
         {
             var argument = step[1].TrimEnd() is [.. var inner, ')']
@@ -47,7 +47,7 @@ internal sealed partial class FieldQuery
 
     private delegate IEnumerable<JsonNode> Step(JsonNode value, PageData page);
 
-    /// <summary>Null if it starts with a path.</summary>
+    /// <summary>The CSS selector; null if the query starts with a JSONPath.</summary>
     public FieldSelector? Selector { get; }
 
     public bool ReadsJson
@@ -56,7 +56,7 @@ internal sealed partial class FieldQuery
         private init;
     }
 
-    /// <summary>Whether it is only a CSS selector.</summary>
+    /// <summary>Whether the query is only a CSS selector, without further steps.</summary>
     public bool IsSelector => _path is null && _steps.Count == 0;
 
     [GeneratedRegex(@"::(?<step>json|re)\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
@@ -65,11 +65,14 @@ internal sealed partial class FieldQuery
     [GeneratedRegex(@"^\$(\.\w+|\['[^'\\]*'\]|\[""[^""\\]*""\])+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex LeadingNames { get; }
 
-    /// <summary>The P with which Python, and so Scrapy, starts the name of a group.</summary>
+    /// <summary>Matches the P in Python's syntax for a named group, <c>(?P&lt;name&gt;...)</c>, which Scrapy users write.</summary>
     [GeneratedRegex(@"(?<=(?<!\\)\(\?)P(?=<\w+>)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex PythonGroup { get; }
 
-    /// <summary>The library runs the expressions of these functions with backtracking, and nothing can stop it.</summary>
+    /// <summary>
+    /// Matches the JSONPath functions match() and search(). The JSONPath library runs their regular expressions with backtracking, and
+    /// cannot be interrupted.
+    /// </summary>
     [GeneratedRegex(@"\b(match|search)\s*\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex UnboundedFunction { get; }
 
@@ -126,7 +129,7 @@ internal sealed partial class FieldQuery
         }
     }
 
-    /// <summary>Each match gives its first group that has taken part, or else itself.</summary>
+    /// <summary>Creates a regular expression step. Each match yields its first successful group, or else the whole match.</summary>
     private Step ExpressionOf(string text)
     {
         _isSingular = false;

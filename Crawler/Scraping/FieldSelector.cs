@@ -31,7 +31,7 @@ internal sealed class FieldSelector
     /// <summary>Whether the text of a script keeps its white space, which matters within strings.</summary>
     public bool KeepsScripts { get; init; }
 
-    /// <summary>Whether it selects only elements, and names nothing to take of them.</summary>
+    /// <summary>Whether the selector only selects elements, without a suffix such as <c>::text</c> or <c>::attr(name)</c>.</summary>
     public bool IsPlain => Array.TrueForAll(_choices, static one => one.Take == Take.Words);
 
     /// <summary>Whether it takes the text of an element as a browser shows it.</summary>
@@ -44,7 +44,7 @@ internal sealed class FieldSelector
     public IEnumerable<string> Values(PageTree tree, int scope) =>
         Matches(tree, scope).Select(match => ValueOf(match, tree)).OfType<string>();
 
-    /// <summary>Whether the start of a page has the first value, so that nothing that is appended can change it.</summary>
+    /// <summary>Whether a partly parsed page already has the complete first value, so that the rest of the page cannot change it.</summary>
     public bool HasFirstValue(PageTree start) =>
         Matches(start, 0).FirstOrDefault() is { } first
         && (first.Take == Take.Text ? first.Text + 1 : start[first.Element].TextEnd) < start.Texts.Count
@@ -124,7 +124,7 @@ internal sealed class FieldSelector
     {
         for (var i = 0; i < attributes.Length; i++)
         {
-            // In SVG, the parser moves this prefix into a namespace.
+            // In SVG, the parser turns the prefix xlink: into a namespace. Restore it for the comparison.
             var one = attributes[i]!;
             var written = one.NamespaceUri == NamespaceNames.XLinkUri ? "xlink:" + one.LocalName : one.Name;
             if (written.Equals(name, StringComparison.OrdinalIgnoreCase))

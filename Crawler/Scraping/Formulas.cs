@@ -87,7 +87,7 @@ internal static class Formulas
                 one.LocalName == "annotation" && one.GetAttribute("encoding")?.EndsWith("tex", StringComparison.OrdinalIgnoreCase) == true
             );
 
-        // Many publishers put a description for screen readers into alttext.
+        // Use alttext only if it looks like TeX, because many publishers put a description for screen readers there.
         var alternative = element.GetAttribute("alttext") is { } text && text.AsSpan().ContainsAny(@"\^_") ? text : null;
         return Array.Find(
             [annotation?.TextContent, element.GetAttribute("data-latex"), element.GetAttribute("data-tex"), alternative],

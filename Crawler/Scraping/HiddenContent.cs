@@ -2,10 +2,12 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Shows content that is in the HTML, but waits for a script. It changes the document, so its tree must be numbered again.</summary>
+/// <summary>
+/// Reveals content that is in the HTML, but that only a script would show. This changes the document, so its tree must be numbered again.
+/// </summary>
 internal static class HiddenContent
 {
-    /// <summary>Characters of a noscript element that only asks for scripts.</summary>
+    /// <summary>The longest text of a noscript element, in characters, that counts as a mere request to enable scripts.</summary>
     private const int NoticeCharactersMax = 400;
 
     /// <summary>Whether a page can have parts for <see cref="PlaceStreamed"/>.</summary>

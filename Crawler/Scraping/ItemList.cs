@@ -24,7 +24,7 @@ internal sealed class ItemList
 
     public static string TextOf(JsonNode value) => value.ToJsonString(s_compact);
 
-    /// <exception cref="InvalidDataException">A text of this length fits no item.</exception>
+    /// <exception cref="InvalidDataException">A text of this length exceeds the size limit of items.</exception>
     public static void RequireRoom(long characters)
     {
         if (characters > ScrapeLimits.ItemBytesMax)

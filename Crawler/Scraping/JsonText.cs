@@ -6,7 +6,9 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Reads the JSON of a site into trees. Of a name that an object repeats, the last value counts, as in JavaScript.</summary>
 internal static class JsonText
 {
-    /// <summary>A value must still fit an item, which readers parse with the default limit of 64 levels.</summary>
+    /// <summary>
+    /// Limits the depth, because a value must still fit inside an item, which readers parse with the default limit of 64 levels.
+    /// </summary>
     private static readonly JsonDocumentOptions s_options = new() { MaxDepth = ScrapeLimits.JsonDepthMax };
 
     /// <summary>Returns false if the text is not JSON.</summary>
@@ -43,7 +45,7 @@ internal static class JsonText
                 return null;
             }
 
-            // A path starts at a value without a parent.
+            // Detach the values from the array, because the root of a JSONPath must have no parent.
             List<JsonNode> values = [.. list!.AsArray().OfType<JsonNode>()];
             list.AsArray().Clear();
             return values;
@@ -78,7 +80,7 @@ internal static class JsonText
             case JsonValueKind.String:
                 return JsonValue.Create(element.GetString());
             default:
-                // A number keeps its digits.
+                // Keep the original element, so that a number keeps its exact digits.
                 return JsonValue.Create(element.Clone());
         }
     }

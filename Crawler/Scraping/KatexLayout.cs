@@ -23,7 +23,10 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
                 ?? [],
         ];
 
-    /// <summary>Each digit can have its own element, and in 10^3 only the last one has the exponent.</summary>
+    /// <summary>
+    /// Appends a node, and merges adjacent digits into one number. Each digit can have its own element, and in 10^3 only the last one has
+    /// the exponent.
+    /// </summary>
     private static void Append(List<IElement> row, IElement node)
     {
         var start = node.LocalName is "msup" or "msub" or "msubsup" ? node.FirstElementChild! : node;
@@ -55,7 +58,7 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
             return;
         }
 
-        // The g of "log" has an element of its own.
+        // Treat a name as one text even if it has child elements: KaTeX puts the g of "log" into an element of its own.
         if (element.ChildElementCount == 0 || element.FirstChild is IText { Data: [>= 'a' and <= 'z', ..] })
         {
             if (element.TextContent.Trim('\u200B') is [var first, ..] text)
@@ -90,7 +93,7 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
     {
         if (element.LastElementChild is { } scripts && Is(scripts, "msupsub"))
         {
-            // Only a stack that reaches below the line has the second class.
+            // With one script, the class vlist-t2 marks a subscript: only a stack that reaches below the baseline has it.
             var (stem, levels) = (RowOf(element.Children.SkipLast(1)), StackOf(scripts));
             var name =
                 levels.Count > 1 ? "msubsup"

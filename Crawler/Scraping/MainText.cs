@@ -8,7 +8,7 @@ internal sealed class MainText
     /// <summary>Characters of visible text that may be only a placeholder.</summary>
     private const int TinyCharactersMax = 300;
 
-    /// <summary>Hidden content takes its place if it has so many more characters.</summary>
+    /// <summary>Hidden content replaces such a placeholder if it has at least this many more characters.</summary>
     private const int HiddenCharactersMin = 100;
 
     private readonly PageTree _tree;

@@ -7,7 +7,9 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Spells inline content in GitHub Flavored Markdown, so that a renderer shows the same characters.</summary>
 internal static partial class MarkdownSyntax
 {
-    /// <summary>Beside one of these, a delimiter of emphasis counts whatever is on its other side (CommonMark, section 6.2).</summary>
+    /// <summary>
+    /// Next to one of these characters, an emphasis delimiter takes effect whatever is on its other side (CommonMark, section 6.2).
+    /// </summary>
     private const string Boundaries = " \n.,;:!?()\"'/-";
 
     /// <summary>The styles in the order in which they nest.</summary>
@@ -106,7 +108,7 @@ internal static partial class MarkdownSyntax
         return text.ToString();
     }
 
-    /// <summary>Within a word, delimiters could be shown as text, so tags take their place.</summary>
+    /// <summary>Wraps text in a style. Inside a word, a renderer could show the delimiters as text, so HTML tags are used there.</summary>
     private static string Wrap(string inner, Layer layer, string mark, char before, char after)
     {
         var isClear =
@@ -127,7 +129,8 @@ internal static partial class MarkdownSyntax
     {
         if (run.IsTex)
         {
-            // A renderer without formulas would take some sources for markup. GitHub reads $`...`$ as a formula too.
+            // A renderer without math support would read some TeX as Markdown. Such TeX is written as $`...`$, which GitHub also renders as
+            // a formula.
             var isPlain = !TexMarkup.IsMatch(run.Text);
             return $"${(isPlain ? run.Text : Spell(new(run.Text, new() { IsCode = true }), isCell, isLast))}$";
         }

@@ -10,7 +10,7 @@ internal sealed class MathText(PageTree tree)
 
     public static string Of(IElement math, PageTree tree) => new MathText(tree).Write(math).Trim();
 
-    /// <summary>A number, a name, or one pair of brackets needs no further ones.</summary>
+    /// <summary>Puts a text in parentheses, unless it is a number, a name, or already in one pair of brackets.</summary>
     private static string Group(string text) => IsTerm(text) ? text : $"({text})";
 
     private static bool IsTerm(string text) =>
@@ -37,7 +37,7 @@ internal sealed class MathText(PageTree tree)
     private static IElement Core(IElement element) =>
         element is { LocalName: "mrow" or "mstyle" or "mpadded", ChildElementCount: 1 } ? Core(element.FirstElementChild!) : element;
 
-    /// <summary>Whether a fraction or a power beside this text needs no brackets.</summary>
+    /// <summary>Whether a fraction or a power next to this character needs no brackets.</summary>
     private static bool IsLoose(char one) => "+-\u2212\u00B1=\u2260<>\u2264\u2265\u2248\u2192,; ".Contains(one, StringComparison.Ordinal);
 
     private string Write(IElement element)

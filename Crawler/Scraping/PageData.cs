@@ -11,7 +11,7 @@ internal sealed class PageData(PageTree? tree, CancellationToken stop)
 
     public PageTree? Tree => tree;
 
-    /// <summary>Whether a text has been read as JSON, and was none.</summary>
+    /// <summary>Whether any text was parsed as JSON and turned out to be invalid.</summary>
     public bool HasBrokenJson { get; private set; }
 
     /// <summary>The values in the JSON scripts of the page. A list in JSON-LD gives each of its entries.</summary>

@@ -12,7 +12,7 @@ internal static partial class PageKind
     /// <summary>Pieces of code, defined terms, or headings that link to themselves, that make a page a manual.</summary>
     private const int ManualSignsMin = 3;
 
-    /// <summary>The part of the content in links, or of the article in teasers, that makes a page a list.</summary>
+    /// <summary>A page counts as a list if links make up more than this share of its content, or teasers of its article.</summary>
     private const double ListShareMin = 0.6;
 
     [Flags]
@@ -79,7 +79,8 @@ internal static partial class PageKind
             claims |= ClaimsOf(tree[i].Element);
         }
 
-        // Many sites declare their lists articles too. But a story can have more links around it than text.
+        // Many sites declare their list pages as articles too, so check the share of links. A news story is exempt, because it can have
+        // more links around it than text.
         var isLinks = wide.LinkShare > ListShareMin && !claims.HasFlag(Claims.Story);
         if (!isStrict && (isLinks || wide.MeasureTeaserShare() > ListShareMin))
         {

@@ -32,7 +32,7 @@ internal static class PageMetadata
                         .RootElement.EnumerateArray()
                         .SelectMany(static one => one.ValueKind == JsonValueKind.Array ? one.EnumerateArray().ToArray() : [one]),
                 ];
-                // Writing it finds escapes of half a character, and leaves plain JSON.
+                // Serializing and parsing again detects escapes of lone surrogates, and yields plain JSON.
                 Array.ForEach(Array.ConvertAll(entries, static one => JsonNode.Parse(JsonSerializer.Serialize(one))), values.Add);
             }
             catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)

@@ -11,7 +11,7 @@ namespace Wetware.Crawler.Scraping;
 /// <param name="stop">Ends the work.</param>
 internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken stop)
 {
-    /// <summary>These tags change the elements or the links before them.</summary>
+    /// <summary>These tags can change elements or links that precede them, so parsing cannot stop early if one follows.</summary>
     private static readonly SearchValues<string> s_retroactive = SearchValues.Create(
         ["<html", "<body", "<frameset", "<base"],
         StringComparison.OrdinalIgnoreCase
@@ -21,15 +21,17 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
     private IElement? _last;
     private int _elements;
 
-    /// <summary>The number of elements at which it asks whether it has enough. It doubles, so that the questions take linear time.</summary>
+    /// <summary>
+    /// The number of elements at which IsEnough is called next. It doubles each time, so that the calls take linear time in total.
+    /// </summary>
     private int _nextQuestion = ScrapeLimits.ElementsPerCheck;
 
     /// <summary>The attributes that are needed; null for all.</summary>
     public AttributeFilter? Attributes { get; init; }
 
     /// <summary>
-    /// Says whether a start of the document is enough; null to parse all. It gets only documents to which the rest of the page can do
-    /// nothing but append.
+    /// Returns whether the part parsed so far is enough to stop; null to parse the whole page. It is called only when the rest of the page
+    /// can do nothing but append to the document.
     /// </summary>
     public Func<IDocument, bool>? IsEnough { get; init; }
 
@@ -54,7 +56,8 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
                 MaximumDepth = 2 * ScrapeLimits.DepthMax,
                 OnCreated = (element, _) => OnElement(element, source),
                 ShouldEmitAttribute = OnAttribute,
-                // This copies each token. A smaller page can cost much only through its elements and its errors.
+                // OnToken copies each token, so it is set only for large pages. A smaller page can be costly only through its elements and
+                // parse errors, which are checked anyway.
                 OnToken = html.Length > ScrapeLimits.UnwatchedCharactersMax ? (_, _) => CheckCost() : null,
             }
         );
@@ -117,7 +120,10 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
         return Attributes?.Keeps(token.Name.Memory.Span, name.Span) != false;
     }
 
-    /// <summary>The parser also copies elements and texts without a call, so only its allocations show all that a page costs.</summary>
+    /// <summary>
+    /// Checks time and memory. The parser also copies elements and texts without a callback, so only its allocations show a page's full
+    /// cost.
+    /// </summary>
     private void CheckCost()
     {
         Require((int)((GC.GetAllocatedBytesForCurrentThread() - _allocated) >> 20), ScrapeLimits.TreeMebibytesMax, "MiB as a tree");

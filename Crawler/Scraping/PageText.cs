@@ -241,7 +241,7 @@ internal sealed class PageText
         {
             "img" or "input" or "button" or "textarea" or "text" => (" ", " "),
             _ when Twins.IsSpoken(element) && element.TextContent.Any(char.IsLetterOrDigit) => (" ", " "),
-            // A sort key and the name of an icon are no part of the word beside them.
+            // Hidden text, such as a sort key, and the name of an icon are not part of the adjacent word. Separate them by spaces.
             _ when element.Attributes.Length > 0 && (Boilerplate.IsHidden(element) || ImageSource.IsNamedIcon(element)) => (" ", " "),
             "rt" => ("(", ")"),
             _ => ScriptMarks.Of(element, _paragraph.Last),
@@ -307,7 +307,8 @@ internal sealed class PageText
             return;
         }
 
-        // A renderer counts on from the first item of a list, and another delimiter starts a new list.
+        // A Markdown renderer numbers items consecutively from the first. To keep a jump in the numbers, switch the delimiter, which starts
+        // a new list.
         var (start, follows) = (_blocks.Length, _numbered.End == _blocks.Length);
         var delimiter =
             !follows ? '.'
@@ -316,7 +317,7 @@ internal sealed class PageText
             : '.';
         if (!follows && own != 1)
         {
-            // Only the number 1 can interrupt a paragraph.
+            // In CommonMark, only a list that starts with 1 can interrupt a paragraph.
             _blocks.Separate();
         }
 

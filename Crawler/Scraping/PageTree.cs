@@ -3,7 +3,9 @@ using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Numbers the elements of a document in their order, so the elements within one follow it. One thread uses it.</summary>
+/// <summary>
+/// Numbers the elements of a document in document order, so that an element's descendants directly follow it. One thread uses it.
+/// </summary>
 internal sealed class PageTree
 {
     private readonly List<Place> _places = [];
@@ -80,6 +82,9 @@ internal sealed class PageTree
         _places[index] = new Place(element, parent, _places.Count, firstText, _texts.Count);
     }
 
-    /// <summary>An element with the number of its parent or -1, that of the first element after it, and the range of its texts.</summary>
+    /// <summary>
+    /// An element with the number of its parent (-1 for the root), the number of the first element after its descendants, and the range of
+    /// its text nodes.
+    /// </summary>
     internal readonly record struct Place(IElement Element, int Parent, int End, int FirstText, int TextEnd);
 }

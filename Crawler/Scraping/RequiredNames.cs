@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// The classes and ids without which a selector matches nothing. A search of the text then shows that a page lacks an optional field,
-/// which would otherwise take its whole tree. Safe for concurrent use.
+/// The classes and ids that a selector needs in order to match. A plain text search for them can show that a page lacks an optional field,
+/// without parsing the whole page. Safe for concurrent use.
 /// </summary>
 internal sealed partial class RequiredNames(string selectors)
 {

@@ -3,7 +3,9 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>The limits of extraction. A page beyond one of them gets an error in place of its items.</summary>
 internal static class ScrapeLimits
 {
-    /// <summary>Elements within each other. Real pages have a few dozen, and writers of text recurse over them.</summary>
+    /// <summary>
+    /// The maximum nesting depth of elements. Real pages have a few dozen levels, and the code that writes text recurses into them.
+    /// </summary>
     public const int DepthMax = 256;
 
     /// <summary>Elements of a page, each of which takes some hundred bytes.</summary>
@@ -18,7 +20,7 @@ internal static class ScrapeLimits
     /// <summary>Values of a JSON text, each of which takes about a hundred bytes.</summary>
     public const int JsonValuesMax = 1_000_000;
 
-    /// <summary>Levels of a JSON text. A deeper one counts as no JSON.</summary>
+    /// <summary>The maximum nesting depth of a JSON text. A deeper text is treated as invalid JSON.</summary>
     public const int JsonDepthMax = 56;
 
     /// <summary>Bytes of all items of a page, so that its result fits a message.</summary>
@@ -48,12 +50,14 @@ internal static class ScrapeLimits
     /// <summary>Pairs of siblings that cost as much as a node. The library finds the next sibling by a search.</summary>
     public const int ArticleSiblingPairsPerCost = 100;
 
-    /// <summary>Characters of a page whose time and memory are not checked at each token.</summary>
+    /// <summary>Pages of up to this many characters are not checked for time and memory at each token.</summary>
     public const int UnwatchedCharactersMax = 3 << 20;
 
     /// <summary>Elements between two checks of time, memory and depth while a page is parsed.</summary>
     public const int ElementsPerCheck = 16;
 
-    /// <summary>Elements within which the parser tries to stop early. A field that is still open then is probably absent.</summary>
+    /// <summary>
+    /// The parser tries to stop early only within this many elements. A field that has not been found by then is probably absent.
+    /// </summary>
     public const int EarlyElementsMax = 2048;
 }

@@ -16,7 +16,7 @@ internal sealed class Scraper
     private readonly ContentFavor _favor;
     private readonly AttributeFilter? _attributes;
 
-    /// <summary>Whether the start of a page can decide its item.</summary>
+    /// <summary>Whether every field takes only its first match, so that parsing can stop early.</summary>
     private readonly bool _takesFirstMatches;
 
     /// <exception cref="FormatException">A setting is invalid.</exception>
@@ -65,7 +65,7 @@ internal sealed class Scraper
     {
         try
         {
-            // The end of a streamed page replaces placeholders in its start.
+            // In a page that React has streamed, the end replaces placeholders in the start. So such a page is parsed completely.
             var isStreamed = HiddenContent.MayBeStreamed(html.Span);
             using var document = new PageParser(html, stop)
             {
@@ -81,7 +81,7 @@ internal sealed class Scraper
         }
     }
 
-    /// <summary>The same for a response in JSON; null if it is none.</summary>
+    /// <summary>The items of a JSON response; null if the text is not JSON.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ItemExtract? ReadJson(ReadOnlyMemory<char> json, CancellationToken stop)
     {
@@ -101,7 +101,9 @@ internal sealed class Scraper
         name.Length is > 0 and <= ScrapeLimits.NameCharactersMax
         && name.All(static one => char.IsLetterOrDigit(one) || one is '_' or '-' or '.' or ' ');
 
-    /// <summary>Returns the test whether a start of the page decides its items; null if only the whole page does.</summary>
+    /// <summary>
+    /// Returns a predicate that says whether a partly parsed page already determines its items; null if the whole page is needed.
+    /// </summary>
     private Func<IDocument, bool>? TestOfStart(ReadOnlyMemory<char> html, CanonicalUrl url, CancellationToken stop)
     {
         if (_parts == PageParts.None && _each?.Selector?.Names.AreAbsentFrom(html, stop) == true)
@@ -156,7 +158,7 @@ internal sealed class Scraper
         : _each.IsSelector ? _each.Selector!.Elements(page.Tree!, 0).Select(static element => new ItemScope(element, null))
         : _each.Values(page, whole, isList: true).Select(static value => new ItemScope(0, value));
 
-    /// <summary>Without a tree, each part is null.</summary>
+    /// <summary>Reads the requested parts of a page, such as its text or metadata. Without a tree, each part is null.</summary>
     private (List<(string Name, JsonNode? Value)> Parts, int Broken) ReadParts(PageTree? tree)
     {
         var (parts, broken) = (new List<(string, JsonNode?)>(), 0);

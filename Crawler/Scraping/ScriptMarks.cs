@@ -18,7 +18,8 @@ internal static class ScriptMarks
         };
         if (element.LocalName == "span" && char.IsDigit(before) && element.ClassName?.Contains("frac", StringComparison.Ordinal) == true)
         {
-            // The fraction of a mixed number has a slash, and the cents of a price have none.
+            // A "frac" span after a digit is the fraction of a mixed number if it has a slash, and then gets a space. Otherwise it is the
+            // cents of a price.
             return (element.TextContent.AsSpan().ContainsAny('/', '\u2044') ? " " : "", "");
         }
 
@@ -38,7 +39,7 @@ internal static class ScriptMarks
             return text.All(char.IsDigit) || text.Length == 1 ? (gap, "") : (gap + "(", ")");
         }
 
-        // These read the same on the line: [1], the trademark sign, 1st and H2O.
+        // These need no mark, because they read the same on the baseline: [1], the trademark sign, 1st and H2O.
         var after = CharacterAfter(element);
         if (
             !(char.IsLetterOrDigit(first) || first is '-' or '+' or '\u2212' or '\u2013' or '(')

@@ -82,7 +82,10 @@ internal sealed class SelectorChain
     private static bool CountsSiblings(string text) =>
         text.Contains("-child", StringComparison.OrdinalIgnoreCase) || text.Contains("-of-type", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>In Selectors 4, the root is a first and only child. The library needs a parent for that.</summary>
+    /// <summary>
+    /// In Selectors 4, the root element counts as a first and only child. The selector library needs a parent for that, so a copy of the
+    /// root gets one.
+    /// </summary>
     private static IElement WithParent(IElement root, ISelector compound) =>
         CountsSiblings(compound.Text) ? (IElement)root.Owner!.CreateElement("div").AppendChild(root.Clone(deep: false)) : root;
 
@@ -121,7 +124,8 @@ internal sealed class SelectorChain
     {
         try
         {
-            // The library's parser closes open brackets in silence.
+            // The library's parser silently closes open brackets. So first check that they are balanced: an appended comma must be outside
+            // all of them.
             return SelectorText.Find(compound + ",", ",").Any() ? new CssSelectorParser().ParseSelector(compound) : null;
         }
         catch (DomException)

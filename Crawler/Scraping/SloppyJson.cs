@@ -21,7 +21,7 @@ internal ref struct SloppyJson
     /// <exception cref="JsonException">It has text, but none of these.</exception>
     public static string AsList(string script)
     {
-        // Without a quote, the whole script has been escaped for HTML.
+        // A script without any quote is assumed to be HTML-escaped as a whole.
         var self = new SloppyJson(script.Contains('"', StringComparison.Ordinal) ? script : WebUtility.HtmlDecode(script));
         while (!self._rest.IsEmpty)
         {
@@ -129,7 +129,10 @@ internal ref struct SloppyJson
         }
     }
 
-    /// <summary>Before other text, a quote is a part of its string, as in <c>"a 12" pan"</c>.</summary>
+    /// <summary>
+    /// Whether the text after a quote shows that the quote ends its string. Otherwise the quote is part of the string, as in <c>"a 12"
+    /// pan"</c>.
+    /// </summary>
     private static bool FollowsString(ReadOnlySpan<char> text) =>
         text.TrimStart() is [] or [',' or ':' or '}' or ']', ..] or ['/', '/' or '*', ..] or ['<', '!', ..]
         || (char.IsWhiteSpace(text[0]) && text.TrimStart() is ['"', ..]);

@@ -27,13 +27,15 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
 
     public string Text => field ??= _text.ToString().Trim();
 
-    /// <summary>Its characters. One of Chinese, Japanese or Korean counts as three, because it says as much.</summary>
+    /// <summary>
+    /// The length in characters. A Chinese, Japanese or Korean character counts as three, because it carries as much information.
+    /// </summary>
     public int Length { get; private set; }
 
-    /// <summary>Those in links to other pages.</summary>
+    /// <summary>The number of characters in links to other pages.</summary>
     public int Linked { get; private set; }
 
-    /// <summary>Those in italics or small print.</summary>
+    /// <summary>The number of characters in italics or small print.</summary>
     public int Aside { get; private set; }
 
     public bool IsKept { get; set; }
@@ -46,7 +48,7 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
     /// <summary>Whether it is a part of a list or of a quotation.</summary>
     public bool IsEntry => element.LocalName is "li" or "dt" or "dd" || element.ParentElement?.LocalName is "li" or "dd" or "blockquote";
 
-    /// <summary>Whether Readability counts it to the article.</summary>
+    /// <summary>Whether Readability has assigned more than half of the block to the article.</summary>
     public bool IsFound => 2 * _found > Length;
 
     /// <inheritdoc cref="TextContext.IsDoubted"/>

@@ -6,7 +6,7 @@ internal readonly record struct TextContext
     /// <summary>The number of the innermost block element.</summary>
     public int Block { get; init; }
 
-    /// <summary>The number of the outermost code or table of data, which stays or goes as a whole; 0 for none.</summary>
+    /// <summary>The number of the outermost code block or data table, which is kept or dropped as a whole; 0 for none.</summary>
     public int Unit { get; init; }
 
     /// <summary>Whether a browser does not show it.</summary>

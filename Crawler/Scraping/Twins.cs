@@ -4,8 +4,8 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Finds what a page says twice, side by side: once for the eye and once for screen readers, or once for each size of screen. The twin for
-/// screen readers stays, because it does not depend on the layout: it has $19.99 where the other has $, 19 and 99.
+/// Finds twins: content that a page has twice, side by side, either once for display and once for screen readers, or once for each screen
+/// size. The twin for screen readers is kept, because it does not depend on the layout: it has $19.99 where the other has $, 19 and 99.
 /// </summary>
 internal static partial class Twins
 {
@@ -44,7 +44,7 @@ internal static partial class Twins
     /// <summary>Whether only screen readers get an element.</summary>
     public static bool IsSpoken(IElement element) => element.ClassName is { Length: > 0 } names && SpokenName.IsMatch(names);
 
-    /// <summary>Whether a neighbour says what an element says, and stays in its place.</summary>
+    /// <summary>Whether an element repeats one of its neighbours, which is kept instead of it.</summary>
     /// <param name="before">The element right before it; null if there is none.</param>
     /// <param name="element">The element.</param>
     /// <param name="after">The element right after it; null if there is none.</param>
@@ -82,7 +82,7 @@ internal static partial class Twins
             return false;
         }
 
-        // "Price:" beside a price is its label, and no twin.
+        // Compare the texts, because a screen reader's "Price:" next to a price is a label, not a duplicate.
         var (signs, saidSigns) = (Only(own, char.IsLetterOrDigit), Only(said, char.IsLetterOrDigit));
         var digits = Only(own, char.IsDigit);
         return saidSigns.Length > 0

@@ -3,8 +3,9 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses all that may be the content of a page. Readability finds articles well, but alone it drops code, tables, lists of links and whole sections
-/// of other pages. So it only says where the content is. Within that, an element is left out only if its markup speaks against it too.
+/// Chooses all that may be the content of a page. Readability finds articles well, but alone it drops code, tables, lists of links and
+/// whole sections of other pages. So it only says where the content is. Within that, an element is left out only if its markup also
+/// suggests clutter.
 /// </summary>
 internal sealed class WideContent
 {
@@ -107,7 +108,7 @@ internal sealed class WideContent
 
     private bool Omits(IElement element) => Omitted.Contains(element);
 
-    /// <summary>Sums the texts up from the leaves, and decides on the way what is left out.</summary>
+    /// <summary>Sums the text lengths from the leaves up, and decides on the way which elements to omit.</summary>
     private void Weigh(HashSet<int> article)
     {
         foreach (var (number, (text, parent)) in _tree.Texts.Index())
@@ -155,7 +156,8 @@ internal sealed class WideContent
             return !(isInText || (element.LocalName is "aside" or "footer" && isNeeded));
         }
 
-        // Without an article, "menu" can be that of a restaurant, and the comments can be the point of the page.
+        // Without an article, a class name alone is not enough: "menu" can be a restaurant's menu, and the comments can be the main
+        // content.
         var isDoubted = hasArticle
             ? own.Article == 0 && Boilerplate.IsSuspect(element)
             : 2 * own.Linked > own.Shown && own.Shown < ArticleCharactersMin && Boilerplate.IsSuspect(element);
@@ -187,7 +189,7 @@ internal sealed class WideContent
             : 0;
     }
 
-    /// <summary>The price of a product matters as much as its description.</summary>
+    /// <summary>Whether OpenGraph declares the page a product. Its price then matters as much as its description.</summary>
     public bool IsProduct =>
         _tree
             .Named("meta")
@@ -223,7 +225,8 @@ internal sealed class WideContent
         static bool IsFlow(IElement element) =>
             element.LocalName is "p" or "pre" or "ul" or "ol" or "li" or "dl" or "dd" or "blockquote" or "table";
 
-        // Sections of a manual, posts of a thread, entries of a list.
+        // Whether two elements are repeated parts of one kind, such as the sections of a manual, the posts of a thread or the entries of a
+        // list.
         static bool IsAlike(IElement one, IElement other) =>
             one.LocalName == other.LocalName
             && one.ClassName == other.ClassName
@@ -265,10 +268,10 @@ internal sealed class WideContent
         /// <summary>Characters of text.</summary>
         public int Shown { get; set; }
 
-        /// <summary>Those of them that belong to the article.</summary>
+        /// <summary>The number of those characters that belong to the article.</summary>
         public int Article { get; set; }
 
-        /// <summary>Those of them in links.</summary>
+        /// <summary>The number of those characters that are in links.</summary>
         public int Linked { get; set; }
 
         /// <summary>Whether it has code, a price, or a table with headers.</summary>

@@ -7,7 +7,10 @@ internal static partial class XhtmlText
 {
     public static string AsHtml(string xhtml) => EmptyElement().Replace(xhtml, "<${name}${attributes}></${name}>");
 
-    /// <summary>HTML reads the end tag of a line break as another one. No attempt passes an angle bracket, so the time is linear.</summary>
+    /// <summary>
+    /// Matches an empty-element tag other than br, whose end tag HTML would read as a second line break. No match attempt crosses an angle
+    /// bracket, so the time is linear.
+    /// </summary>
     [GeneratedRegex(@"<(?!br[\s/])(?<name>(?>[A-Za-z][^\s/<>]*))(?<attributes>[^<>]*)/>", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex EmptyElement();
 }
