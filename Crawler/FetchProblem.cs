@@ -57,10 +57,10 @@ public enum FetchProblem
     /// <summary>The proxy is unreachable, or refused the request.</summary>
     ProxyFailed = 17,
 
-    /// <summary>A redirect leads to a page that has another result, and is not fetched again.</summary>
+    /// <summary>A redirect leads to a page that another result reports, so the page is not fetched again.</summary>
     RedirectKnown = 18,
 
-    /// <summary>A redirect from another URL has led to this page before, and has its result.</summary>
+    /// <summary>A redirect from another URL reached this page earlier, and that URL's result reports it.</summary>
     Duplicate = 19,
 
     /// <summary>The host was unavailable for longer than the crawl waits.</summary>
@@ -72,7 +72,7 @@ public enum FetchProblem
     /// <summary>A redirect would end the login of the crawl.</summary>
     SignOut = 22,
 
-    /// <summary>The response declares that it is a challenge for bots, in place of the page.</summary>
+    /// <summary>The response declares that it is a bot challenge, such as a CAPTCHA, instead of the page.</summary>
     Challenge = 23,
 
     /// <summary>The server has accepted the request with status 202, and has not sent the page.</summary>

@@ -1,7 +1,7 @@
 namespace Wetware.Crawler;
 
 /// <summary>
-/// What the counters of a host's lane mean. They are stored, so the numbers must not change. The number 7 is not free for a new counter.
+/// What the counters of a host's lane mean. They are stored, so the numbers must not change. The queue itself uses counter 7.
 /// </summary>
 internal enum HostCounter
 {

@@ -13,7 +13,9 @@ internal sealed class SimilarPages
 {
     private const int Blocks = 4;
 
-    /// <summary>Shorter texts say too little: such pages often differ only in their pictures and links.</summary>
+    /// <summary>
+    /// The minimum number of words for a comparison. Pages with shorter texts often differ only in their pictures and links.
+    /// </summary>
     private const int WordsMin = 32;
 
     /// <summary>Longer texts are not compared, because their pairs would take megabytes.</summary>

@@ -24,7 +24,10 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>Whether an earlier crawl has its result. It is in the frontier only so that links to it count as known.</summary>
     internal bool IsDone { get; init; }
 
-    /// <summary>For a task outside the budgets for pages: 1 for a robots.txt, and one more for each sitemap on the way. Else 0.</summary>
+    /// <summary>
+    /// The nesting level of a robots.txt or sitemap task: 1 for a robots.txt, and one more for each sitemap on the way. 0 for a page. Only
+    /// pages count against the page budgets.
+    /// </summary>
     internal byte SitemapLevel { get; init; }
 
     /// <summary>Whether the URL must be a sitemap: a robots.txt or an index lists it, or it is a start URL with such a name.</summary>

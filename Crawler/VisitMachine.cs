@@ -28,7 +28,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     /// <summary>Whether the host has a crawl delay, so that each request needs its own lease.</summary>
     public bool IsPaced { get; } = plan.DelayAfter(rules, 0) > 0;
 
-    /// <param name="response">The response for the subject.</param>
+    /// <param name="response">The response for the current URL.</param>
     /// <param name="hasCookies">Whether the crawl has any cookie.</param>
     public void OnResponse(FetchResponse response, bool hasCookies)
     {
@@ -54,7 +54,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
     }
 
-    /// <param name="isKnown">Whether the subject has or will have another result.</param>
+    /// <param name="isKnown">Whether another task reports, or will report, the redirect's target.</param>
     /// <param name="wasReached">Whether this node has followed a redirect to it before, so that a probe would show nothing new.</param>
     public void OnLookUp(bool isKnown, bool wasReached)
     {
@@ -90,7 +90,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         End(isLoop ? FetchProblem.RedirectLoop : known, isLoop ? Visit.FinalUrl : Subject);
     }
 
-    /// <summary>A link check does not need the body, so neither its type nor its absence is a problem there.</summary>
+    /// <summary>
+    /// The problem of a response. A link check does not need the body, so an unwanted content type or a 202 is not a problem there.
+    /// </summary>
     private FetchProblem ProblemOf(FetchResponse response) =>
         response.Problem is not (FetchProblem.None or FetchProblem.ContentTypeUnwanted) ? response.Problem
         : !response.IsRedirect && response.Headers.DeclaresChallenge ? FetchProblem.Challenge

@@ -127,7 +127,10 @@ internal sealed class CrawlBudget
         public long Bytes { get; set; }
     }
 
-    /// <summary>Bytes in use. One account can have three quarters of a limit; the node itself, which is account 0, can have all.</summary>
+    /// <summary>
+    /// The bytes in use, by account. One account can have three quarters of a limit; the node itself, which is account 0, can have all of
+    /// it.
+    /// </summary>
     private sealed class Shares
     {
         private readonly Dictionary<uint, long> _byAccount = [];

@@ -6,7 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches single URLs as a crawl would: only if robots.txt allows it, and at the pace of their hosts in the whole cluster. Safe for
+/// Fetches single URLs as a crawl would: only if robots.txt allows it, and within the cluster-wide rate limits of their hosts. Safe for
 /// concurrent use.
 /// </summary>
 internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, Network network, TimeProvider time) : IDisposable

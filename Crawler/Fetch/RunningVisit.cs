@@ -27,7 +27,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     /// <summary>Whether it waits for a server. Then it needs no worker.</summary>
     public bool IsWaiting => _request is not null;
 
-    /// <summary>Whether a server has sent the head of a response.</summary>
+    /// <summary>Whether a server has sent the headers of a response to this visit.</summary>
     public bool HasAnswer
     {
         get => Volatile.Read(ref field);
@@ -49,7 +49,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
         }
     }
 
-    /// <summary>Lets its request time out now, if it still waits.</summary>
+    /// <summary>Makes the visit's request time out now, if it is still waiting.</summary>
     public void Preempt()
     {
         lock (_gate)
@@ -78,7 +78,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
         stop.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Waits until it may hold a whole body. It keeps this right until its outcome is stored.</summary>
+    /// <summary>Waits until the visit may hold a whole body in memory. It keeps this right until its outcome is stored.</summary>
     public async Task AcquireBodyAsync(CancellationToken cancellationToken)
     {
         EndRequest();

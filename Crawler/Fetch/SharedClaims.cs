@@ -36,7 +36,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         Sitemap = 3,
     }
 
-    /// <summary>Learns whether the crawl has any claim. Call it once for each batch of leases, before their requests.</summary>
+    /// <summary>Checks whether the crawl has any claim. Call it once for each batch of leases, before their requests.</summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task CatchUpAsync()
     {

@@ -54,10 +54,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             : step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, rest), WaitNote.Put(plan, leased, visit, rest));
     }
 
-    /// <summary>Returns the rules for a URL, or else how its lease ends.</summary>
+    /// <summary>Returns the robots.txt rules for a URL, or else the decision that ends its lease.</summary>
     /// <param name="leased">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
-    /// <param name="permit">Pays for the memory of the file.</param>
+    /// <param name="permit">The permit that is charged for the file's memory.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async ValueTask<(SiteRules? Site, CrawlDecision? Instead)> FindAsync(

@@ -42,7 +42,9 @@ internal sealed class Visitor
     /// </summary>
     public Func<double> SinceOtherLanes { get; init; } = static () => double.PositiveInfinity;
 
-    /// <summary>Learns what other nodes have stored. Call it once for each batch of leases, before their visits.</summary>
+    /// <summary>
+    /// Checks whether other nodes have stored cookies or claims. Call it once for each batch of leases, before their visits.
+    /// </summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public Task CatchUpAsync() => Task.WhenAll(_cookies.CatchUpAsync(), _claims.CatchUpAsync());
 
@@ -65,7 +67,10 @@ internal sealed class Visitor
         }
     }
 
-    /// <summary>Gives a URL back for some seconds. If its robots.txt is still missing, the other URLs of its host wait too.</summary>
+    /// <summary>
+    /// Gives a URL back, to be retried after some seconds. If this node does not have its robots.txt yet, the other URLs of its host wait
+    /// too.
+    /// </summary>
     public CrawlDecision PutOff(LeasedUrl leased) =>
         _robots.Peek(leased.Task.Target) is null
             ? Step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, CrawlLimits.PutOffMilliseconds))
@@ -75,10 +80,10 @@ internal sealed class Visitor
                 )
             );
 
-    /// <summary>Visits a URL, and says how its lease ends.</summary>
+    /// <summary>Visits a URL, and returns the decision that ends its lease.</summary>
     /// <param name="leased">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
-    /// <param name="permit">Pays for the memory of the body.</param>
+    /// <param name="permit">The permit that is charged for the body's memory.</param>
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public ValueTask<CrawlDecision> VisitAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
@@ -148,7 +153,10 @@ internal sealed class Visitor
         };
     }
 
-    /// <summary>Uses the lease to see whether the host is down. The URL gets a later one.</summary>
+    /// <summary>
+    /// Uses the lease to probe a page that has worked before, to see whether the host is down. The URL itself is given back for a later
+    /// lease.
+    /// </summary>
     private async Task<CrawlDecision> ProbeAsync(
         LeasedUrl leased,
         CanonicalUrl page,

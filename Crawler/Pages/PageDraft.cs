@@ -66,7 +66,10 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
 
-    /// <summary>As in robots.txt, a name ends at its first digit. So the crawler "bot2" obeys what a site tells "bot2".</summary>
+    /// <summary>
+    /// Whether robots directives for this name apply to this crawler. As in robots.txt, a name ends at its first digit, so the crawler
+    /// "bot2" obeys what a site tells "bot2".
+    /// </summary>
     public bool IsOurName(ReadOnlySpan<char> name) =>
         name.Equals("robots", StringComparison.OrdinalIgnoreCase)
         || name[..(name.IndexOfAnyInRange('0', '9') is > 0 and var digit ? digit : name.Length)]
@@ -163,7 +166,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
                 parts is [not ("unavailable_after" or ['m', 'a', 'x', '-', ..]) and var name, _, ..] && HeaderText.IsToken(name);
             isForUs = namesCrawler ? parts[0] == "*" || IsOurName(parts[0]) : isForUs;
 
-            // The first word after a further colon is a value, as in "max-image-preview: none".
+            // After any further colon, skip the first word: it is a value, not a directive, as in "max-image-preview: none".
             var words = parts.Skip(namesCrawler ? 1 : 0).SelectMany(static (part, i) => HtmlText.Words(part).Skip(i == 0 ? 0 : 1));
             foreach (var word in isForUs && !settings.IgnoreRobotsTags ? words : [])
             {

@@ -17,7 +17,7 @@ internal static partial class SourceSet
     /// <summary>The attributes from which scripts for lazy loading take the src of an image.</summary>
     public static ImmutableArray<string> LazySources { get; } = ["data-src", "data-lazy-src", "data-original"];
 
-    /// <summary>The same for its srcset.</summary>
+    /// <summary>The attributes from which scripts for lazy loading take the srcset of an image.</summary>
     public static ImmutableArray<string> LazySets { get; } = ["data-srcset", "data-lazy-srcset"];
 
     /// <summary>The references of the valid candidates.</summary>

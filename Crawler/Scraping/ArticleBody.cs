@@ -286,7 +286,10 @@ internal sealed class ArticleBody
         }
     }
 
-    /// <summary>Adds all that Readability has found, and the sections before it, such as an abstract or the NAME of a manual page.</summary>
+    /// <summary>
+    /// Adds all blocks that Readability has found, except menus, captions and the like. Also adds the sections between the title and the
+    /// text, such as an abstract or the NAME of a manual page.
+    /// </summary>
     private void AddDoubtful(int title)
     {
         var head = title >= 0 ? _blocks[(title + 1)..Math.Max(title + 1, StartAfter(title))] : [];

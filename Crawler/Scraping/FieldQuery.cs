@@ -17,7 +17,10 @@ internal sealed partial class FieldQuery
     /// <summary>The leading member names of the path: <c>$.data.items</c> for <c>$.data.items[*]</c>.</summary>
     private readonly JsonPath? _start;
 
-    /// <summary>Whether it ends with a path to at most one value, such as <c>$.tags</c>. If that is an array, it stands for its entries.</summary>
+    /// <summary>
+    /// Whether the query ends with a path to at most one value, such as <c>$.tags</c>. If that value is an array, it stands for its
+    /// entries.
+    /// </summary>
     private bool _isSingular;
 
     /// <exception cref="FormatException">It is invalid.</exception>

@@ -9,7 +9,7 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
 
     public static IElement MathOf(IElement formula, PageTree tree) => new KatexLayout(formula.Owner!, tree).RowOf([formula]);
 
-    /// <summary>Some versions put "katex-" before a name.</summary>
+    /// <summary>Whether an element has a class. Some versions of KaTeX put "katex-" before the name.</summary>
     private static bool Is(IElement element, string name) =>
         element.ClassList.Contains(name) || element.ClassList.Contains($"katex-{name}");
 

@@ -4,8 +4,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses the main content of a page. An article is its running text, and most of what surrounds that is clutter. In a manual or a list,
-/// links, captions and short lines are content, so all stays that may be.
+/// Chooses the main content of a page. For an article, that is its running text, because most of what surrounds it is clutter. In a manual
+/// or a list, links, captions and short lines are content too, so everything that may be content is kept.
 /// </summary>
 internal sealed class MainContent
 {

@@ -25,7 +25,7 @@ internal readonly struct MathBuilder(IDocument document)
 
     public IElement Row(List<IElement> children) => children is [var only] ? only : Node("mrow", children);
 
-    /// <summary>Without a bar, it is a binomial coefficient.</summary>
+    /// <summary>Creates a fraction. One without a bar is a binomial coefficient.</summary>
     public IElement Fraction(IEnumerable<IElement> parts, bool hasBar)
     {
         var fraction = Node("mfrac", parts);

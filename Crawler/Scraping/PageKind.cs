@@ -20,10 +20,10 @@ internal static partial class PageKind
     {
         None = 0,
 
-        /// <summary>OpenGraph calls it an article, as many sites do with all their pages.</summary>
+        /// <summary>OpenGraph declares the page an article. This is weak evidence, because many sites do so for all their pages.</summary>
         Article = 1,
 
-        /// <summary>It has a date of publication, as some sites give all their pages.</summary>
+        /// <summary>The page has a publication date. Some sites give one to all their pages.</summary>
         Dated = 2,
 
         /// <summary>It is a news item or a post of a blog.</summary>
@@ -62,9 +62,9 @@ internal static partial class PageKind
     private static partial Regex ManualUrl { get; }
 
     /// <param name="tree">The page.</param>
-    /// <param name="wide">All that may be its content.</param>
-    /// <param name="isStrict">Whether a page in doubt counts as an article.</param>
-    /// <param name="isDeclared">Whether the page says that it is one.</param>
+    /// <param name="wide">Everything that may be the page's content.</param>
+    /// <param name="isStrict">Whether an unclear page counts as an article.</param>
+    /// <param name="isDeclared">Whether the page says that it is an article.</param>
     public static bool IsArticle(PageTree tree, WideContent wide, bool isStrict, out bool isDeclared)
     {
         isDeclared = false;
@@ -103,7 +103,8 @@ internal static partial class PageKind
             return false;
         }
 
-        // Readability finds an article in any page. In a list, that is a small part of the content, or much of it is links.
+        // Readability finds an article in any page. In a list page, that article is a small part of the content, or much of the content is
+        // links.
         return isStrict
             || (
                 claims.HasFlag(Claims.Dated) ? wide.ArticleShare >= 0.15

@@ -16,7 +16,9 @@ internal sealed class Scraper
     private readonly ContentFavor _favor;
     private readonly AttributeFilter? _attributes;
 
-    /// <summary>Whether every field takes only its first match, so that parsing can stop early.</summary>
+    /// <summary>
+    /// Whether parsing can stop early: the page has one item, and each field is the first match of a CSS selector that does not look ahead.
+    /// </summary>
     private readonly bool _takesFirstMatches;
 
     /// <exception cref="FormatException">A setting is invalid.</exception>

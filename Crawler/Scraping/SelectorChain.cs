@@ -6,7 +6,7 @@ namespace Wetware.Crawler.Scraping;
 
 /// <summary>
 /// A CSS selector without commas. The library matches its compound selectors. The combinators between them are applied from left to right
-/// with one pass each, because backtracking over ancestors can take a power of the page's depth. Safe for concurrent use.
+/// with one pass each, because backtracking over ancestors can take time that is a high power of the page's depth. Safe for concurrent use.
 /// </summary>
 internal sealed class SelectorChain
 {
@@ -48,8 +48,8 @@ internal sealed class SelectorChain
     }
 
     /// <summary>
-    /// The numbers of the matches in ascending order. The first step matches an element or one within it. As in Scrapy, a sibling
-    /// combinator can then leave that element.
+    /// The numbers of the matching elements in ascending order. The first step matches <c>scope</c> or an element within it. As in Scrapy,
+    /// a sibling combinator can then leave the scope.
     /// </summary>
     public List<int> Match(PageTree tree, int scope)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>What the elements around a text say about it.</summary>
+/// <summary>What the enclosing elements of a text node say about its role in the page.</summary>
 internal readonly record struct TextContext
 {
     /// <summary>The number of the innermost block element.</summary>
@@ -14,10 +14,13 @@ internal readonly record struct TextContext
 
     public bool IsLinked { get; init; }
 
-    /// <summary>Whether the markup says that it is not a part of the running text.</summary>
+    /// <summary>Whether the markup suggests that the text is not part of the running text.</summary>
     public bool IsDoubted { get; init; }
 
-    /// <summary>Whether it is in a part of the page that has neither the title nor the lead, such as a menu, a caption or the comments.</summary>
+    /// <summary>
+    /// Whether the text is in a part of the page that cannot contain the title or the lead paragraph, such as a menu, a caption or the
+    /// comments.
+    /// </summary>
     public bool IsForeign { get; init; }
 
     /// <summary>Whether it describes an image of the article.</summary>

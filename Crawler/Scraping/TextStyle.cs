@@ -1,9 +1,11 @@
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>What the elements around a text make of it, as far as Markdown can say it.</summary>
+/// <summary>The formatting that the enclosing elements give a text, as far as Markdown can express it.</summary>
 internal readonly record struct TextStyle(string? Link, bool IsDeleted, bool IsStrong, bool IsEmphasized, bool IsCode)
 {
-    /// <summary>The style of the space between two words. So no style starts or ends with a space.</summary>
+    /// <summary>
+    /// The style of the space between two words: only what both have in common, so that no style starts or ends with a space.
+    /// </summary>
     public TextStyle CommonWith(in TextStyle other) =>
         new(
             Link == other.Link ? Link : null,

@@ -47,7 +47,7 @@ public sealed class Frame
     /// <summary>Records that the sender has.</summary>
     public List<Digest> Have { get; } = [];
 
-    /// <summary>Members whose records the sender requests, by short name.</summary>
+    /// <summary>Members whose records the sender requests, each by the last 64 bits of its peer id.</summary>
     public List<ulong> Want { get; } = [];
 
     /// <summary>Parts of the sender's view, for comparison.</summary>

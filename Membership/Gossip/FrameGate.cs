@@ -309,7 +309,7 @@ internal sealed class FrameGate : IDisposable
         var known = Known(peer.Tail);
         if (known is not null && known.Record.Peer != peer)
         {
-            // Two peers have the same short name. The first one keeps it.
+            // Two peer ids have the same last 64 bits, which frames use as a peer's name. The peer that was known first keeps the name.
             Counters.Forged++;
             return null;
         }

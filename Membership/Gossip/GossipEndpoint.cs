@@ -83,7 +83,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     public byte[] Remembered() => PexCodec.Write(Node.Sample, _plain);
 
     /// <summary>
-    /// Restores the remembered peers of an earlier start. The node calls them until one answers. Records with an invalid signature are
+    /// Restores the remembered peers of an earlier start. The node contacts them until one answers. Records with an invalid signature are
     /// skipped.
     /// </summary>
     /// <param name="file">The result of <see cref="Remembered"/>.</param>

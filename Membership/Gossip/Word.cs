@@ -2,7 +2,7 @@ namespace Wetware.Membership.Gossip;
 
 /// <summary>A statement about a member. It applies only to the record with <paramref name="Seq"/>: a newer record refutes it.</summary>
 /// <param name="Kind">The kind of statement.</param>
-/// <param name="Subject">The short name of the member.</param>
+/// <param name="Subject">The last 64 bits of the member's peer id.</param>
 /// <param name="Seq">The number of the member's record that the sender has.</param>
 /// <param name="AgeMs">For <see cref="WordKind.Vouch"/>: the time since the evidence, in milliseconds.</param>
 public readonly record struct Word(WordKind Kind, ulong Subject, ulong Seq, uint AgeMs);

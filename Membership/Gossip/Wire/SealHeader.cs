@@ -30,7 +30,7 @@ internal readonly ref struct SealHeader
     /// <summary>The sender's session key, if the frame introduces it.</summary>
     internal ReadOnlySpan<byte> Session { get; private init; }
 
-    /// <summary>The short name of the sender.</summary>
+    /// <summary>The last 64 bits of the sender's peer id.</summary>
     internal ulong From { get; private init; }
 
     internal ulong Number { get; private init; }

@@ -37,7 +37,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
             ValType.I64,
         ];
 
-    // The same for v128.load to v128.store.
+    // The exponents of the natural alignments of v128.load to v128.store.
     private static ReadOnlySpan<byte> VectorAlignments => [4, 3, 3, 3, 3, 3, 3, 0, 1, 2, 3, 4];
 
     /// <summary>The type of the result of a plain load, or of the operand of a plain store.</summary>

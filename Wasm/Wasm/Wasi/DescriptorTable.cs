@@ -15,7 +15,7 @@ internal sealed class DescriptorTable(int countMax)
     public Errno Use<T>(int number, Rights needed, Func<T, Errno> operation)
         where T : Descriptor => Use(number, needed, operation, static (T descriptor, Func<T, Errno> run) => run(descriptor));
 
-    /// <summary>The same without a closure, for frequent calls.</summary>
+    /// <summary>Like the other overload, but without a closure, for frequent calls.</summary>
     public Errno Use<T, TState>(int number, Rights needed, TState state, Func<T, TState, Errno> operation)
         where T : Descriptor
     {
