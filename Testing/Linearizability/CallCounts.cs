@@ -1,6 +1,6 @@
 namespace Wetware.Linearizability;
 
-/// <summary>How much a check had to work with.</summary>
+/// <summary>The number of calls in a checked history, by outcome.</summary>
 /// <param name="Known">The calls whose output is known.</param>
 /// <param name="Failed">The calls that certainly took no effect.</param>
 /// <param name="Unknown">The calls that may have taken effect.</param>

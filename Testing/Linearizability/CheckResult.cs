@@ -18,7 +18,7 @@ public sealed class CheckResult
     /// <summary>The number of operations in the history.</summary>
     public int Operations { get; }
 
-    /// <summary>How many of them have each outcome, and how many overlap.</summary>
+    /// <summary>The number of operations with each outcome, and the number that overlap another.</summary>
     public CallCounts Counts => _counts.Value;
 
     /// <summary>
@@ -67,7 +67,7 @@ public sealed class CheckResult
     internal static CheckResult Undecided<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, string reason) =>
         Of(Verdict.Undecided, history, () => new($"undecided: {reason}", $"undecided: {reason}", [], []));
 
-    /// <summary>The result if the time ends outside a search.</summary>
+    /// <summary>The undecided result for a check that exhausts its budget outside the search.</summary>
     internal static CheckResult OutOfTime<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Budget budget)
     {
         budget.Cancellation.ThrowIfCancellationRequested();

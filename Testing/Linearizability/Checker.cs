@@ -36,7 +36,7 @@ public static class Checker
         );
     }
 
-    /// <summary>The same with a checker that is used again, and with what a file knows about its operations.</summary>
+    /// <summary>Checks a history with a reusable checker. <c>origins</c> has the line and key of each operation from a file.</summary>
     internal static CheckResult Check<TState, TInput, TOutput>(
         PartitionChecker<TState, TInput, TOutput> checker,
         Operation<TInput, TOutput>[] history,
@@ -80,7 +80,7 @@ public static class Checker
             return result;
         }
 
-        // Partitions whose orders contradict those of the clients are checked as one.
+        // If the partitions' linearizations cannot be merged without breaking a client's call order, check those partitions jointly.
         for (var groups = partitions; ClientOrder.FindCycle(history, previous, groups, budget) is [_, ..] cycle; )
         {
             var joint = new Partition(default, [.. cycle.SelectMany(static group => group.Positions).Order()]);
@@ -117,7 +117,7 @@ public static class Checker
     {
         var diagnosis = new Diagnosis<TState, TInput, TOutput>(checker, history, origins, options, budget.Cancellation);
 
-        // A partition that exhausts the budget must not hide a quick failure in another one.
+        // Round 0 gives each partition a few steps, so that a hard partition cannot hide a quick failure in another one.
         var open = partitions;
         for (var round = partitions.Count > 1 ? 0 : 1; round < 2; round++)
         {

@@ -28,7 +28,7 @@ public sealed record Model<TState, TInput, TOutput>
         get;
         init
         {
-            // The shortcuts of a built-in model hold only for its own comparison, so it sets them after this.
+            // A custom comparison invalidates the shortcuts of a built-in model, so clear them. Built-in models set them after this.
 field = value;
             Monitor = null;
             HadNoEffect = null;

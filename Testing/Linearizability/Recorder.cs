@@ -44,7 +44,7 @@ public sealed class Recorder<TInput, TOutput>
     /// <exception cref="InvalidOperationException">An output has changed since it was recorded, as a reused buffer does.</exception>
     public IReadOnlyList<Operation<TInput, TOutput>> ToHistory()
     {
-        // A call that returns later may have seen one that the enumeration misses.
+        // Cut the history at one instant. A call that returns after it may have observed a call that the enumeration misses.
         var now = Volatile.Read(ref _clock);
         return [.. _calls.Select(call => call.At(now)).Where(call => call.Invoked <= now).OrderBy(static call => call.Invoked)];
     }
@@ -60,7 +60,7 @@ public sealed class Recorder<TInput, TOutput>
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // A model may ignore such an output, or compare it in its own way.
+            // An output that cannot be hashed is no error: a model may ignore it, or compare it in its own way.
             return null;
         }
     }

@@ -118,7 +118,10 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
 
     int IEqualityComparer<object?>.GetHashCode(object obj) => Hash(obj);
 
-    /// <summary>A model may give an array for whatever collection the system returns.</summary>
+    /// <summary>
+    /// Whether to compare a plain collection with a custom one by items only. A model may return an array for whatever collection
+    /// type the system returns.
+    /// </summary>
     private static bool ListsItemsOf(Shape plain, Shape other, object value) =>
         plain.IsPlainCollection && !other.IsPlainCollection && other.Equality != Equality.Document && value is IEnumerable;
 
@@ -155,7 +158,9 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
             : throw Refuse(left, $"two with the same items differ in the field {different.Name}, which a method may show");
     }
 
-    /// <summary>Nobody sees the identity of a private object, such as a lock.</summary>
+    /// <summary>
+    /// Compares by content, even objects without an equality of their own. No caller sees the identity of a private object, such as a lock.
+    /// </summary>
     private bool HaveSameContent(object? left, object? right) =>
         AreEqual(left, right)
         || (

@@ -75,10 +75,14 @@ public sealed class SimulatedHost
     /// <summary>Whether the deployment has started it. It may have retired it since.</summary>
     internal bool IsNode { get; set; }
 
-    /// <summary>How often it was told to start or to stop. The end of a fault must not undo a later order of the scenario.</summary>
+    /// <summary>
+    /// Counts the requests to start or stop the program. The end of a fault must not undo a later request of the scenario.
+    /// </summary>
     internal int Orders { get; private set; }
 
-    /// <summary>Not null if each of several starts has failed, so that the scenario has not tested this program.</summary>
+    /// <summary>
+    /// The failure to report if the program has failed after each of several starts, and so was never tested; otherwise null.
+    /// </summary>
     internal Exception? CrashLoop =>
         _shouldRun && _starts >= CrashLoopStarts && _failures == _starts
             ? new InvalidOperationException($"{Name} has failed after each of its {_starts} starts", _failure)
@@ -210,7 +214,7 @@ public sealed class SimulatedHost
         _kernel.Call(end);
         Node = null;
 
-        // The calling thread may belong to the process that has just ended.
+        // Complete the waiters on the scenario's host: the calling thread may belong to the process that has just ended.
         _kernel
             .Network.Computers[0]
             .Process!.Queue("exit", () =>
@@ -244,7 +248,7 @@ public sealed class SimulatedHost
             _kernel.Scheduler.Fail(failure);
         }
 
-        // Code that has completed the program inline must not continue after the exit.
+        // Yield first. The program may have been completed inline by code that the kill below would otherwise leave running.
         await Task.Yield();
         End(life, life.Process.Kill);
 
@@ -265,7 +269,7 @@ public sealed class SimulatedHost
     /// <summary>One run of the program.</summary>
     private sealed record Life(OsProcess Process, CancellationTokenSource Stop, TaskCompletionSource Ended)
     {
-        /// <summary>Each fails a call that is in progress.</summary>
+        /// <summary>For each call in progress in this process, the action that fails it when the process ends.</summary>
         public List<Action> Calls { get; } = [];
     }
 }

@@ -19,7 +19,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The most voters that a cluster has.</summary>
     private const int NodesMax = 7;
 
-    /// <summary>The longest wait for the cluster. It is generous, because machines that run tests are often overloaded.</summary>
+    /// <summary>The longest wait for the cluster. It is generous, because hosts that run tests are often overloaded.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("wetware-test-");
@@ -242,7 +242,7 @@ public sealed class TestCluster : IAsyncDisposable
         };
         for (var i = 0; i < count; i++)
         {
-            // Others dial the node before its start returns.
+            // Reserve the port first: other nodes dial this node before its start returns.
             _ports.Add(Ports.Reserve(out var port));
             _network.Add(i, port);
             var options = configure(
@@ -269,7 +269,7 @@ public sealed class TestCluster : IAsyncDisposable
         await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
         if (voters > 1)
         {
-            // The new voters count only with the founder until the joint configuration ends. Any later command follows that entry.
+            // Until the joint configuration ends, a quorum still needs the founder. A command committed now follows the entry that ends it.
             await _nodes[0].Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
             foreach (var consensus in _nodes.Select(static node => node.Consensus))
             {

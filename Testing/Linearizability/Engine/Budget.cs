@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>What a search may use.</summary>
+/// <summary>The resource limits of a search.</summary>
 /// <param name="Deadline">A <see cref="Stopwatch"/> timestamp.</param>
 /// <param name="BytesMax">The memory of its tables and states.</param>
 /// <param name="StepsMax">The number of its steps.</param>
@@ -21,7 +21,7 @@ internal readonly record struct Budget(long Deadline, long BytesMax, long StepsM
 
     public Budget Until(long deadline) => this with { Deadline = Math.Min(Deadline, deadline) };
 
-    /// <exception cref="BudgetException">The time is over, or the bytes are too many.</exception>
+    /// <exception cref="BudgetException">The deadline has passed, or the memory limit is exceeded.</exception>
     public void Require(long bytes = 0)
     {
         if (bytes > BytesMax || IsLate)
@@ -30,7 +30,7 @@ internal readonly record struct Budget(long Deadline, long BytesMax, long StepsM
         }
     }
 
-    /// <summary>Looks at the clock in some rounds of a fast loop.</summary>
+    /// <summary>Checks the budget on every 64th iteration, so that a hot loop rarely reads the clock.</summary>
     public void Poll(int round)
     {
         if (round % 64 == 63)

@@ -1,4 +1,6 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Leaves a computation whose <see cref="Budget"/> is used up. It becomes the verdict undecided, and never reaches a user.</summary>
+/// <summary>
+/// Aborts a computation whose <see cref="Budget"/> is used up. It becomes the verdict undecided, and never reaches a user.
+/// </summary>
 internal sealed class BudgetException : Exception;

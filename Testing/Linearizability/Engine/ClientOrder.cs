@@ -3,7 +3,10 @@ namespace Wetware.Linearizability.Engine;
 /// <summary>A client's calls follow each other, even if a coarse clock gives the end of one and the start of the next the same time.</summary>
 internal static class ClientOrder
 {
-    /// <summary>For each operation, the position of its client's previous one if only this rule orders them, or -1. Null if none has one.</summary>
+    /// <summary>
+    /// For each operation, the position of the same client's previous operation if that returned at exactly this one's invocation
+    /// time, or else -1. Times alone would treat such a pair as concurrent. Null if the history has no such pair.
+    /// </summary>
     public static int[]? Previous<TInput, TOutput>(Operation<TInput, TOutput>[] history, Budget budget)
     {
         int[]? previous = null;
@@ -16,7 +19,10 @@ internal static class ClientOrder
         return previous;
     }
 
-    /// <summary>Each operation with the last known one of its client. Those with equal times follow each other as in the history.</summary>
+    /// <summary>
+    /// Pairs each operation with the same client's latest earlier operation that has a known outcome. Operations with equal times
+    /// keep their order in the history.
+    /// </summary>
     public static IEnumerable<(int Before, int At)> Pairs<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Budget budget)
     {
         var last = new Dictionary<int, int>();
@@ -56,7 +62,8 @@ internal static class ClientOrder
             partition.Positions.ForEach(at => owners[at] = number);
         }
 
-        // All that the earliest return waits for was invoked before it, so times never stand in the way.
+        // Place operations in the order of their returns. Whatever must precede the earliest return was invoked before it, so only
+        // the client order, never the times, can form a cycle.
         var (wanted, isWanted) = (new Stack<int>(), new bool[partitions.Count]);
         foreach (var earliest in Enumerable.Range(0, history.Length).Where(at => history[at].IsKnown).OrderBy(at => history[at].End))
         {

@@ -1,6 +1,8 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>What is known about one kind of object, beyond its steps. It decides some histories in polynomial time.</summary>
+/// <summary>
+/// A specialized checker for one kind of object, such as a queue. It decides some histories in polynomial time, without a search.
+/// </summary>
 internal interface IMonitor<TInput, TOutput>
 {
     /// <summary>The verdict; null if the history is not of the form that the monitor decides.</summary>

@@ -30,12 +30,13 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         var early = wrong with { Invoked = long.MinValue };
         var isStale = checker.Check(With(others, early), quick) == Verdict.Linearizable;
 
-        // A write cannot go while a read of it stays, so the reads go first.
+        // Remove reads first: a write cannot be removed while a read of its value remains.
         var isRead = others.ToLookup(at => checker.Model.IsReadOnly?.Invoke(all[at].Input) == true);
         var reads = DeltaDebugging.Minimize<int>([.. isRead[true]], some => FailsAlike([.. isRead[false].Concat(some).Order()]), budget);
         var kept = DeltaDebugging.Minimize<int>([.. isRead[false].Concat(reads).Order()], FailsAlike, budget);
 
-        // The right output may be owed to an operation with an unknown outcome, which would then stay for no other reason.
+        // The corrected output may depend on an operation with an unknown outcome, which would be kept for that reason alone. Try a
+        // correction that uses only known operations.
         if (
             Corrected(With(Array.FindAll(kept, at => cut[at].IsKnown), wrong)) is { IsKnown: true } plainer
             && FailsAlikeWith(kept, plainer)
@@ -81,7 +82,7 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         var suspect = Array.IndexOf(returns, Suspect(all));
         while (low < high)
         {
-            // If the suspect is the culprit, two checks prove that.
+            // Probe the suspected operation first: if it is the culprit, two checks end the binary search.
             var middle = low <= suspect && suspect <= high ? Math.Min(suspect, high - 1) : (low + high) / 2;
             var time = all[returns[middle]].End;
             var verdict = checker.Check(Array.FindAll(Cut(all, returns[middle]), one => one.Invoked <= time), budget);
@@ -145,7 +146,10 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         return checker.Check([.. others, corrected], direct) == Verdict.Linearizable ? corrected : null;
     }
 
-    /// <summary>The last operation with an output that makes the history linearizable, or else with an unknown outcome.</summary>
+    /// <summary>
+    /// Returns the last operation with its output replaced by one that makes the history linearizable. If none is found, the
+    /// operation gets an unknown outcome.
+    /// </summary>
     private Operation<TInput, TOutput> Corrected(Operation<TInput, TOutput>[] history)
     {
         var last = history.Length - 1;

@@ -115,7 +115,10 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
         return verdict;
     }
 
-    /// <summary>The model may depend on the order in a dictionary, for example. Most do not, so this search gets no large budget.</summary>
+    /// <summary>
+    /// Searches again with exact comparison of states, for a model that depends on, say, the order of a dictionary. Most models do
+    /// not, so this search gets a small budget.
+    /// </summary>
     private bool PassesExactly(Operation<TInput, TOutput>[] operations, Budget budget)
     {
         try
@@ -126,7 +129,8 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
         }
         catch (Exception failure) when (failure is NotSupportedException or InvalidOperationException)
         {
-            // The fields of a linked collection form a cycle, and a read may return a copy that is equal only by content.
+            // Exact comparison can throw: a linked collection's fields form a cycle, or a read returns a copy that is equal only by
+            // content.
             return false;
         }
     }
@@ -145,7 +149,7 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
             var isKnown = operation.IsKnown && i != excused;
             (invoked[i], returned[i], _calls[i]) = (operation.Invoked, operation.End, Table.CallId(operation, isKnown));
 
-            // A read narrows the possible states of a nondeterministic model, so its place matters.
+            // Mark the calls that change nothing. In a nondeterministic model a known read does not count: it narrows the possible states.
             reads[i] =
                 model.IsReadOnly?.Invoke(operation.Input) == true
                     ? model.Step is not null || !operation.IsKnown

@@ -89,7 +89,7 @@ internal sealed class Schedule
         {
             Open[i] = Open[i] with { Slot = last.GetValueOrDefault(Open[i].Call, -1) };
 
-            // One that must wait for its client cannot always stand in for a later one.
+            // An open call that must follow its client's previous call is not interchangeable with a later equal call.
             if (Open[i].After < 0)
             {
                 last[Open[i].Call] = i;

@@ -158,7 +158,8 @@ internal sealed class Search
             return false;
         }
 
-        // If this call hides the open one before it, as a write hides a write, the order without that one is at least as good.
+        // Prune if this call overwrites the unobserved open call before it, as a write overwrites a write. The order without that
+        // open call reaches the same state, and is at least as good.
         if (_frames[_depth - 1].Unobserved is not Observed and var without && _transitions.Next(without, call.Call) == next)
         {
             return false;
@@ -238,7 +239,7 @@ internal sealed class Search
         } while (_schedule.HasClientOrder && _trail.Length > before);
     }
 
-    /// <summary>Whether the previous call of its client is linearized.</summary>
+    /// <summary>Whether the call may be linearized now: the call that it must follow by client order is linearized already.</summary>
     private bool IsDue(in ScheduledCall call, ReadOnlySpan<ulong> here, int p) =>
         call.After < p || Has(here, 1, _schedule.Returned[call.After].Slot);
 

@@ -37,7 +37,7 @@ internal static class Witness
         TState[] states = [model.Initial];
         foreach (var at in order)
         {
-            // A user's step may take any time, but a built-in one takes less than a look at the clock.
+            // A user's step may be slow, so check the deadline each time. A built-in step costs less than reading the clock, so only poll.
             if (model.IsBuiltIn)
             {
                 budget.Poll(at);

@@ -15,7 +15,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
     ExploreOptions options
 )
 {
-    /// <summary>The activities of client 0 that are no calls.</summary>
+    /// <summary>
+    /// The ids of client 0's two scheduler activities that are not calls: starting the clients, and disposing of the object.
+    /// </summary>
     private const int Starting = 1 << 20;
     private const int Disposing = Starting + 1;
 
@@ -37,7 +39,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <summary>The position of the call that has thrown the scheduler's failure.</summary>
     public int? Thrower { get; private set; }
 
-    /// <summary>A mistake of the test rather than of its object.</summary>
+    /// <summary>An exception from the test's own code, as opposed to the object under test.</summary>
     public ExceptionDispatchInfo? Mistake { get; private set; }
 
     public void Start(ConcurrentProgram<PlannedCall<TInput>> program) => Start(program, 0, () => Lead(program));
@@ -59,7 +61,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
             .Select(client => Start(program, client.Index, () => Perform(client.Index, client.Item)))
             .ToList();
 
-        // Any client may be the first.
+        // Reschedule here, so that client 0 does not always make the first call.
         scheduler.Begin(thread, Starting);
         scheduler.Reschedule(thread);
         Perform(0, program.Clients.FirstOrDefault([]));
@@ -118,7 +120,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
         }
     }
 
-    /// <summary>Does work of the test itself, unless the run is over.</summary>
+    /// <summary>
+    /// Runs the test's own code without preemption, and records an exception as a <c>Mistake</c>. Throws if the run has ended.
+    /// </summary>
     private T Atomically<T>(Func<T> work)
     {
         if (scheduler.IsAborting || scheduler.Failure is not null)

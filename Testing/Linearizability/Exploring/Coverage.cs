@@ -73,7 +73,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
 
     public void OnTimerFired(SiteId site) => _hasFired[site] = true;
 
-    /// <summary>What a package does in the background is its own business.</summary>
+    /// <summary>Tracks a task that the user's code has dropped. Tasks that packages drop are ignored.</summary>
     public void OnDiscarded(Task task, SiteId site)
     {
         if (!_ownPlaces.TryGetValue(site, out var place))

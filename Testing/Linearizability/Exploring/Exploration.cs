@@ -24,7 +24,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    /// <summary>How long the first hang waits for real I/O to show itself.</summary>
+    /// <summary>The real time that the first hang waits, in case its threads are only waiting for real I/O.</summary>
     private static readonly TimeSpan s_escapeTime = TimeSpan.FromMilliseconds(250);
 
     private static readonly string[] s_libraries =
@@ -101,7 +101,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
                 ).Shrink(shrinker);
                 var finding = least.Describe();
 
-                // To show a stack may load assemblies, which the sandbox can do only now.
+                // Format the exception now: printing a stack trace may load assemblies, which the sandbox cannot do later.
                 _ = finding.Exception?.ToString();
                 var text = _isScenario
                     ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
@@ -197,7 +197,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             && _scheduler.Failure?.GetBaseException() is TimeoutException or OperationCanceledException
         )
         {
-            // A stalled thread does not make a timeout wrong.
+            // Virtual time jumped while threads could run, so this timeout is no bug. Record it as a gap in the coverage.
             _coverage.Add(GapKinds.EarlyTimeout, _scheduler.Failure.GetBaseException().GetType().Name);
             return null;
         }

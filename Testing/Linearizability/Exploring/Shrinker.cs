@@ -5,7 +5,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>Shrinks the calls of a failure, and then its switches. A simpler program gets the failing schedule first, and then random ones.</summary>
+/// <summary>
+/// Shrinks a failure: first its calls, then its thread switches. Each simpler program is tried with the failing schedule first, and
+/// then with random schedules.
+/// </summary>
 internal sealed class Shrinker<TState, TInput, TOutput>(
     Exploration<TState, TInput, TOutput> exploration,
     Failure<TInput> first,
@@ -14,13 +17,13 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
     int clientsMax
 )
 {
-    /// <summary>A program of this size is not worth mutating.</summary>
+    /// <summary>A program with at most this many calls is not mutated: it is small enough.</summary>
     private const int FewCalls = 4;
 
-    /// <summary>Nor is a larger one than this, which needs its calls to fill the object.</summary>
+    /// <summary>A program with more calls than this is not mutated: it probably needs them to fill the object.</summary>
     private const int ManyCalls = 16;
 
-    /// <summary>Mutations in a row that may pass, for each call beyond the few.</summary>
+    /// <summary>How many mutations are tried before giving up, for each call beyond <c>FewCalls</c>.</summary>
     private const int MutationsPerCall = 100;
 
     private const int QuickSchedules = 20;
@@ -46,7 +49,7 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
             ShrinkSwitches();
         }
 
-        // Another way into the failure may need fewer switches.
+        // Search for other failing schedules of the same program: one of them may shrink to fewer switches.
         for (var round = 0; round < 8 && _least.Switches.Length > 1 && HasBudget; round++)
         {
             var before = _least;
@@ -78,7 +81,10 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
             exploration.Try(program, new ReplayStrategy(_least.Switches), _least.Seed) ?? exploration.Search(program, schedules);
     }
 
-    /// <summary>Ways out of a local minimum: a push may only go together with its pop, or if another call changes its place or its kind.</summary>
+    /// <summary>
+    /// Random smaller programs, to escape a local minimum. Each drops one or two calls, and may move or replace others. For
+    /// example, a push may be removable only together with its pop.
+    /// </summary>
     private IEnumerable<ConcurrentProgram<PlannedCall<TInput>>> Mutations(ConcurrentProgram<PlannedCall<TInput>> program)
     {
         for (var left = program.Count > ManyCalls ? 0 : MutationsPerCall * (program.Count - FewCalls); left > 0; left--)
@@ -110,7 +116,10 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
         }
     }
 
-    /// <summary>A call that prepares the object may do more harm as a client of its own, so that another call can go.</summary>
+    /// <summary>
+    /// Smaller programs in which one setup call moves to a new concurrent client, and one other call is removed. The extra
+    /// concurrency may trigger the same bug with fewer calls.
+    /// </summary>
     private IEnumerable<ConcurrentProgram<PlannedCall<TInput>>> MoreConcurrent(ConcurrentProgram<PlannedCall<TInput>> program) =>
         from moved in program.Before
         where program.Count is > FewCalls and <= ManyCalls && program.Clients.Length < clientsMax
@@ -119,7 +128,10 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
         let thread = program.Clients.Select(static calls => calls[0].Thread).DefaultIfEmpty().Max() + 1
         select ConcurrentProgram<PlannedCall<TInput>>.Of([.. rest[..^1], [moved with { Thread = thread }], rest[^1]]);
 
-    /// <summary>This has a share of its own, so that a long search for fewer calls still ends with a short schedule.</summary>
+    /// <summary>
+    /// Removes thread switches from the failing schedule. This phase has a budget of its own, so that a long search for fewer calls
+    /// still ends with a short schedule.
+    /// </summary>
     private void ShrinkSwitches()
     {
         var end = exploration.Effort + (budget / 8);

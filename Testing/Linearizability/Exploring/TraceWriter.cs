@@ -87,7 +87,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
                 )
                 .Select(SiteOf);
 
-            // A suspended method is on no stack, but its await is among the last steps that were made for the thread.
+            // A suspended async method is on no stack, so find its await among the thread's latest steps in the trace.
             var awaits = steps
                 .Reverse()
                 .Where(step => step.Origin == thread)

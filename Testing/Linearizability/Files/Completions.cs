@@ -5,7 +5,7 @@ internal sealed class Completions
 {
     private readonly Structure _values = new();
 
-    /// <summary>Whether the completion's value is more than the argument again.</summary>
+    /// <summary>Whether the completion has a value that differs from the call's argument, and so is an output.</summary>
     public bool HasOwnValue(Operation<FileCall, bool> one) =>
         one is { IsKnown: true, Input: { Value: not null } call } && !_values.AreEqual(call.Value, call.Argument);
 

@@ -90,7 +90,9 @@ internal sealed class EventPairing
         }
     }
 
-    /// <summary>Does what needs all events.</summary>
+    /// <summary>
+    /// Finishes after the last event: rejects overlapping calls of one process, expands drains, and ranks the events by time.
+    /// </summary>
     public void End(Budget budget)
     {
         foreach (var (before, at) in HasIntervals ? ClientOrder.Pairs(Operations, budget) : [])
@@ -152,7 +154,7 @@ internal sealed class EventPairing
         return _stamps.Count - 1;
     }
 
-    /// <summary>A process keeps its number, unless another has that already.</summary>
+    /// <summary>The client id of a process: its own number if that is a free int, and otherwise an unused one.</summary>
     private int ClientOf(object process)
     {
         if (!_clients.TryGetValue(process, out var client))

@@ -67,7 +67,7 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
             StrayOutput = type is null or "ok" && result is null ? Array.Find(s_otherOutputs, IsStray) : null,
         };
 
-        // The sum after an add may equal its argument, and is an output all the same.
+        // Whether the field holds an output that would be ignored. The sum after an add counts, even if it equals the argument.
         bool IsStray(string name) =>
             field(name) is { } other
             && (name, other) is not (("ok" or "success", true) or (_, "ok" or "OK"))

@@ -77,7 +77,8 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
 
     private CheckResult CheckCounter()
     {
-        // Increments that return 1, 2, 2 have outputs, although the first looks like its argument.
+        // Decide for the whole file whether adds return sums. Increments by 1 that return 1, 2, 2 do, although the first result
+        // looks like an echo of its argument.
         var hasSums = Array.Exists(calls, one => one.Input.Function == "add" && _outputs.HasOwnValue(one));
         return Check(Model.Counter((_initial ?? 0L) as long? ?? throw BadInitial("a whole number")), Counter);
 
@@ -95,7 +96,7 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
 
     private (LockCall, bool) Lock(Recorded one)
     {
-        // A line that is a whole call has one value. True or false there is no owner.
+        // A line that describes a whole call has only one value. If that is a boolean, it is the output, not the lock's owner.
         var (owner, flag) = one.Input is { Argument: bool }
             ? (null, _outputs.Read(one) as bool?)
             : (one.Input.Argument, _outputs.Flag(one));

@@ -31,7 +31,8 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
             }
         }
 
-        // A mismatch only adds a condition, and an unknown read only removes one.
+        // Try the other interpretation only where it could change the verdict. Treating a failed swap as a mismatch can only turn a
+        // pass into a failure, and treating a null read as unknown can only do the opposite.
         if (chosen.FailedSwapIsMismatch is null && events.IsTextLog != passes && calls.Exists(IsFailedSwap))
         {
             Compare(
@@ -85,7 +86,7 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
     private static bool IsFailedSwap(Operation<FileCall, bool> one) =>
         one is { Outcome: CallOutcome.Failed, Input: { Function: "cas", HasError: false, Value: not string } };
 
-    /// <summary>Only with independent keys does a call that needs no argument have one.</summary>
+    /// <summary>Whether the call shows that the file uses independent keys, such as a read with the argument [key, null].</summary>
     private static bool ShowsKey(Operation<FileCall, bool> one) =>
         one.Input switch
         {
@@ -162,7 +163,10 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
         return new FileModels(calls, meaning, keepsClientOrder: isByTime || events.HasIntervals, options, limit).Check(model);
     }
 
-    /// <summary>The calls with the times of their events; null if those are no clock.</summary>
+    /// <summary>
+    /// The calls, timed by the file's timestamps instead of its line order. Null if there are none, or if a call would return
+    /// before its invocation.
+    /// </summary>
     private Operation<FileCall, bool>[]? ByTime()
     {
         if (events.Clock is not { } clock)

@@ -16,10 +16,12 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     CancellationToken cancellationToken
 )
 {
-    /// <summary>How many times more runs a simpler program gets. Missing its failure leaves the report longer than necessary.</summary>
+    /// <summary>
+    /// The factor by which a candidate gets more runs during shrinking. Missing its failure makes the report longer than necessary.
+    /// </summary>
     private const int ShrinkEffort = 5;
 
-    /// <summary>A program of this size is not worth repeating a pass for.</summary>
+    /// <summary>A shrinking pass is not repeated for a program with at most this many calls.</summary>
     private const int FewCalls = 4;
 
     private const int RunsDefault = 2_000;
@@ -97,7 +99,8 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
                     }
                 }
 
-                // If even the failing program passes, other work may keep its threads apart. Then the pass has proved nothing.
+                // Rerun the failing program. If it passes too, load on the host may be keeping its threads from overlapping. Then
+                // this shrinking pass has proved nothing, and is repeated.
                 if (
                     !triesAgain
                     && effort == ShrinkEffort

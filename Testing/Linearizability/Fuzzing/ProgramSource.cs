@@ -56,7 +56,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
             first.AddRange(Apply(call) ? [call] : []);
         }
 
-        // What a resize has lost shows only when it is asked for, or when the object is emptied.
+        // An item lost in a resize shows only when it is read, so half of the programs end with calls that empty the object.
         var (clients, last) = (program.Clients.SelectMany(static client => client).ToArray(), new List<TInput>(program.After));
         Array.ForEach(clients, call => Apply(call));
         for (var left = random.Chance(0.5) ? first.Count + clients.Length : 0; left > 0; left--)

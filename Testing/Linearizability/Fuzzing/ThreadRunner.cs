@@ -80,7 +80,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
         }
         catch (Exception failure) when (failure.GetBaseException() is ThreadInterruptedException)
         {
-            // Its run is abandoned, and other threads take over.
+            // The thread was interrupted because its run was abandoned. New threads replace it.
             return;
         }
     }
@@ -166,7 +166,10 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 
         public TSystem System { get; set; } = default!;
 
-        /// <summary>A thread may sleep when a meeting ends, so the first to leave it spins until a second one does.</summary>
+        /// <summary>
+        /// Spins until a second thread has left the barrier, or for a short time. A waiting thread may be asleep when the barrier
+        /// opens, and the first thread would otherwise make all its calls alone.
+        /// </summary>
         public void AwaitPartner(int meeting)
         {
             var (second, started) = ((meeting / 2 * threads) + Math.Min(2, threads), Stopwatch.GetTimestamp());
@@ -180,7 +183,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
             }
         }
 
-        /// <summary>Waits until all threads have arrived for the given time. Returns false if the batch is abandoned.</summary>
+        /// <summary>A barrier: waits until all threads have arrived for the n-th time. Returns false if the batch is abandoned.</summary>
         public bool Meet(int meeting)
         {
             Interlocked.Increment(ref _arrivals);

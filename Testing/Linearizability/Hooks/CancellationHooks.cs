@@ -43,7 +43,7 @@ internal static class CancellationHooks
             return;
         }
 
-        // This throws if it is disposed.
+        // Reading the token throws if the source is disposed.
         _ = source.Token;
         Disarm(source);
         thread.Scheduler.Attached[source] = ClockHooks.Timeouts.CreateTimer(

@@ -108,7 +108,7 @@ internal static class ClockHooks
 
     private sealed class VirtualStopwatch : Stopwatch
     {
-        /// <summary>The elapsed ticks. While it runs, less the current timestamp.</summary>
+        /// <summary>The elapsed ticks. While the stopwatch runs, add the current timestamp to get them.</summary>
         public long Ticks { get; set; }
     }
 

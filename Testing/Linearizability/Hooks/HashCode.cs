@@ -46,7 +46,7 @@ internal struct HashCode
 
     public readonly int ToHashCode()
     {
-        // A negative seed inverts the hashes of its complement.
+        // The seed ~s gives the bitwise inverse of the hashes that the seed s gives.
         var seed = VirtualHost.Current?.HashSeed ?? 0;
         return (int)Mix(Mix(_state, seed ^ (seed >> 31)), 0) ^ (seed >> 31);
     }

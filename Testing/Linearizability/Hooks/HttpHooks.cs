@@ -28,7 +28,7 @@ internal static class HttpHooks
     public static void set_Timeout(HttpClient client, TimeSpan timeout)
 #pragma warning restore CA1707, IDE1006
     {
-        // This throws if the value is invalid, or the client has sent a request.
+        // The real setter validates: it throws if the value is invalid, or if the client has sent a request.
         client.Timeout = timeout;
         if (s_deadlines.TryGetValue(client, out var deadline))
         {

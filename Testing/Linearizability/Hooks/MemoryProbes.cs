@@ -31,7 +31,7 @@ internal static class MemoryProbes
 
     public static void OfMemory<T>(ReadOnlyMemory<T> memory, int count, Use use)
     {
-        // To ask a manager for its memory would run code that the test has not called.
+        // Skip memory that a MemoryManager owns: asking the manager for its array would run code that the test has not called.
         if (
             !MemoryMarshal.TryGetMemoryManager<T, System.Buffers.MemoryManager<T>>(memory, out _)
             && MemoryMarshal.TryGetArray(memory, out var segment)

@@ -126,7 +126,10 @@ internal static class MonitorHooks
         ForgetReleased();
     }
 
-    /// <summary>The factory runs under a lock inside the core library, at which no second thread may arrive.</summary>
+    /// <summary>
+    /// Runs the factory under a lock that the scheduler controls. Otherwise, a second thread would block on the lazy value's
+    /// internal lock, which the scheduler cannot see.
+    /// </summary>
     [Replaces]
     public static T Value<T>(Lazy<T> lazy) =>
         lazy.IsValueCreated

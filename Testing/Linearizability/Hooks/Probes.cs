@@ -62,7 +62,10 @@ internal static class Probes
         }
     }
 
-    /// <summary>Follows the operands. Threads can switch here if one of them is watched, or if the call is a point anyway.</summary>
+    /// <summary>
+    /// Called after the probes of a call's operands. Threads can switch here if the race detector watches an operand, or if the
+    /// call is a preemption point anyway.
+    /// </summary>
     public static void Call(int site, bool isPoint)
     {
         if (ControlledThread.Current is { } thread)
@@ -101,7 +104,7 @@ internal static class Probes
         }
     }
 
-    /// <summary>An exception in a bare continuation would end the process.</summary>
+    /// <summary>Wraps a continuation, so that its exception fails the run instead of ending the process.</summary>
     public static Action Guard(Action continuation) =>
         () =>
         {

@@ -7,7 +7,10 @@ namespace Wetware.Linearizability.Hooks;
 /// <summary>Semaphores, events, and the locks whose state only an attempt reveals.</summary>
 internal static class SignalHooks
 {
-    /// <summary>A thread queues behind async waiters. If there are none, a release prefers it to those that come later.</summary>
+    /// <summary>
+    /// Waits in the scheduler. As with the real semaphore, the thread queues behind existing async waiters. If there are none, a
+    /// release prefers the thread to async waiters that arrive later.
+    /// </summary>
     [Replaces]
     public static bool Wait(SemaphoreSlim semaphore, WaitLimit limit)
     {
@@ -23,7 +26,7 @@ internal static class SignalHooks
             return wait.IsCanceled ? throw new OperationCanceledException(limit.Token) : wait.GetAwaiter().GetResult();
         }
 
-        // This throws if it is disposed.
+        // The real wait throws if the semaphore is disposed.
         _ = semaphore.Wait(0, limit.Token);
         WaitersOf(semaphore)++;
         try
@@ -169,7 +172,10 @@ internal static class SignalHooks
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "m_waitCount")]
     private static extern ref int WaitersOf(SemaphoreSlim semaphore);
 
-    /// <summary>Any thread can take a signal for the waiter, once.</summary>
+    /// <summary>
+    /// Waits for handles in the scheduler. Any thread may evaluate the condition, which consumes the signal for the waiter. The
+    /// result is kept, so that only one signal is consumed.
+    /// </summary>
     private static int Take(WaitHandle[] handles, WaitLimit limit, Func<int, int> wait)
     {
         var taken = wait(0);

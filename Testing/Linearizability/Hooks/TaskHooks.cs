@@ -84,7 +84,8 @@ internal static class TaskHooks
     [Replaces]
     public static T GetResult<T>(ref TaskAwaiter<T> awaiter) => Polled(awaiter, static one => one.IsCompleted).GetResult();
 
-    // With ForceYielding, these two never say that they are completed. Their first field is their task, as the runtime itself assumes.
+    // With ForceYielding, these two awaiters never report IsCompleted, so poll their task. It is their first field, as the runtime
+    // itself assumes.
     [Replaces]
     public static void GetResult(ref ConfiguredTaskAwaitable.ConfiguredTaskAwaiter awaiter) =>
         Polled(awaiter, HasCompletedTask).GetResult();
@@ -125,7 +126,10 @@ internal static class TaskHooks
     public static TTask Ended<TTask>(TTask task)
         where TTask : Task => Polled(task, static one => one.IsCompleted);
 
-    /// <summary>A real wait, even of no time, would hand the thread's local queue to the pool.</summary>
+    /// <summary>
+    /// Waits in the scheduler, and returns false after a timeout. It avoids the real wait, which even with a zero timeout would
+    /// hand the thread's local work queue to the thread pool.
+    /// </summary>
     private static bool Ends(object resource, WaitLimit limit, Func<bool> hasEnded)
     {
         if (limit.Await(resource, hasEnded) != 0 || hasEnded())
@@ -145,7 +149,10 @@ internal static class TaskHooks
         return awaiter;
     }
 
-    /// <summary>The source of a value task may be rewritten code, which the scheduler cannot poll.</summary>
+    /// <summary>
+    /// Waits for an awaiter through its completion callback. A value task's source may be rewritten code, which the scheduler must
+    /// not poll.
+    /// </summary>
     private static T Notified<T>(T awaiter)
         where T : ICriticalNotifyCompletion
     {

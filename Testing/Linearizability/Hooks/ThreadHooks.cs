@@ -37,7 +37,7 @@ internal static class ThreadHooks
     [Replaces(typeof(Thread))]
     public static Thread NewThread(ParameterizedThreadStart body) => NewThread(body, 0);
 
-    /// <summary>The object is never started. It stands for a controlled thread.</summary>
+    /// <summary>Creates a thread object that stands for a controlled thread. The real thread is never started.</summary>
     [Replaces(typeof(Thread))]
     public static Thread NewThread(ParameterizedThreadStart body, int stackBytes)
     {
@@ -145,14 +145,14 @@ internal static class ThreadHooks
         return true;
     }
 
-    /// <summary>Only a delay. The loop around it lets others run.</summary>
+    /// <summary>Does nothing on a controlled thread: the caller's loop already lets other threads run.</summary>
     [Replaces(typeof(Thread))]
     public static void SpinWait(int iterations) => Thread.SpinWait(ControlledThread.Current is null ? iterations : 0);
 
     [Replaces]
     public static void SpinOnce(ref SpinWait spinner)
     {
-        // Its only field is its count.
+        // Increment the spin count, which is the only field of SpinWait.
         Unsafe.As<SpinWait, int>(ref spinner)++;
         if (NextSpinWillYield(ref spinner))
         {

@@ -25,7 +25,8 @@ internal static class TornWrites
 
         var parts = Math.Min(words, PartsMax);
 
-        // A load is one step here. A real one can take the old first word and the new second one, which is what the reverse order leaves.
+        // Sometimes store the parts in reverse. A simulated load is atomic, but a real one can see the old first word and the new
+        // second word. Only a reversed store exposes that combination.
         var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1;
         for (var stored = 0; stored < parts; stored++)
         {

@@ -77,7 +77,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
 
     public bool? Replays(Operation<QueueCall<T>, object?>[] history, List<int> order)
     {
-        // Without an order, the values that a known dequeue takes wait apart from those that are left for the unknown ones.
+        // For an unordered queue, keep the values that known dequeues return apart from the rest, which are left for unknown dequeues.
         var (values, queue) = (new Structure(), new Queue<T?>());
         var named = isOrdered
             ? []
@@ -246,7 +246,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
                 return false;
             }
 
-            // From here on, it starts at the first moment at which the queue can be empty.
+            // Move the start of the empty dequeue to the first moment at which the queue can be empty.
             _empties[i] = (Math.Max(invoked, end), returned, at);
         }
 

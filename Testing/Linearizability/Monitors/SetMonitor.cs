@@ -44,7 +44,10 @@ internal sealed class SetMonitor<T>(ImmutableHashSet<T> initial, bool readsAll) 
         }
     }
 
-    /// <summary>The element changes only when a return demands it, through the call that returns first among those that can change it.</summary>
+    /// <summary>
+    /// Orders the calls on one element greedily. The element is added or removed only when a returning call requires that, and then
+    /// by the pending add or remove that returns first.
+    /// </summary>
     private bool OrderElement(Operation<SetCall<T>, object?>[] history, List<int> order)
     {
         var all = Enumerable.Range(0, history.Length);

@@ -21,7 +21,10 @@ internal sealed record Extent(Array? Array, long Start, long Bytes)
         return start >= 0 && count > 0 ? new(array, start * size, count * size) : null;
     }
 
-    /// <summary>The collector may move an array meanwhile, but not if the span is in it, and never onto the span.</summary>
+    /// <summary>
+    /// Whether two ranges share a byte. Comparing addresses is safe although the garbage collector may move an array: it cannot
+    /// move one that contains the pinned span, or move one onto the span.
+    /// </summary>
     public bool Overlaps(Extent other) =>
         Array is not null && other.Array is not null
             ? Array == other.Array && Overlap(Start, Bytes, other.Start, other.Bytes)

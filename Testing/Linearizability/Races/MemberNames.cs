@@ -12,23 +12,23 @@ internal static class MemberNames
     public const string Enumerated = "GetEnumerator";
     public const string Written = "Write";
 
-    /// <summary>A collection is only asked for its count, but a query is run.</summary>
+    /// <summary>The call asks for the argument's count. That is harmless for a collection, but runs a lazy query.</summary>
     public const string Counted = "get_Count";
 
-    /// <summary>It is read with the values of its properties.</summary>
+    /// <summary>The call reads the argument and the values of its properties, as a serializer does.</summary>
     public const string Serialized = "ToJson";
 
-    /// <summary>It is a delegate, whose method may be one of the base library.</summary>
+    /// <summary>The call invokes a delegate, whose target may be a method of the base library.</summary>
     public const string Invoked = "Invoke";
 
-    /// <summary>They look at one word or at nothing that changes, or are thread-safe.</summary>
+    /// <summary>Members that cannot race: they read one word or immutable state, or are thread-safe.</summary>
     private static readonly string[] s_harmless = Words(
         "get_Count get_Length get_Capacity get_Comparer get_Keys get_Values get_Current get_SyncRoot get_IsReadOnly get_IsSynchronized "
             + "get_IsFixedSize get_Can get_Encoding get_NewLine get_FormatProvider get_HashSize get_Options get_UnorderedItems add_ remove_ "
             + "GetType GetHashCode Equals AsReadOnly GetAlternateLookup TryGetAlternateLookup Finalize"
     );
 
-    /// <summary>They begin like a read.</summary>
+    /// <summary>Members that write, although their names begin like those of reads.</summary>
     private static readonly string[] s_writes = Words(
         "GetHashAndReset TryGetHashAndReset GetOrAdd GetOrCreate GetValueRefOrAddDefault GetSpan GetMemory GetBytes GetChars GetItems "
             + "GetHexString"

@@ -105,7 +105,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         }
     }
 
-    /// <summary>The collection may be rewritten, and no thread may switch in here.</summary>
+    /// <summary>Visits the items or children of an object without preemption, because enumerating them may run rewritten code.</summary>
     private void VisitParts(ControlledThread thread, Func<object, IEnumerable> find, object whole, string member, List<Access> accesses)
     {
         thread.AtomicDepth++;
@@ -126,7 +126,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     private Effect EffectOf(Type type, string member)
     {
-        // The names are literals.
+        // Member names are interned string literals, so they can be compared by reference.
         var members = _effects.GetValueOrDefault(type) ?? (_effects[type] = new(ReferenceEqualityComparer.Instance));
         return members.GetValueOrDefault(member) ?? (members[member] = Describe(type, member));
     }
@@ -149,7 +149,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     {
         if (type.IsArray)
         {
-            // Other uses come with their ranges. See MemoryOperands.
+            // Other uses of an array are reported with their element ranges. See MemoryOperands.
             return name is MemberNames.Enumerated or MemberNames.Serialized ? new(Use.Read, [], "") : Effect.Nothing;
         }
 
@@ -189,7 +189,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     private static Effect DescribeUnsafe(Type type, string member)
     {
-        // A wrapper that is told to leave its stream open is disposed after the lock around its use.
+        // Disposing a wrapper is no use of its inner stream: a wrapper that leaves the stream open is often disposed outside the lock.
         var use = ThreadSafety.UseOf(type, member);
         var inner = use == Use.None || member is "Dispose" or "DisposeAsync" or "Close" ? [] : Parts.InnerOf(type);
         return new(use, inner, use == Use.Write ? MemberNames.Written : MemberNames.Enumerated)

@@ -51,7 +51,9 @@ internal static class Parts
         : typeof(IList).IsAssignableFrom(type) || type.Namespace == "System.Collections.Generic" ? ItemsOf
         : null;
 
-    /// <summary>Whether a read fills it, as that of the matches of a regular expression does until the last is found.</summary>
+    /// <summary>
+    /// Whether reading the object changes it. A <c>MatchCollection</c> finds its matches lazily, until it has the last one.
+    /// </summary>
     public static bool IsFilledByReads(object one) =>
         one is System.Text.RegularExpressions.MatchCollection
         && one.GetType().GetField("_done", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one) is false;

@@ -29,7 +29,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <summary>The names of the files and native libraries of this run, which stand for them as targets.</summary>
     private readonly HashSet<string> _outside = [];
 
-    /// <summary>The accesses before which threads are stopped, and those that the running one is collecting.</summary>
+    /// <summary>
+    /// The accesses that stopped threads are about to make, followed by those collected for the running thread's next call.
+    /// </summary>
     private readonly List<Access> _pending = [];
     private int _run;
     private int _time;
@@ -89,7 +91,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <param name="isPoint">Whether threads can switch here even if no operand is watched.</param>
     public void Call(ControlledThread thread, SiteId site, bool isPoint)
     {
-        // Those of the running thread are the last.
+        // The running thread's accesses are at the end of the list.
         for (var at = _pending.Count - 1; at >= 0 && _pending[at].Thread == thread; at--)
         {
             var access = _pending[at] = _pending[at] with { Site = site };
@@ -145,7 +147,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
             return;
         }
 
-        // The address of a span says nothing after its call.
+        // Keep no history for a span: its address is meaningful only during the call, while it is pinned.
         if (access.Target is Extent)
         {
             return;

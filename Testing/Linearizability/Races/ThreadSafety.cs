@@ -115,7 +115,7 @@ internal static class ThreadSafety
             "CopyTo" or "CopyToAsync" when typeof(Stream).IsAssignableFrom(type) => Use.Write,
             "Encrypt" or "Decrypt" when type.Name is "AesGcm" or "AesCcm" or "ChaCha20Poly1305" => Use.Write,
 
-            // It supports one writer beside any readers.
+            // A Hashtable supports one writer together with any number of readers.
             "get_Item" or "Contains" or "ContainsKey" when typeof(Hashtable).IsAssignableFrom(type) => Use.None,
             "Dispose" when typeof(IEnumerator).IsAssignableFrom(type) => Use.None,
             _ => MemberNames.UseOf(member),

@@ -131,7 +131,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {
-                // A model need not know a call that the system refuses.
+                // The model may throw for a call that the system refused. Then that call explains nothing.
                 return false;
             }
         }

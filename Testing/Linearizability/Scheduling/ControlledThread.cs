@@ -39,10 +39,12 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public int Steps { get; set; }
 
-    /// <summary>Its last site, or the one before which it is stopped.</summary>
+    /// <summary>The site (place in the code) that the thread passed last, or before which it is stopped.</summary>
     public SiteId Site { get; set; }
 
-    /// <summary>What it waits for; null if it can run. Any thread may ask, so it must not call rewritten code.</summary>
+    /// <summary>
+    /// The condition that the thread waits for; null if it can run. Any thread may evaluate it, so it must not call rewritten code.
+    /// </summary>
     public Func<bool>? Until { get; set; }
 
     /// <summary>The lock, task or other object that it waits for.</summary>
@@ -51,7 +53,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The mode in which it asks for a lock that has several.</summary>
     public object? Request { get; set; }
 
-    /// <summary>How often others ran although it could have.</summary>
+    /// <summary>How often the scheduler chose another thread although this one could run.</summary>
     public int PassedOver { get; set; }
 
     /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>
@@ -59,7 +61,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public List<object> Locks { get; } = [];
 
-    /// <summary>What happens before its next step.</summary>
+    /// <summary>The vector clock of the accesses that happen before the thread's next step.</summary>
     public VectorClock Clock { get; set; }
 
     /// <summary>Its entry in vector clocks; negative until it needs one.</summary>

@@ -33,7 +33,7 @@ internal sealed class FailedAssertions
         {
             _failed.Add(thrown);
 
-            // Assert.ThrowsAsync does not expect its own failure.
+            // Find out whether a method such as Assert.ThrowsAsync threw this itself. Its own failure is not an expected exception.
             var thrower = stack.SkipWhile(static one =>
                 SpaceOf(one) == "System" || one.Module == typeof(FailedAssertions).Module || one.Module.Name == "Wetware.Testing.dll"
             );

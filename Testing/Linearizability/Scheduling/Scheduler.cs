@@ -15,13 +15,15 @@ internal sealed class Scheduler : IDisposable
     /// <summary>What a choice of the next thread costs, in steps. About its real cost, so that a limit of steps is one of time.</summary>
     private const int ChoiceSteps = 50;
 
-    /// <summary>Rounds of a loop without a write after which it is taken for a spin, and lets others run.</summary>
+    /// <summary>Loop iterations without a write after which the loop counts as spinning, and yields to other threads.</summary>
     private const int SpinRounds = 64;
 
     /// <summary>Steps after which any loop lets others run.</summary>
     private const int QuantumSteps = 2_000;
 
-    /// <summary>Steps of spinning after which it is taken for a wait for a distant timer.</summary>
+    /// <summary>
+    /// Steps without progress after which the threads are assumed to spin for a distant timer, so the clock may jump to it.
+    /// </summary>
     private const int DistantTimerSteps = 500_000;
 
     /// <summary>How often a thread may be passed over, whatever the strategy wants. Without fairness, each spin lock would be a livelock.</summary>
@@ -30,7 +32,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Aborts that a thread may swallow. Then it is left parked.</summary>
     private const int AbortsMax = 100;
 
-    /// <summary>The time that may pass in a run while threads could run. So short timeouts race with them in each schedule.</summary>
+    /// <summary>The virtual time that may pass in a run while threads could run, so that short timeouts race with those threads.</summary>
     private static readonly TimeSpan s_slackMax = TimeSpan.FromMilliseconds(100);
 
     private readonly List<Carrier> _carriers = [];
@@ -62,7 +64,7 @@ internal sealed class Scheduler : IDisposable
         Running = _clock = new(this, -1, "clock", static () => { });
     }
 
-    /// <summary>Whether the time waits for all threads that can run.</summary>
+    /// <summary>Whether virtual time stands still while any thread can run.</summary>
     public bool HasExactTimers { get; set; }
 
     /// <summary>The longest jump of time to a distant timer while threads could run.</summary>
@@ -91,7 +93,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The first <see cref="Limits.TraceStepsMax"/> steps of the run.</summary>
     public List<Step> Trace { get; } = [];
 
-    /// <summary>What the code that calls the scheduler knows about objects of this run.</summary>
+    /// <summary>Per-run state that the hooks attach to objects, such as the timer of a cancellation source.</summary>
     public Dictionary<object, object> Attached { get; } = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The steps of all runs.</summary>
@@ -410,7 +412,7 @@ internal sealed class Scheduler : IDisposable
         var next = Pick(thread, reason);
         if (next == thread)
         {
-            // A preemption that finds nobody else is not recorded, so it must leave no trace.
+            // A preemption that finds no other thread is not recorded in the schedule, so it must not start a new time slice.
             if (reason != Reason.Preempted)
             {
                 BeginSlice();
@@ -473,7 +475,7 @@ internal sealed class Scheduler : IDisposable
             {
                 _candidates.Add(thread);
 
-                // The thread that has run last has ended its wait.
+                // A wait that has just ended was ended by the previous thread, so that thread's accesses happen before the waiter's.
                 thread.Clock = thread.Until is not null && thread.PassedOver == 0 ? thread.Clock.Join(previous.Clock) : thread.Clock;
             }
         }
@@ -489,7 +491,10 @@ internal sealed class Scheduler : IDisposable
         }
     }
 
-    /// <summary>Under an observer, timers fire in their order: the clock waits until the work of the last one has begun.</summary>
+    /// <summary>
+    /// Whether a timer is close enough to fire while threads could run. With an observer, timers fire in order: the next timer is
+    /// not near until the work of the previous one has begun.
+    /// </summary>
     private bool IsNear(VirtualTimer timer) =>
         timer.Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)
         && (Observer is null || !_candidates.Exists(static thread => thread.IsDue));
@@ -607,7 +612,7 @@ internal sealed class Scheduler : IDisposable
 
     private Halt AwaitHalt()
     {
-        // A suspension of the whole process, however long, uses up only one part of the timeout.
+        // Wait in parts, so that a suspension of the whole process, however long, uses up only one part of the timeout.
         const int Parts = 4;
         var idleParts = 0;
         for (var seen = Steps; !_caller.Park(_watchdog / Parts); seen = Steps)

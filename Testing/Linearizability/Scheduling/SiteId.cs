@@ -20,15 +20,15 @@ internal enum SiteTraits
 {
     None = 0,
 
-    /// <summary>It is in the base library.</summary>
+    /// <summary>The site is in the base library.</summary>
     InLibrary = 1,
 
-    /// <summary>It certainly changes memory.</summary>
+    /// <summary>The site certainly changes memory.</summary>
     Writes = 2,
 
-    /// <summary>It is no step of synchronization, such as taking a lock or an atomic operation.</summary>
+    /// <summary>The site is a plain access, not synchronization such as taking a lock or an atomic operation.</summary>
     Plain = 4,
 
-    /// <summary>It only starts or awaits a task.</summary>
+    /// <summary>The site only starts or awaits a task.</summary>
     Awaits = 8,
 }

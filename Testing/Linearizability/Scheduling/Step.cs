@@ -5,19 +5,19 @@ internal enum StepKind
     /// <summary>The thread runs the instruction at the site.</summary>
     Access,
 
-    /// <summary>It is stopped before the instruction at the site.</summary>
+    /// <summary>The thread is stopped before the instruction at the site.</summary>
     Preemption,
 
-    /// <summary>It cannot continue.</summary>
+    /// <summary>The thread cannot continue.</summary>
     Wait,
 
     /// <summary>The clock jumps to the next timer.</summary>
     Time,
 
-    /// <summary>It starts a call of the test.</summary>
+    /// <summary>The thread starts a call of the test.</summary>
     Invoke,
 
-    /// <summary>It ends that call.</summary>
+    /// <summary>The thread ends a call of the test.</summary>
     Return,
 }
 

@@ -28,12 +28,12 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     /// <summary>Whether it fires only when no thread can run, or it is near.</summary>
     public bool IsGuard { get; private set; }
 
-    /// <summary>What happens before its callback.</summary>
+    /// <summary>The vector clock of the accesses that happen before the timer's callback.</summary>
     public VectorClock Clock { get; private set; }
 
     public bool Change(TimeSpan dueTime, TimeSpan period)
     {
-        // A finalizer may call this.
+        // Ignore calls from outside this run, such as from a finalizer.
         if (_isDisposed || ControlledThread.Current?.Scheduler != scheduler)
         {
             return false;
@@ -43,7 +43,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         Arm(dueTime);
         if (dueTime >= TimeSpan.Zero && scheduler.Observer is { } observer)
         {
-            // A callback is the same work wherever its timer is set again.
+            // A callback timer keeps the site that first set it, because it starts the same work wherever it is set again.
             _site = role == TimerRole.Callback && _site != default ? _site : ControlledThread.Current.Site;
             Clock = ControlledThread.Current.Clock;
             IsGuard =

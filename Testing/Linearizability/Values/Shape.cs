@@ -152,7 +152,7 @@ internal sealed class Shape
         }
         catch (TargetInvocationException failure)
         {
-            // The head of an empty list, for example.
+            // A getter may throw, such as the head of an empty list. The exception's type then stands for the value.
             return failure.InnerException?.GetType();
         }
     }

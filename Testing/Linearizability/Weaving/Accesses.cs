@@ -179,7 +179,10 @@ internal static class Accesses
         }
     }
 
-    /// <summary>Whether a type is a struct; null if its assembly is missing. A mere reference to a type does not say, until this has asked.</summary>
+    /// <summary>
+    /// Whether a type is a struct; null if its assembly is missing. A plain type reference does not know that, so this resolves it
+    /// and stores the answer in the reference.
+    /// </summary>
     public static bool? IsStruct(TypeReference type)
     {
         if (type is TypeSpecification or TypeDefinition or GenericParameter || type.IsValueType)
@@ -209,7 +212,10 @@ internal static class Accesses
     private static bool IsSharedAddress(Instruction? load) =>
         load?.OpCode.Code == Code.Ldelema || (load?.OpCode.Code is Code.Ldflda or Code.Ldsflda && MayChange((FieldReference)load.Operand));
 
-    /// <summary>Not so the locals of a state machine, the compiler's caches of delegates, and read-only fields.</summary>
+    /// <summary>
+    /// Whether another thread may change the field. False for the locals of an async or iterator method, the compiler's delegate
+    /// caches, and read-only fields of classes.
+    /// </summary>
     private static bool MayChange(FieldReference field) =>
         !field.Name.StartsWith("<>", StringComparison.Ordinal)
         && field.DeclaringType.Name != "<>O"

@@ -9,7 +9,9 @@ internal static class CallOperands
     /// <summary>The position of <c>this</c>.</summary>
     public const int Receiver = -1;
 
-    /// <summary>Each with the member that stands for what happens to it. See <see cref="MemberNames"/>.</summary>
+    /// <summary>
+    /// The positions of the operands that a call uses, each with a member name that describes the use. See <see cref="MemberNames"/>.
+    /// </summary>
     public static IEnumerable<(int Position, string Member)> Of(MethodReference callee, bool isVirtual)
     {
         var type = callee.DeclaringType;

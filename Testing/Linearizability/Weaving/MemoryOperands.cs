@@ -120,7 +120,7 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
                 || (callee.Name == "CopyTo" && FormOf(position) != Form.Span);
         }
 
-        // The source of these tears instead. See TornCopies.
+        // The source of a copy is not reported as a race. TornCopies lets the copy tear instead.
         return !(IsCopy && position == 0)
             && (
                 FormOf(position) != Form.Array || callee.Parameters.All(static one => one.ParameterType.MetadataType != MetadataType.Int64)

@@ -50,7 +50,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (method is { Name: "Finalize", IsVirtual: true, HasParameters: false })
         {
-            // No seed decides when a finalizer runs.
+            // Make the finalizer return at once: the seed does not control when it runs.
             _code.Add(Create(OpCodes.Ret));
         }
 
@@ -79,7 +79,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _isAsserted = copies[last].Operand is MethodReference && CallResults.IsAsserted(copies.AsSpan(last + 1));
             Emit(copies[first..(last + 1)], first > 0 ? copies[first - 1] : null);
 
-            // Branches, handlers and lines refer to the original, so it becomes the first of the new instructions.
+            // Branches, exception handlers and line numbers refer to the original instruction object, so reuse it as the first new one.
             _code[start] = Assign(originals[first], _code[start]);
         }
 
@@ -299,7 +299,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         var hasChanged = memory is { IsWriting: true } || (isOpaque && callee.Name.StartsWith("set_", StringComparison.Ordinal));
         if (hasChanged && group[0].OpCode != OpCodes.Tail)
         {
-            // What reads the buffer or the setting next may be no point, such as the formatting of a string.
+            // Add a preemption point after the write: the next reader, such as string formatting, may have none before it.
             Probe(Probes.Point, named with { Action = $"continue after {named.Action}" });
         }
     }
@@ -483,7 +483,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             return [hooks.Call(ContextHooks.PostToPool)];
         }
 
-        // The hook of a call of the base class would call this method again.
+        // Do not hook a call to the base class: the hook would call this method again.
         var isOfBase =
             code == Code.Call
             && (
@@ -493,7 +493,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return isOfBase ? null : hooks.Replace(callee, callee.DeclaringType);
     }
 
-    /// <summary>Emits code that finds the stack without the arguments from a position on.</summary>
+    /// <summary>
+    /// Saves a call's arguments from a position on in locals, emits code that works on the stack beneath, and reloads them.
+    /// </summary>
     private void Beneath(MethodReference callee, int position, Action emit)
     {
         var locals = callee

@@ -133,11 +133,11 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
 
         foreach (var (from, to) in layout.Fields)
         {
-            // The buckets of a copied table must not be those of the original.
+            // Clone a hash table's bucket array, so that the copy does not share it with the original.
             var part = from.GetValue(value);
             var copied = part is int[] numbers && Shape.IsIn(from.DeclaringType!, "System.Collections") ? numbers.Clone() : Visit(part);
 
-            // Shared code knows only the original of a rewritten library.
+            // Keep the original if the copy does not fit the field: a shared type refers to the original of a rewritten type.
             to.SetValue(copy, to.FieldType.IsInstanceOfType(copied) ? copied : part);
         }
 

@@ -146,7 +146,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     protected override Assembly? Load(AssemblyName assemblyName) =>
         string.IsNullOrEmpty(assemblyName.CultureName) ? Copy(GetLoadContext(_entry)!.LoadFromAssemblyName(assemblyName)) : null;
 
-    /// <summary>A copy has no folder in which the runtime could look.</summary>
+    /// <summary>Loads a native library from where the test's assembly would. A rewritten assembly has no folder to search.</summary>
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
         NativeLibrary.TryLoad(unmanagedDllName, _entry, null, out var library) ? library : 0;
 

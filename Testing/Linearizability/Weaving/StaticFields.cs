@@ -90,7 +90,7 @@ internal sealed class StaticFields(Sandbox sandbox)
 
             _runs++;
 
-            // Of two types that share an object, the earlier has seen it before any run.
+            // Restore the oldest snapshot last. If two types share an object, the older snapshot has its state from before any run.
             foreach (var snapshot in _initial.Values.OrderByDescending(static one => one.Age))
             {
                 if (_runs % snapshot.Period != 0)
@@ -147,7 +147,8 @@ internal sealed class StaticFields(Sandbox sandbox)
         }
         else if (snapshot.Unrestorable is not null && !isUsers)
         {
-            // The author of a test cannot help it if a package's fields disagree with that part.
+            // Stop restoring a package's type that is only partly restorable: its fields could become inconsistent, and the test's
+            // author could not fix that.
             _initial.Remove(type);
         }
         else if (!snapshot.IsEmpty)

@@ -30,7 +30,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>The number of writes, syncs and changes of names.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>The step at which the machine crashes, before the effects of the step are certain; negative for never.</summary>
+    /// <summary>The step at which the host crashes, before the effects of the step are certain; negative for never.</summary>
     public long CrashAtStep { get; set; } = -1;
 
     /// <summary>The maximum number of bytes in all files together.</summary>

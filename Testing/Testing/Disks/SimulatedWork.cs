@@ -3,7 +3,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Testing.Disks;
 
-/// <summary>Background work of a simulated machine. It runs at once, or when its result is needed or was checked several times.</summary>
+/// <summary>
+/// Background work of a simulated host. It runs at once, or when its result is needed, or after it was polled several times.
+/// </summary>
 internal sealed class SimulatedWork : IBackgroundWork
 {
     /// <summary>How many checks find delayed work incomplete, before it completes.</summary>
@@ -48,7 +50,7 @@ internal sealed class SimulatedWork : IBackgroundWork
     {
         if (_isDone || !_isAlive())
         {
-            // A crashed machine does no work.
+            // A crashed host does no work.
             return;
         }
 

@@ -1,6 +1,8 @@
 namespace Wetware.Testing.Disks;
 
-/// <summary>Endless bytes in pages. Zeros that were never anything else take no memory, and most of a log segment is such.</summary>
+/// <summary>
+/// A sparse byte array of unlimited length. Pages that were never written take no memory, which covers most of a log segment.
+/// </summary>
 internal sealed class SparseBytes(int pageBytes)
 {
     private byte[]?[] _pages = [];

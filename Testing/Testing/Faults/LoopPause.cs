@@ -18,7 +18,7 @@ internal sealed class LoopPause
             _resumed.Task.Wait();
         };
 
-        // No turn on this thread, which would then never return.
+        // turnsMax: 0 keeps Post from running the loop on this thread, which the hold would block.
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, node.Consensus.Group.Id) { Subject = hold }, turnsMax: 0);
         Held = Task.WhenAny(_held.Task, loop.Ended);
     }

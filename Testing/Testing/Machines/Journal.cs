@@ -28,7 +28,7 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
     /// <summary>The entry at which the instance or its invariant threw, and the exception.</summary>
     public (LogEntry Entry, Exception Exception)? Failure { get; private set; }
 
-    /// <summary>Whether a model that knows timers has followed the log, and has none left.</summary>
+    /// <summary>Whether a model with timers has followed the whole log, and has no timer left.</summary>
     public bool HasModelEnded { get; set; }
 
     public long SnapshotsLoaded { get; set; }

@@ -14,7 +14,10 @@ internal sealed record LogEntry(LogIndex Index, ulong Time, byte[] Request)
     public static LogEntry Tick(MachineCore core, ulong time) =>
         new(new(core.Applied.Value + 1), core.Clock, new MachineRequest(MachineRequestKind.Tick, Number: time).Encode());
 
-    /// <summary>The number of a tick is a time that the clock jumps to, so that a run need not last until a distant timer.</summary>
+    /// <summary>
+    /// Applies the entry and returns the reply. A tick carries a time to which the clock jumps, so that a run need not last until a
+    /// distant timer.
+    /// </summary>
     public ReadOnlySpan<byte> ApplyTo(MachineCore core) =>
         core.Apply(
             Index,

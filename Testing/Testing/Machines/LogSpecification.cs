@@ -43,7 +43,7 @@ internal sealed class LogSpecification<TState, TInput, TOutput>(MachineModel<TSt
             }
         }
 
-        // The machine's own timers may have used up the ticks of the journal.
+        // Fire the model's remaining timers: the machine's own timers may have used up the journal's extra ticks.
         for (var left = core.TimerCount; left > 0 && journal.IsNear(core.NextDue); left--)
         {
             _ = Apply(LogEntry.Tick(core, core.NextDue), core);
@@ -89,7 +89,10 @@ internal sealed class LogSpecification<TState, TInput, TOutput>(MachineModel<TSt
         workload.TryDecode(input, reply, out var output)
         && (model.OutputMatches?.Invoke(input, expected, output) ?? _outputs.Equals(expected, output));
 
-    /// <summary>It gets each call beside its command, and is asked for no answer and no snapshot.</summary>
+    /// <summary>
+    /// Runs the model as a state machine. Each call arrives through <c>Input</c>, not the command's bytes. It supports no queries
+    /// and no snapshots.
+    /// </summary>
     private sealed class Replica(MachineModel<TState, TInput, TOutput> model) : IReplicatedMachine
     {
         public TState State { get; private set; } = model.Initial;

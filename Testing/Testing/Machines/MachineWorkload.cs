@@ -72,7 +72,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public void Applied(ulong number, LogIndex index, ReadOnlySpan<byte> reply)
     {
-        // The journal has every entry.
+        // Nothing to record: the journal already has every entry.
     }
 
     public void Answer(ulong number, LogIndex index, ReadOnlySpan<byte> reply)
@@ -108,10 +108,10 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public void End()
     {
-        // A program always runs to its end.
+        // Nothing to stop: a program has a fixed number of calls.
     }
 
-    /// <summary>The caller checks the history, after the machine itself.</summary>
+    /// <summary>Checks nothing: the caller checks the history, after it has checked the machine itself.</summary>
     public string? Check() => null;
 
     /// <summary>An entry for a report.</summary>
@@ -214,7 +214,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
             return;
         }
 
-        // While the call is under way, or a little later.
+        // Inject the fault while the call is in progress, or a little later.
         world.Agenda.After(world.Options.DelayMicrosMax + world.Options.SyncMicrosMax, () =>
         {
             if (!world.IsHealing)

@@ -24,7 +24,10 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
     /// <summary>The second inverts each bit of the first one's hashes, and the third makes other hashes collide.</summary>
     private static readonly int[] s_hashSeeds = [0, -1, 1];
 
-    /// <summary>A type of a rewritten library cannot be passed to shared code, so a machine that does so gets fewer of them.</summary>
+    /// <summary>
+    /// The sets of base libraries to rewrite, tried in order. A rewritten type cannot be passed to shared code, so a machine that
+    /// does so falls back to a smaller set.
+    /// </summary>
     private readonly Queue<string[]> _libraries = new([
         [Concurrent, "System.Collections.Immutable"],
         [Concurrent],

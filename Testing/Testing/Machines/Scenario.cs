@@ -15,7 +15,9 @@ internal sealed record Scenario<TInput>(ulong Seed, ConcurrentProgram<TInput> Pr
     public string Size =>
         $"{Program.Count} call{(Program.Count == 1 ? "" : "s")} and {Faults.Length} fault{(Faults.Length == 1 ? "" : "s")}";
 
-    /// <summary>The calls that begin below cluster level 4. Every fourth scenario has some, or only those.</summary>
+    /// <summary>
+    /// The number of calls that begin below cluster level 4. It is zero except in every fourth scenario, where it may cover all calls.
+    /// </summary>
     public int CallsBeforeUpgrade => Seed % 4 == 0 ? (int)(Seed / 4 % 50) : 0;
 
     /// <summary>The cluster. One client more than the program has does the maintenance. Snapshots are so frequent that most runs load one.</summary>

@@ -51,7 +51,7 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
             return Defect.Of(SimulationProblem.MachineFailed, text, cause);
         }
 
-        // Other processes name the cause of nondeterminism, which would otherwise look like a wrong output.
+        // Replay first, and compare across processes: nondeterminism would otherwise be reported as a wrong output.
         var defect = new Replay<TInput, TOutput>(workload).FindDefect(hasFailed: stopped is not null || wrong is not null);
         if (stopped is null && defect is null or { Problem: SimulationProblem.NondeterministicApply })
         {
@@ -93,7 +93,7 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
             hasShrunk = false;
             foreach (var candidate in scenario.Shrink(simpler).TakeWhile(_ => triesMax-- > 0))
             {
-                // A nondeterministic machine can look like any other defect.
+                // Also accept nondeterminism as the same bug, because it can look like any other defect.
                 if (
                     Run(candidate, ref ignored) is { } again
                     && (again.Problem == defect.Problem || again.Problem == SimulationProblem.NondeterministicApply)

@@ -8,10 +8,13 @@ namespace Wetware.Testing.Machines;
 /// </summary>
 internal static class TimerLeaks
 {
-    /// <summary>Idle timers that may be periodic jobs, if the model does not know timers. More are taken for one for each key.</summary>
+    /// <summary>
+    /// The number of idle timers that are accepted as periodic jobs if the model has no timers. More suggest a leak of one timer
+    /// for each key.
+    /// </summary>
     private const int JobsMax = 2;
 
-    /// <summary>The last ticks, which span decades, in which a timer that is needed changes the state or publishes.</summary>
+    /// <summary>A timer is leaked if this many final ticks, which span decades, neither change the state nor publish.</summary>
     private const int IdleTicksMin = 4;
 
     public static Defect? FindDefect(Journal journal)
@@ -34,7 +37,7 @@ internal static class TimerLeaks
             }
             catch (MachineStoppedException)
             {
-                // A machine need not bear a pause of years. TimerCheck reports what fails at the usual pace.
+                // A machine may fail after a jump of years without being wrong. TimerCheck reports failures at the usual pace.
                 return null;
             }
 

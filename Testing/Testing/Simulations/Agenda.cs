@@ -17,7 +17,7 @@ internal sealed class Agenda(ulong seed)
     /// <summary>Virtual time, in microseconds.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Events lived through.</summary>
+    /// <summary>The number of events that have run.</summary>
     public long Events { get; private set; }
 
     /// <summary>A hash of all events in their order.</summary>

@@ -9,12 +9,15 @@ internal sealed class ConfigurationOracle : RuleOracle
     // All configuration changes that were ever appended.
     private readonly HashSet<(LogIndex Index, Term Term)> _changes = [];
 
-    /// <summary>The first to append an entry is its leader. It starts a change only after it has applied the one before.</summary>
+    /// <summary>
+    /// Checks that a leader appends a configuration change only after it has applied the previous one. The first member to append
+    /// an entry is normally the entry's leader.
+    /// </summary>
     public override void Appended(SimMember member, in Entry entry)
     {
         if (entry.IsConfChange && _changes.Add((entry.Index, entry.Term)) && Count(member, member.Applied, entry.Index.Previous) > 0)
         {
-            // A witness, or a follower, can be the first only if the leader has stopped in that turn.
+            // A witness or a follower appends first only if the leader stopped in that turn. That is no violation.
             member.Oracle.Require(
                 !MemberState.Of(member.Raft).Leads(entry.Term),
                 $"leader {member.Id} appends a configuration change at {entry.Index} while an earlier one is pending"
@@ -65,7 +68,10 @@ internal sealed class ConfigurationOracle : RuleOracle
         : now.IsJoint ? before.Voters.SequenceEqual(now.VotersOutgoing)
         : before.Voters.Except(now.Voters).Count() + now.Voters.Except(before.Voters).Count() <= 1;
 
-    /// <summary>What the new quorum has acknowledged is committed at once, because no further acknowledgement need come.</summary>
+    /// <summary>
+    /// Checks that a leader commits at once what the new configuration's quorum has acknowledged. No further acknowledgement may
+    /// arrive to trigger the commit.
+    /// </summary>
     private static void Progresses(SimMember leader, in MemberState now)
     {
         var next = now.Commit.Next;

@@ -57,7 +57,9 @@ internal sealed class ElectionOracle(Simulation world) : RuleOracle
         }
     }
 
-    /// <summary>A node acts as the leader of a term, or is followed as that. A follower that obeys an older term fails here.</summary>
+    /// <summary>
+    /// Checks election safety: a term has at most one leader. Called when a node acts as the leader of a term, or a member follows it.
+    /// </summary>
     private void Leads(SimMember observer, NodeId leader, Term term)
     {
         if (!_leaders.TryAdd(term, leader) && _leaders[term] != leader)
@@ -66,7 +68,10 @@ internal sealed class ElectionOracle(Simulation world) : RuleOracle
         }
     }
 
-    /// <summary>The log of a candidate does not change, so it is the one that got the vote.</summary>
+    /// <summary>
+    /// Checks that a voter does not vote for a less up-to-date log. A candidate's log does not change, so its current log is the
+    /// one that got the vote.
+    /// </summary>
     private void Voted(SimMember voter, in MemberState now)
     {
         var candidate = MemberState.Of(world.Members(voter.Group)[now.Vote.Value - 1].Raft);
@@ -100,7 +105,7 @@ internal sealed class ElectionOracle(Simulation world) : RuleOracle
             throw member.Oracle.Failure($"node {member.Id} leads term {term} as a witness, or without the votes of a quorum");
         }
 
-        // Its own vote is a promise like any other.
+        // The leader voted for itself. Record that, so that a second vote in this term is detected.
         member.LastVote = (term, member.Id);
     }
 }

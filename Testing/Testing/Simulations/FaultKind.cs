@@ -51,7 +51,7 @@ internal enum FaultKind
     /// <summary>The leader is paused for longer than an election takes.</summary>
     FreezeLeader,
 
-    /// <summary>A machine loses its disk, and restarts with an empty one.</summary>
+    /// <summary>A host loses its disk, and restarts with an empty one.</summary>
     Wipe,
 
     /// <summary>A disk is replaced by an older copy of it.</summary>

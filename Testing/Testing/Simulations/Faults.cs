@@ -20,7 +20,7 @@ internal sealed class Faults(Simulation world)
     /// <summary>The number of disks that lost acknowledged data.</summary>
     public long Damages { get; private set; }
 
-    /// <summary>The number of machines that continued with an empty disk.</summary>
+    /// <summary>The number of hosts that continued with an empty disk.</summary>
     public long Replacements { get; private set; }
 
     /// <summary>The number of nodes that stopped because of their disk.</summary>
@@ -93,7 +93,10 @@ internal sealed class Faults(Simulation world)
         }
     }
 
-    /// <summary>A node has taken a step of an election or of a change of members. A fault at a random time would rarely meet it there.</summary>
+    /// <summary>
+    /// May schedule a fault for a node that has just taken a step of an election or a membership change. A fault at a random time
+    /// would rarely hit that moment.
+    /// </summary>
     public void Target(SimNode node)
     {
         ref var random = ref world.Agenda.Random;
@@ -341,7 +344,9 @@ internal sealed class Faults(Simulation world)
             && durable == latest.Raft.HardState.Term;
     }
 
-    /// <summary>All data of a node is lost permanently. If there is a spare disk, its machine restarts with it as another member.</summary>
+    /// <summary>
+    /// All data of a node is lost permanently. If there is a spare disk, the node's host restarts with that disk as another member.
+    /// </summary>
     private void Lose(SimNode node)
     {
         node.IsLost = true;

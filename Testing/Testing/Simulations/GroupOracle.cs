@@ -188,7 +188,9 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         _visibleInTerm[current.Value] = Math.Max(_visibleInTerm.GetValueOrDefault(current.Value), index.Value);
     }
 
-    /// <summary>A state machine executed a command. Returns true for the first one.</summary>
+    /// <summary>
+    /// Checks that all replicas execute the same command with the same reply at an index. Returns true for the first replica.
+    /// </summary>
     public bool Executed(NodeId id, LogIndex index, ulong command, ulong reply)
     {
         if (_executed.TryAdd(index.Value, (command, reply)))

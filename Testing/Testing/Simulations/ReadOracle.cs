@@ -83,7 +83,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
 
         if (before.Role == Role.Leader && now.Role != Role.Leader)
         {
-            // It can answer a read from its lease in the turn in which it steps down.
+            // A leader can still answer a read from its lease in the turn in which it steps down.
             Of(before.Term).UsedAt[before.Config] = Now;
         }
 
@@ -139,7 +139,10 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         }
     }
 
-    /// <summary>A lease must hold until the next tick of the slowest clock. Few reads arrive just when one is wrong.</summary>
+    /// <summary>
+    /// Checks that a quorum is bound by the leader's lease until the leader's next tick, even on the slowest clock. Checking only
+    /// reads would miss most wrong leases, because few reads arrive at the critical moment.
+    /// </summary>
     private void HoldsLease(SimMember member, in MemberState now)
     {
         var (led, tickMicros) = (Of(now.Term), SimulationOptions.TickMicros * (1 + world.Options.ClockDrift));
@@ -167,7 +170,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         /// <summary>When each round of heartbeats was sent.</summary>
         public Dictionary<ulong, long> SentAt { get; } = [];
 
-        /// <summary>The same by the clock of the leader.</summary>
+        /// <summary>The leader's tick count when each round of heartbeats was sent.</summary>
         public Dictionary<ulong, ulong> SentAtTick { get; } = [];
 
         /// <summary>The highest round whose answer has arrived from each member.</summary>

@@ -49,7 +49,10 @@ internal sealed class RecoveryOracle : RuleOracle
         }
     }
 
-    /// <summary>Called before each turn of a node. Until then, it has promised nothing that relies on a later state of its disk.</summary>
+    /// <summary>
+    /// Runs a recovery trial on the node's sampled disk copy, if there is one. Called before the node's next turn, while none of
+    /// its promises relies on a later state of the disk.
+    /// </summary>
     public void Check(SimNode node)
     {
         if (_copies[node.Index] is ({ } disk, var life))
@@ -68,7 +71,7 @@ internal sealed class RecoveryOracle : RuleOracle
         if (node.IsUp && !node.IsDamaged)
         {
             var moments = _moments[kind] = _moments.GetValueOrDefault(kind) + 1;
-            // The first moments of a run are the least interesting.
+            // Cap the chance, so that the trials are not spent on the first moments of a run, which are the least interesting.
             if (_random.Chance(Math.Clamp(TrialsPerKind / moments, ChanceMin, 0.2)))
             {
                 _copies[node.Index] = (node.Disk.Copy(_random.Next()), node.Life);

@@ -23,7 +23,7 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
     {
         try
         {
-            // In a segment, random bytes would count as damage.
+            // Only the state file gets garbage. In a log segment, garbage would count as damage rather than a torn write.
             disk.Faults = new()
             {
                 SurviveChance = _random.NextDouble(),
@@ -106,7 +106,7 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
         }
         catch (SimulatedCrashException)
         {
-            // The next recovery shows what is left.
+            // The power failed during recovery, as intended. The next recovery checks what is left.
         }
     }
 

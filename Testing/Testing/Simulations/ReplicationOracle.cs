@@ -47,7 +47,7 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
 
     public override void Turned(SimMember member, in MemberState before, in MemberState now)
     {
-        // A leader may have stopped in the turn of a commit. Then its restart shows it.
+        // A leader may have stopped in the turn in which it committed. That commit then first shows in its state after the restart.
         Note(before.Commit, isLeader: true);
         Note(now.Commit, before.Role == Role.Leader || now.Role == Role.Leader);
         if (now.Commit > _commit)

@@ -154,12 +154,12 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
                     node.Hear(new RaftEvent(RaftEventKind.Proposal, groupId) { Subject = proposal });
                 }
             });
-            // The one that passes it on may see another leader before it has an answer.
+            // The forwarding node may see a new leader and never get an answer, so time out.
             world.Agenda.After(PatienceMilliseconds * 500, () => GiveUp(proposal));
         }
     }
 
-    /// <summary>The node that passed a command on has heard nothing of it.</summary>
+    /// <summary>Reports an unknown outcome for a forwarded command that is still unanswered.</summary>
     private void GiveUp(Proposal forwarded)
     {
         if (_proposal == forwarded)

@@ -25,7 +25,7 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
             var previous = member.TermAt(entry.Index.Previous);
             if (previous != Term.Zero || !member.Stored.HasUnknown)
             {
-                // Otherwise, the disk has just failed to read the entry, and the node will stop.
+                // Skipped if the previous term is unknown because the disk has just failed to read that entry. The node will stop then.
                 member.Oracle.Appended(entry, previous, member.IsWitness);
             }
         }

@@ -43,21 +43,28 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The highest index that damage has removed from this member and that is not yet restored.</summary>
     public LogIndex LostUpTo { get; private set; }
 
-    /// <summary>How up to date its log can have been at its start, with the entries that it cannot read.</summary>
+    /// <summary>An upper bound on how up to date the member's log was at its start, including the entries that it cannot read.</summary>
     public (Term Term, LogIndex Index) EndMax { get; private set; }
 
     /// <summary>
-    /// What it had promised when its disk was replaced by an older copy, until a leader tells it so; null if there is nothing to tell.
+    /// The promises that the member lost when its disk was rolled back to an older copy; null if there are none, or once a leader
+    /// has reported the loss to it.
     /// </summary>
     public Promises? Forgotten { get; set; }
 
-    /// <summary>Until when it may vote although it has forgotten something, because a member that has it answers its questions.</summary>
+    /// <summary>
+    /// Until this time, the network delivers all election messages of this member even if it has <c>Forgotten</c> promises: the
+    /// other members are up, so it can learn from them what it lost.
+    /// </summary>
     public long AsksUntil { get; set; }
 
-    /// <summary>What a leader has told it, until it has the entries back. It must remember that as soon as it is on its disk.</summary>
+    /// <summary>
+    /// The lost promises that a leader has reported to the member, until it has the entries back. Once the member has stored that
+    /// report, it must remember it across restarts.
+    /// </summary>
     public Promises? Told { get; set; }
 
-    /// <summary>What others may count on.</summary>
+    /// <summary>The member's current promises: its durable log and its term.</summary>
     public Promises Promised => new(Stored.DurableIndex, StoredTermAt(Stored.DurableIndex), Raft.HardState.Term);
 
     /// <summary>How often the member went to sleep.</summary>
@@ -78,7 +85,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
     long IStateMachine.BytesHeld => _machine.BytesHeld;
 
-    /// <summary>A new life begins.</summary>
+    /// <summary>
+    /// Attaches the Raft node and the log of a newly started process, and resets what was observed of the previous process.
+    /// </summary>
     public void Start(RawNode raft, GroupLog stored, LogIndex lostUpTo)
     {
         (Raft, Stored, LostUpTo) = (raft, stored, lostUpTo);
@@ -93,7 +102,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>Drops the state machine, as a restart does.</summary>
     public void Forget() => _machine = workload.NewMachine();
 
-    /// <summary>Makes the state that of a new cluster.</summary>
+    /// <summary>Resets the state machine to that of a newly founded cluster.</summary>
     public void Found()
     {
         Forget();
@@ -248,7 +257,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         reply.Write(_answer.WrittenSpan);
     }
 
-    /// <summary>A command without the number of the simulator. The oracle compares the replies of all members.</summary>
+    /// <summary>The command without the operation number that the simulator has put before it.</summary>
     private static Queue.CommittedCommand OwnPart(in Queue.CommittedCommand command) =>
         new(command.Index, command.Time, command.Bytes[sizeof(ulong)..]) { Position = command.Position.Plus(sizeof(ulong)) };
 

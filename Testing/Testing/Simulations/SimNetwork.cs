@@ -151,7 +151,7 @@ internal sealed class SimNetwork(Simulation world)
         Go();
     }
 
-    /// <summary>How long something is on its way. Once in a while it turns up when every member has given up on it.</summary>
+    /// <summary>Draws the delay of a message. A few stray messages take so long that every member has given up on them.</summary>
     public long DrawDelay()
     {
         ref var random = ref world.Agenda.Random;
@@ -165,8 +165,9 @@ internal sealed class SimNetwork(Simulation world)
     private long DelayMicrosMax => world.IsHealing ? HealedDelayMicrosMax : world.Options.DelayMicrosMax;
 
     /// <summary>
-    /// Whether a message may arrive. A member with an older copy of its disk does not know what it promised until a leader tells it, or
-    /// another member answers: no protocol could prevent that it breaks its word before.
+    /// Whether a message may be delivered. A member whose disk was rolled back has forgotten its votes and acknowledgements until a
+    /// leader or another member tells it. No protocol could keep it from breaking those promises before then, so the election
+    /// messages that would make it do so are dropped.
     /// </summary>
     private bool Passes(NodeId from, NodeId to, GroupId group, in Message message)
     {

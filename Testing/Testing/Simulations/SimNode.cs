@@ -13,7 +13,7 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// A machine with one clock and one disk. It runs the log and the Raft groups of a node with the production code, turn by turn in virtual
+/// A host with one clock and one disk. It runs the log and the Raft groups of a node with the production code, turn by turn in virtual
 /// time. A crash loses everything except the disk.
 /// </summary>
 internal sealed class SimNode : IPeerLinks, IMessageTransport
@@ -82,7 +82,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     /// <summary>Whether it is lost permanently.</summary>
     public bool IsLost { get; set; }
 
-    /// <summary>The node that the machine was before it lost its disk.</summary>
+    /// <summary>The node that ran on this host before the host lost its disk.</summary>
     public SimNode? Former { get; set; }
 
     /// <summary>Its own description, for its request to become a member.</summary>
@@ -193,7 +193,8 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     public void Wake()
     {
         PausedUntil = 0;
-        // Time during a pause counts as one tick, so that it does not start an election. Leases need the full time, and need it first.
+        // A pause counts as one tick, so that it does not start an election. With leases, deliver all missed ticks before any
+        // message, so that an expired lease is not used.
         var ticks = _world.Options.ReadMode == ReadMode.LeaseBased ? _missedTicks : Math.Min(_missedTicks, 1);
         for (_missedTicks = 0; ticks > 0; ticks--)
         {
@@ -274,7 +275,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         }
     }
 
-    // The address belongs to the machine, independently of its disk.
+    // The address belongs to the host, independently of its disk.
     private PeerId Peer => Former?.Peer ?? PeerId.FromPublicKey(BitConverter.GetBytes(Id.Value));
 
     private static GroupId GroupOf(SimMember member) => new((ulong)member.Group + 1);

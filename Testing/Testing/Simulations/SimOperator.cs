@@ -15,7 +15,7 @@ internal sealed class SimOperator(Simulation world)
     private const long RetryMicros = 300_000;
     private const long PatienceMicros = 10_000_000;
 
-    /// <summary>How long a leader may take to notice a lost machine. Before that, it cannot know which orders to refuse.</summary>
+    /// <summary>How long a leader may take to notice a lost host. Before that, it cannot know which orders to refuse.</summary>
     private const long CalmMicros = 8_000_000;
 
     /// <summary>How long a restarted cluster may take until all members have heard of a leader.</summary>
@@ -64,7 +64,7 @@ internal sealed class SimOperator(Simulation world)
         }
     }
 
-    /// <summary>Now and then a leader stops between two configurations, so that the next one is elected by both.</summary>
+    /// <summary>Sometimes pauses a leader during a joint configuration, so that the next leader needs a majority of both halves.</summary>
     public void Watch(SimNode node, SimMember member)
     {
         if (
@@ -75,7 +75,7 @@ internal sealed class SimOperator(Simulation world)
             && world.Agenda.Random.Chance(0.3)
         )
         {
-            // Not in the middle of what the node is doing.
+            // Pause in a separate event, not in the middle of the node's turn.
             world.Agenda.At(world.Agenda.Now, () => node.Pause(1_000_000 + (long)world.Agenda.Random.Below(4_000_000)));
         }
     }
@@ -127,9 +127,9 @@ internal sealed class SimOperator(Simulation world)
     }
 
     /// <summary>
-    /// Whether a node can be given the copy without harm that no protocol could prevent: the leader must know what the node has
-    /// acknowledged, all others must be in the terms that it has voted in and have lost nothing themselves, and the copy must know the
-    /// members.
+    /// Whether rolling the node's disk back to its copy is a fault that a protocol can survive. The leader must know what the node
+    /// has acknowledged. The other voters must have reached the node's term, and have lost nothing themselves. The copy must know
+    /// the members.
     /// </summary>
     private bool CanRollBack(SimNode node)
     {
@@ -167,8 +167,9 @@ internal sealed class SimOperator(Simulation world)
         member.IsUp && !IsOld(member) && member.Raft.SoftState.Role != Role.Candidate && member.Raft.HardState.Term >= term;
 
     /// <summary>
-    /// Puts the copy back at the worst moment: when as many as a majority can do without lag behind. As soon as the node has been told what
-    /// it lost, it is alone with them. If it votes, they elect one of those who lack what was acknowledged.
+    /// Rolls a node's disk back at the worst moment. With leader A and voters B and C: C is cut off and falls behind, while A and B
+    /// commit entries. B's disk is rolled back. As soon as A has told B what it lost, B and C are cut off from A. If B now voted, C
+    /// would be elected without the committed entries.
     /// </summary>
     private void Betray(SimNode node, Action crash)
     {
@@ -197,8 +198,8 @@ internal sealed class SimOperator(Simulation world)
     }
 
     /// <summary>
-    /// All nodes restart together, one of them with the copy. No leader can tell it, so it must ask the others before it votes. They can
-    /// answer, because nothing else fails for a while.
+    /// Restarts all nodes together, one of them with a rolled-back disk. No leader exists to tell that node what it lost, so it
+    /// must ask the others before it votes. They can answer, because nothing else fails for a while.
     /// </summary>
     private void RestartAllAround(SimNode node, Action crash)
     {
@@ -214,7 +215,7 @@ internal sealed class SimOperator(Simulation world)
         world.Agenda.After(SimulationOptions.TickMicros, () => Array.ForEach(world.Nodes, world.Faults.Restart));
     }
 
-    /// <summary>A leader has told a member what it lost.</summary>
+    /// <summary>Called when a leader's heartbeat shows a rolled-back member which entries it lost.</summary>
     public void Tell(SimMember member)
     {
         (member.Told, member.Forgotten) = (member.Forgotten, null);
@@ -229,7 +230,10 @@ internal sealed class SimOperator(Simulation world)
         }
     }
 
-    /// <summary>Restarts a member that was told what it lost and has stored it. From now on, only this protects others.</summary>
+    /// <summary>
+    /// Restarts a member that was told what it lost and has stored that. From now on, only that stored record, and no longer the
+    /// simulated network, keeps it from voting wrongly.
+    /// </summary>
     private void RestartTold(SimMember member)
     {
         member.Told = null;

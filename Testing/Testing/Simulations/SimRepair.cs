@@ -85,7 +85,7 @@ internal sealed class SimRepair(Simulation world)
             return;
         }
 
-        // Such a node does not start, or has lost its last batch, which looks like a torn write.
+        // Skip damage with which the node would not start, or which removes its last batch and so looks like a torn write.
         if (
             damaged.IsHardStateUnknown
             || damaged.IsTailUncertain

@@ -42,14 +42,14 @@ internal static class SimStart
             PreVote = options.PreVote,
             CheckQuorum = options.CheckQuorum,
             ReadMode = options.ReadMode,
-            // The least that covers the drift of two clocks. A reserve would hide a lease that is too long.
+            // The smallest margin that covers the drift of two clocks. A larger one would hide a lease that is too long.
             LeaseDriftTicks = 1,
         };
         member.Forget();
         var raft = new RawNode(config);
         var settings = new GroupSettings(options.SnapshotEntries, ReadRetryMilliseconds: 1000, ReadsFrom: seed, options.QuiesceTicks)
         {
-            // The clocks of the machines differ by hours.
+            // The clocks of the hosts differ by hours.
             TimeAtZero = Epoch + ((ulong)node.Index * ClockErrorMilliseconds),
             Members = MemberPolicy.Default with { DeadTicks = options.DeadTicks, GoneTicks = 2 * SimulationOptions.ElectionTicks },
         };

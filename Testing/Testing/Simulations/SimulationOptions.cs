@@ -41,7 +41,7 @@ internal sealed record SimulationOptions
     /// <summary>Whether syncs and reads can fail, and disks can be full.</summary>
     public required bool HasDiskFaults { get; init; }
 
-    /// <summary>Whether disks can lose acknowledged data: damaged sectors, misplaced writes, lost machines.</summary>
+    /// <summary>Whether disks can lose acknowledged data: damaged sectors, misplaced writes, lost hosts.</summary>
     public required bool HasDamage { get; init; }
 
     /// <summary>For each unsynced sector: the probability that it is written in spite of a power failure.</summary>
@@ -83,7 +83,7 @@ internal sealed record SimulationOptions
     public long RestartMicrosMax { get; init; } = 10_000_000;
 
     /// <summary>
-    /// The number of spare disks for machines that lost theirs. With a new disk, a machine is a new member. A leader must notice that the
+    /// The number of spare disks for hosts that lost theirs. With a new disk, a host is a new member. A leader must notice that the
     /// former member is silent.
     /// </summary>
     public required int Spares { get; init; }

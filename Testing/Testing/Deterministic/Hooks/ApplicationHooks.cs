@@ -8,14 +8,18 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>Gives each process its own application, and notes the locks and leases that it takes. No result is replaced.</summary>
 internal static class ApplicationHooks
 {
-    /// <summary>A web application finds its name and its controllers there.</summary>
+    /// <summary>
+    /// Gives each simulated process its own entry assembly, from which a web application takes its name and its controllers.
+    /// </summary>
     [Hook("Assembly::GetEntryAssembly()")]
     public static void ShowEntryAssembly() => Assembly.SetEntryAssembly(OsProcess.Current.EntryAssembly ?? Kernel.Current.Scenario);
 
     [Hook($"{nameof(LockHandle)}::.ctor(*)")]
     public static void NoteLock(object _, object __, object keeper) => Note(LeaseKind.Lock, ((TicketKeeper)keeper).Ticket.Lease.TimeToLive);
 
-    /// <summary>Any process may renew a lease. Its length is one that the run has seen.</summary>
+    /// <summary>
+    /// Records a renewal as taking a lock, because any process may renew a lease. It assumes the longest lock lease seen in the run.
+    /// </summary>
     [Hook($"{nameof(LockClient)}::{nameof(LockClient.RenewAsync)}(*)")]
     public static void NoteRenewal()
     {

@@ -35,7 +35,7 @@ internal static class ClockHooks
                 Disarm(queue, timer);
             }
 
-            // A process does not make up for the periods of a pause.
+            // A paused process gets the timer's callback once, not once for each period that it misses.
             if (!isQueued || !process.IsPaused)
             {
                 ThreadHooks.Queue(process, timer);

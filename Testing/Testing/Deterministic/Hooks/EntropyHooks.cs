@@ -22,7 +22,9 @@ internal static unsafe class EntropyHooks
         return 0;
     }
 
-    /// <summary>The runtime would draw the code from a generator that depends on all threads that it has ever started.</summary>
+    /// <summary>
+    /// Gives an object a repeatable hash code. The runtime's own generator depends on all threads that it has ever started.
+    /// </summary>
     [Hook("RuntimeHelpers::GetHashCode(Object)")]
     public static void AssignHashCode(object? value)
     {

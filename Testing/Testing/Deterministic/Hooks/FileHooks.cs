@@ -75,7 +75,7 @@ internal static unsafe class FileHooks
         handle.DangerousRelease();
         if (handle.IsClosed)
         {
-            // The release has closed it while hooks were off.
+            // DangerousRelease closed the handle while hooks were off, so close the simulated descriptor here.
             Close(handle.DangerousGetHandle());
         }
 

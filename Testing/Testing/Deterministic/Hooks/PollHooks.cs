@@ -14,7 +14,9 @@ internal static unsafe class PollHooks
     private const int Delete = 2;
     private const int BothEvents = 3;
 
-    /// <summary>The real engine has one thread for all processes, so each socket raises its own events instead.</summary>
+    /// <summary>
+    /// Makes a socket raise its own events. The runtime's socket engine would use one thread for all simulated processes.
+    /// </summary>
     [Hook("SocketAsyncEngine::TryRegisterSocket(IntPtr,SocketAsyncContext,SocketAsyncEngine&,Error&)")]
     public static long Register(int descriptor, object context)
     {

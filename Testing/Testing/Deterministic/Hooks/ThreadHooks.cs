@@ -19,7 +19,9 @@ internal static class ThreadHooks
         return 0;
     }
 
-    /// <summary>An async method does not continue on a thread of another process, with which it would pause or die.</summary>
+    /// <summary>
+    /// Resumes an async method in the simulated process that owns it. On another process's thread, it would pause or die with that process.
+    /// </summary>
     [Hook("AsyncStateMachineBox`1::MoveNext(Thread)")]
     public static long Continue(Task method)
     {
@@ -95,7 +97,7 @@ internal static class ThreadHooks
             return null;
         }
 
-        // Running in the context would tell its listeners of a change.
+        // Swap the context field directly: ExecutionContext.Run would raise the change notifications of AsyncLocal values.
         ref var current = ref ContextOf(Thread.CurrentThread);
         var before = current;
         current = context;

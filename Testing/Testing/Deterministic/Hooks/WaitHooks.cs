@@ -145,7 +145,7 @@ internal static class WaitHooks
         return isWoken;
     }
 
-    /// <summary>Any thread may ask, also the owner.</summary>
+    /// <summary>Whether no thread holds the monitor. Any thread may call this, including the monitor's owner.</summary>
     private static bool IsFree(object monitor)
     {
         if (Monitor.IsEntered(monitor) || !Monitor.TryEnter(monitor))

@@ -9,7 +9,7 @@ internal sealed class DescriptorTable
 
     public IDescriptor? this[long number] => (ulong)(number - First) < (ulong)_slots.Count ? _slots[(int)(number - First)].Open : null;
 
-    /// <summary>Gives it to the calling process, with the lowest free number.</summary>
+    /// <summary>Registers a descriptor for the calling process, and returns its number: the lowest free one.</summary>
     public int Add(IDescriptor descriptor)
     {
         var at = _slots.FindIndex(static slot => slot.Open is null);

@@ -66,13 +66,13 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public TimeSpan Now => Scheduler.Host.Elapsed;
 
-    /// <summary>For the choices of the kernel.</summary>
+    /// <summary>The random source for the kernel's choices.</summary>
     public ref Prng Random => ref _random;
 
-    /// <summary>For the random numbers of the runtime.</summary>
+    /// <summary>The random source for the runtime's random numbers.</summary>
     public ref Prng Entropy => ref _entropy;
 
-    /// <summary>For those of the cryptographic library.</summary>
+    /// <summary>The random source for the cryptographic library.</summary>
     public ref Prng Keys => ref _keys;
 
     /// <summary>A hash of the thread and the time of each step.</summary>
@@ -97,7 +97,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public void Dispose() => Scheduler.Dispose();
 
-    /// <summary>After the run. Its parked threads would keep all this in memory.</summary>
+    /// <summary>Drops the run's state after it has ended. The run's parked threads would otherwise keep that state in memory.</summary>
     public void ReleaseMemory()
     {
         Runtime = new();
@@ -118,7 +118,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     public ControlledThread NewThread(OsProcess process, string name, Action body, bool isPooled) =>
         new(Scheduler, ++_threads, name, () => Run(body)) { Owner = process, IsPooled = isPooled };
 
-    /// <summary>Lets simulated code call the methods that switch threads, which hooks can call directly.</summary>
+    /// <summary>Runs an action with hooks switched off, so that simulated code can call the kernel's methods that switch threads.</summary>
     public void Call(Action call)
     {
         _setSimulated(false);
@@ -162,7 +162,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         BeginStep();
     }
 
-    /// <summary>The thread has woken another, which may overtake it here.</summary>
+    /// <summary>A possible thread switch after the caller has woken another thread, which may overtake the caller here.</summary>
     public void Point()
     {
         if (--_pointsLeft == 0)
@@ -192,8 +192,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         candidates.Count > 1 && _random.Chance(_shuffleChance) ? (int)_random.Below((ulong)candidates.Count) : 0;
 
     /// <summary>
-    /// Whether the caller reads the clock whatever the process has run before. A static constructor does not, nor do the runtime's caches
-    /// of certificate stores and JSON accessors. Other threads would also wait for a stalled constructor in native code.
+    /// Whether the caller would read the clock here regardless of earlier runs in this process. That is false in a static
+    /// constructor, and in the runtime's caches of certificate stores and JSON accessors. Stalling a static constructor would also
+    /// block other threads in native code.
     /// </summary>
     private static bool IsRepeatable() => !Array.Exists(new StackTrace().GetFrames(), static frame => HasStaticState(frame.GetMethod()));
 

@@ -1,14 +1,17 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>Who has taken each sort of lock and lease last. A process that holds a long one and keeps taking short ones holds both.</summary>
+/// <summary>
+/// Records the latest holder of each class of lock or lease. A class is a kind and a rough length, so a process that holds a long
+/// lease and keeps taking short ones is known to hold both.
+/// </summary>
 internal sealed class Leases
 {
-    /// <summary>Lengths within a factor of two are one sort, so that a time to live with jitter is not thousands.</summary>
+    /// <summary>Lengths within a factor of two form one class, so that times to live with jitter do not create thousands.</summary>
     private readonly SortedDictionary<(LeaseKind Kind, int Magnitude), TakenLease> _latest = [];
 
     public IEnumerable<TakenLease> Latest => _latest.Values;
 
-    /// <summary>Runs inside a hook when a process takes one, so it may only queue work.</summary>
+    /// <summary>Called inside a hook when a process takes a lease, so it may only queue work.</summary>
     public Action<TakenLease>? OnTaken { get; set; }
 
     public TakenLease LatestLike(TakenLease lease) => _latest[lease.Sort];

@@ -22,7 +22,10 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The usual time of a packet.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
 
-    /// <summary>Whether a local port that nothing has served just refuses. Otherwise, it is taken for a real service, and reported.</summary>
+    /// <summary>
+    /// Whether connecting to a local port that never had a listener is simply refused. If false, it is reported as an attempt to
+    /// reach a real service.
+    /// </summary>
     public bool AllowsClosedPorts { get; set; }
 
     public Computer Add(string name)

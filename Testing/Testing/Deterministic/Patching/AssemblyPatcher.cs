@@ -45,7 +45,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
             }
         );
 
-        // A coverage collector changes the file, and keeps its id.
+        // The key includes the file's length, because a coverage collector rewrites the file but keeps its MVID.
         var folder = cache.GetOrBuild(
             [
                 $"{path} {module.Mvid} {new FileInfo(path).Length} {WetwareTelemetry.Version} {role}",

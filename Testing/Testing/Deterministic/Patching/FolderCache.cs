@@ -32,7 +32,7 @@ internal sealed class FolderCache(string root)
             }
             catch (IOException) when (Directory.Exists(folder))
             {
-                // Another process was first.
+                // Another process built the folder first.
             }
             finally
             {
@@ -64,7 +64,7 @@ internal sealed class FolderCache(string root)
         }
         catch (DirectoryNotFoundException)
         {
-            // It was moved into place, or another process has deleted it.
+            // The draft was moved into place, or another process has deleted the folder.
         }
     }
 }

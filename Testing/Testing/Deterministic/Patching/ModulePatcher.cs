@@ -203,7 +203,7 @@ internal sealed class ModulePatcher
         return holder;
     }
 
-    /// <summary>These seeds are drawn before a hook can be installed.</summary>
+    /// <summary>Makes a method return a constant hash seed. The runtime draws these seeds before a hook can be installed.</summary>
     private void FixHashSeed(string type, string name)
     {
         var method = _module.GetType(type)?.Methods.SingleOrDefault(one => one.Name == name) ?? throw Unknown($"{type}.{name}");

@@ -36,7 +36,7 @@ internal sealed record PrivateRuntime(string Host, string Program)
         "Wetware.Modules.Programs",
     ];
 
-    /// <summary>The runtime looks for its other files beside the real path of these.</summary>
+    /// <summary>Files whose real path, with links resolved, tells the runtime where to look for its other files.</summary>
     private static readonly string[] s_anchors = ["libcoreclr.so", "libhostpolicy.so", $"{Framework}.deps.json"];
 
     /// <summary>Why there can be none for this process; null if there can.</summary>

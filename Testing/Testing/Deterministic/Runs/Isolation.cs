@@ -25,7 +25,7 @@ internal static class Isolation
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => NoteAssertion(thrown.Exception);
         DiagnosticListener.AllListeners.Subscribe(new HostingEvents());
 
-        // It starts a thread that waits in the real kernel.
+        // Initialize the socket engine before any run: it starts a thread that waits in the real kernel.
         RuntimeHelpers.RunClassConstructor(
             typeof(Socket).Assembly.GetType("System.Net.Sockets.SocketAsyncEngine", throwOnError: true)!.TypeHandle
         );

@@ -7,7 +7,7 @@ namespace Wetware.Testing.Deterministic.Runs;
 /// <param name="Problem">Null if it has passed.</param>
 internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
 {
-    /// <summary>Precedes it on the worker's output, to which native code may write too.</summary>
+    /// <summary>Marks the result on the worker's standard output, to which native code may write too.</summary>
     public const string Prefix = "wetware-result ";
 
     public string Text { get; init; } = "";

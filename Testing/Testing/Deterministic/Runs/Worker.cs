@@ -39,7 +39,7 @@ internal static class Worker
             // The parent is gone. An orderly exit would wait for the finalizer thread.
             self.Kill();
         }).Start();
-        // In production, only a node or connection would fail, and the cluster would hide the bug.
+        // Rethrow what a guard catches. In production only one node or connection would fail, and the cluster would hide the bug.
         Guard.Caught += System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw;
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
@@ -106,7 +106,7 @@ internal static class Worker
                     ApplicationLog = kernel.Log.OfApplication,
                 };
 
-        // A preempted thread may hold a static lock.
+        // A preempted thread may hold a static lock for ever, so the worker cannot take another run.
         var isDirty = halt == Halt.Stuck || kernel.Network.Computers.Exists(static computer => computer.Process is { Preempted: > 0 });
         if (!isDirty)
         {

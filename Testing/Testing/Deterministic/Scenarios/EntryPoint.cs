@@ -50,7 +50,7 @@ internal sealed class EntryPoint
         process.OnHosting = OnHosting;
         new Thread(RunMain) { Name = "main" }.Start();
 
-        // Without a host, nothing handles the signal.
+        // Simulate SIGTERM: stop the generic host, or end the program at once if it has built none.
         using var signal = stop.Register(() => (lifetime is null ? () => ended.TrySetCanceled(stop) : (Action)lifetime.StopApplication)());
         var code = await ended.Task.ConfigureAwait(false);
         await NodePrograms.ThrowIfFailedAsync(services).ConfigureAwait(false);

@@ -24,7 +24,9 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
         return leader ?? (all.Count == 0 ? null : all[(step.Target + (step.HitsOther ? step.Detail : 0)) % all.Count]);
     }
 
-    /// <summary>One of the sorts of lease that the run uses, if possible one that is short enough; null for none.</summary>
+    /// <summary>
+    /// Picks one of the classes of lease that the run uses, preferring those that are short enough; null if there is none.
+    /// </summary>
     public TakenLease? ChooseLease(PlannedStep step, Predicate<TimeSpan> isShortEnough)
     {
         var held = kernel.Runtime.Leases.Latest.Where(lease => HostOf(lease) is not null).ToList();
@@ -32,7 +34,7 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
         return choices.Count == 0 ? null : choices[step.AtMilliseconds / 2 % choices.Count];
     }
 
-    /// <summary>Waits until a host has just taken such a lease, and is a little into its work.</summary>
+    /// <summary>Waits until a host takes a lease like the example and has begun its work, and returns the host to hit.</summary>
     public async Task<SimulatedHost?> CatchHolderAsync(PlannedStep step, TakenLease example)
     {
         var leases = kernel.Runtime.Leases;
@@ -50,11 +52,11 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         leases.OnTaken = null;
 
-        // From nothing to a second, because the work may be short or long. Whoever holds the lock by then is hit.
+        // Wait from 0 to 1 s, because the work may be short or long. The fault hits whoever holds the lock by then.
         await Task.Delay((int)Math.Pow(1_000, step.Detail / 99.0) - 1).ConfigureAwait(false);
         var holder = HostOf(leases.LatestLike(example));
 
-        // A node may have taken it for a client of the HTTP API.
+        // A node may hold the lease on behalf of an HTTP client. If the fault is meant for a client, choose a host as usual.
         return holder is { IsNode: true } && step.HitsOther ? Choose(step) : holder;
     }
 

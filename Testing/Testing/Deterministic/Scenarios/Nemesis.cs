@@ -10,7 +10,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
     /// <summary>A fault is drawn this much more often than a step, which takes longer.</summary>
     private const int FaultWeight = 2;
 
-    /// <summary>What a fault lasts beyond one and a half leases, so that another holder gets to work.</summary>
+    /// <summary>A fault aimed at a lease holder lasts 1.5 lease lengths plus this time, so that another holder can take over.</summary>
     private static readonly TimeSpan s_takeover = TimeSpan.FromSeconds(5);
 
     private readonly FaultTargets _targets = new(cluster, deployment, kernel);
@@ -59,7 +59,8 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
             {
                 await (step.IsMild ? Task.CompletedTask : handover).ConfigureAwait(false);
 
-                // One in each call, because a run must wait for its end. A mild fault may overlap a step that relies on its being short.
+                // At most one fault of a plan outlasts a lease, because the run must wait for its end. A mild fault is not
+                // stretched if the plan has operator steps, which may overlap it and rely on its being short.
                 var mayOutlast = !hasOutlasted && step.MayOutlastLease && (!step.IsMild || plan.All(static other => other.IsFault));
                 var lease = mayOutlast ? _targets.ChooseLease(step, CanOutlast) : null;
                 hasOutlasted |= lease is not null;

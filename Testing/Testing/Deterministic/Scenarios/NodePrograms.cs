@@ -33,7 +33,7 @@ internal static class NodePrograms
         await ThrowIfFailedAsync(services).ConfigureAwait(false);
     }
 
-    /// <summary>The host only logs the failure of a service, and stops.</summary>
+    /// <summary>Rethrows the failure of a background service. The generic host would only log it and stop.</summary>
     public static Task ThrowIfFailedAsync(List<BackgroundService> services) =>
         Task.WhenAll(services.Select(static service => service.ExecuteTask!).Where(static task => task is { IsFaulted: true }));
 }

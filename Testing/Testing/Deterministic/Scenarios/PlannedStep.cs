@@ -20,12 +20,12 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
 
     public bool IsFault => (Kind & SimulatedFaults.Infrastructure) != 0;
 
-    /// <summary>Whether a node can hand over its votes in spite of it.</summary>
+    /// <summary>Whether the fault is short or harmless enough that a node can hand over its votes during it.</summary>
     public bool IsMild =>
         Kind == SimulatedFaults.ConnectionReset
         || (Milliseconds < 2_000 && (Kind & (Cuts | SimulatedFaults.Pause | SimulatedFaults.Delay | SimulatedFaults.SlowDisk)) != 0);
 
-    /// <summary>Whether it is one of those that are stretched beyond a lock or a lease, and aimed at its holder.</summary>
+    /// <summary>Whether the fault may be aimed at the holder of a lock or a lease, and stretched until that has expired.</summary>
     public bool MayOutlastLease =>
         (Kind == SimulatedFaults.Pause && Detail % 4 > 0) || (Kind == SimulatedFaults.Partition && Detail % 4 == 0);
 
