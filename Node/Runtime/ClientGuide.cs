@@ -28,7 +28,7 @@ internal sealed class ClientGuide(
     Authorities authorities
 ) : Guide.IServer
 {
-    /// <summary>Addresses of one node that are passed on, so that a machine with many leaves room for the others.</summary>
+    /// <summary>Addresses of one node that are passed on, so that a host with many leaves room for the others.</summary>
     private const int AddressesEachMax = 8;
 
     /// <summary>Completes the answer to a login.</summary>
@@ -65,13 +65,13 @@ internal sealed class ClientGuide(
             }
         }
 
-        // After a start, gossip can take seconds to find the other members.
+        // Add members from the Raft directory too: after a start, gossip can take seconds to find them.
         foreach (var member in group.Directory.Members.Where(member => !nodes.Exists(node => node.Peer == member.Peer)))
         {
             nodes.AddRange(member.Addresses.Take(AddressesEachMax).Select(address => (address, member.Peer)));
         }
 
-        // Clients leave a node without a leader. One whose disk hangs applies nothing, so it can answer no call.
+        // Report no leader if this node cannot serve, as when its disk hangs. Clients then move to another node.
         var serves = group.Refusal is null && loop.DiskFault != DiskFault.Stalled;
         return new NodeDirections(
             serves ? status.Leader : NodeId.None,

@@ -16,7 +16,7 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Nodes that start together wait for less, which is not worth a warning.</summary>
+    /// <summary>How long the node waits before it warns. Nodes that start together wait for less than this.</summary>
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(10);
 
     private readonly TaskCompletionSource _found = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -108,7 +108,7 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
 
     private void Publish(Progress progress)
     {
-        // Gossip knows only one address of a name.
+        // Give gossip every address of a member: it resolves a DNS name to only one.
         foreach (var address in progress.Members.Except(Members))
         {
             membership.Gossip.AddSeed(address);

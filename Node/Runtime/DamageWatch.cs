@@ -37,7 +37,7 @@ internal sealed class DamageWatch
         env.Run("checksums", stop => scrubber.RunAsync(env.Options.ScrubInterval, stop));
     }
 
-    /// <summary>Returns tasks that fail if only a new run can repair what was found.</summary>
+    /// <summary>Returns tasks that fail when damage is found that only a restart of the node can repair.</summary>
     public Task[] WatchEnds()
     {
         var env = _node.Env;

@@ -180,7 +180,10 @@ internal sealed class GroupLayer : IAsyncDisposable
         }
     }
 
-    /// <summary>The groups of machines get only the queues that ask for them.</summary>
+    /// <summary>
+    /// The placement groups that have a leader and can take new queues. A group with a state machine is left out: it gets only the
+    /// queues that ask for it.
+    /// </summary>
     private async Task<List<GroupId>> FindLedAsync()
     {
         if (!(await ListAsync().ConfigureAwait(false)).Any())

@@ -60,7 +60,7 @@ internal sealed class GroupUpkeep
     {
         var isReady = _consensus.Group.Status.IsReady;
 
-        // Neither a removed member nor one with a full disk gets the changes of the directory.
+        // A removed member, or one with a full disk, gets no changes of the directory. So ask others which replicas can be deleted.
         if ((!isReady || IsDiskFull) && _consensus.Loop.Groups.All.Length > 1)
         {
             await FollowAsync(await _former.Value.FindLeftAsync(stop).ConfigureAwait(false)).ConfigureAwait(false);

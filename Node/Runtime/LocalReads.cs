@@ -89,7 +89,8 @@ internal static class LocalReads
 
         if (!isStale)
         {
-            // Then the loop has passed all entries up to the read index to this runner, or has ended it.
+            // A linearizable read barrier: afterwards, the loop has passed all entries up to the read index to this runner, or has
+            // ended it.
             await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
         }
 

@@ -38,7 +38,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
     private IReadOnlyList<Multiaddr> _remembered = [];
 
     /// <summary>Listens, and starts the gossip and the search.</summary>
-    /// <exception cref="WetwareException">An address is in use, or does not belong to this machine.</exception>
+    /// <exception cref="WetwareException">An address is in use, or does not belong to this host.</exception>
     public MembershipLayer(NodeEnvironment env, AccessLayer access)
     {
         _env = env;
@@ -77,8 +77,9 @@ internal sealed class MembershipLayer : IAsyncDisposable
     public IEnumerable<Multiaddr> Told => _options.Join.Select(Endpoints.ParseDial).Concat(_boot.Told);
 
     /// <summary>
-    /// How long a node without data waits for an older cluster before it founds one. If it remembers peers, there was one. Members of a
-    /// cluster can only look for it at a permanent address. A node that has searched for a cluster everywhere needs no help.
+    /// How long a node without data should wait to be found by an existing cluster before it founds one. If it remembers peers,
+    /// there was a cluster. Otherwise, it waits only if it has a stable address at which members could look for it, and has not
+    /// searched for them itself.
     /// </summary>
     public TimeSpan Listening =>
         _remembered.Count > 0 ? s_listeningMin
@@ -86,8 +87,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
         : TimeSpan.Zero;
 
     /// <summary>
-    /// How long such a node waits in fact. It does not if no member can exist, unless the options ask for more than the default: on
-    /// loopback, members would have to run on this machine.
+    /// How long a node without data really waits before it founds a cluster. The wait is skipped if the node listens only on
+    /// loopback and no other node runs on this host, unless the options ask for more than the default.
     /// </summary>
     public TimeSpan WaitBeforeFounding =>
         Listening > TimeSpan.Zero
@@ -123,7 +124,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
     }
 
     /// <summary>Listens on all configured addresses.</summary>
-    /// <exception cref="WetwareException">An address is in use, or does not belong to this machine.</exception>
+    /// <exception cref="WetwareException">An address is in use, or does not belong to this host.</exception>
     private void Listen()
     {
         foreach (var text in _options.Listen)
@@ -236,7 +237,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
             return (unknown.Peer, [.. unknown.Profile.Addresses]);
         }
 
-        // A node that repairs its snapshot has no directory, and others cannot introduce themselves to it.
+        // Fall back to the remembered peers: a node that repairs its snapshot has no directory, and others cannot introduce
+        // themselves to it.
         var remembered = _remembered.Where(address => !address.Peer.IsNone && MemberInfo.IsOf(node, address.Peer)).ToArray();
         return remembered is [var first, ..] ? (first.Peer, remembered) : null;
     }
@@ -283,8 +285,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
     }
 
     /// <summary>
-    /// A socket on all addresses would keep a multicast group at its port from every process of the machine. The listener for connections
-    /// still keeps a second node out.
+    /// Binds the gossip socket. If it is a wildcard address at the port of a multicast group, the port is shared, or no other
+    /// process on the host could use that group. The TCP listener still keeps a second node off the port.
     /// </summary>
     private Socket BindDatagrams(IPEndPoint endPoint) =>
         !OperatingSystem.IsWindows()

@@ -124,7 +124,8 @@ internal sealed class NodeRun : IAsyncDisposable
         {
             if (failure is not OperationCanceledException)
             {
-                // A cancelled start may have announced the node already, so its identity must stay. A failed one has not.
+                // Remove the new files only after a failure. A cancelled start may have announced the node already, so its identity
+                // must stay.
                 env.Folder.ForgetNew();
             }
 
@@ -250,7 +251,8 @@ internal sealed class NodeRun : IAsyncDisposable
         {
             if (failure.InnerException is LogRemovedException)
             {
-                // A start could succeed with what is left, and hide the loss. An operator must decide.
+                // Log files were deleted. Do not restart: a start could succeed with what is left, and hide the loss. An operator
+                // must decide.
                 Log.ConsensusEnded(Env.Logger, failure.Message, "put the files back if you can, and restart the node");
                 _fatalAtStop = _isHosted ? failure : null;
                 return;
@@ -319,13 +321,13 @@ internal sealed class NodeRun : IAsyncDisposable
         await handover.ConfigureAwait(false);
         await Consensus.TransferLeadershipAsync().WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // In this order, so that a call that is repeated after the loss of this run waits for the next one.
+        // Detach the session before failing its calls, so that a retried call waits for the next run.
         var reason = failure is null ? "the node has stopped" : $"the node has stopped: {failure.Message}";
         _session.Detach(reason, failure is GaveWayException ? new Incarnation() : null);
         Services.DisconnectOwn(reason);
         await Env.StopJobsAsync().ConfigureAwait(false);
 
-        // The others learn at once that the node is gone, however long its log takes to close.
+        // Release the membership first, so that the others learn at once that the node is gone, however long its log takes to close.
         await Env.ReleaseAsync(Layers.Membership).ConfigureAwait(false);
         await Env.DisposeAsync().ConfigureAwait(false);
     }

@@ -130,7 +130,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
                     await StartRunAsync(options, _stop.Token).ConfigureAwait(false);
                 }
 
-                // A stop during the start has not seen this run.
+                // A stop that was requested during the start has not seen this run, so stop it here.
                 await (_stop.IsCancellationRequested ? Run.StopAsync(CancellationToken.None) : Run.Completion).ConfigureAwait(false);
                 break;
             }

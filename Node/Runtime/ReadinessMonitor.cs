@@ -75,7 +75,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
             );
         }
 
-        // Read last: a machine that has arrived since the checks above is still loading.
+        // Read the machines' conditions last: a machine that has arrived since the checks above is then reported as loading.
         var machines = _consensus.Loop.Groups.All.Length > 1 ? _groups.Machines.Replicas.ReadConditions() : [];
         return machines.Concat(found).DistinctBy(static one => (one?.Kind, one?.Subject, one?.Replica));
     }
@@ -90,7 +90,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         var subject = new ConditionSubject(record?.Group ?? default, name);
         if (_consensus.Group.Topology is { IsReady: true, Level: < ClusterLevel.Second })
         {
-            // The level can be raised only after the rollout.
+            // Only a warning: the level can be raised only after the rollout, which an error would block.
             return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level 2") with
             {
                 Severity = ConditionSeverity.Warning,

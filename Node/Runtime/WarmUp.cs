@@ -28,7 +28,7 @@ internal static class WarmUp
     /// <returns>Whether the message was published.</returns>
     public static bool Run() => Publish() & Commit();
 
-    /// <summary>Its first call shows whether this assembly needs the compiler.</summary>
+    /// <summary>Not inlined, because its first call also shows whether this assembly is compiled just in time.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static bool HasSpareCore() => Environment.ProcessorCount > 1;
 

@@ -19,8 +19,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Backup;
 
 /// <summary>
-/// The states of all groups, from which one node continues a cluster. They may be from different times, so it makes the directory, the
-/// outboxes and their cursors agree first.
+/// The offline states of all groups, from which one node continues a cluster. The states may be from different times, so the queue
+/// directory, the outboxes and their cursors are first made consistent.
 /// </summary>
 internal sealed class OfflineCluster : IDisposable
 {
@@ -48,7 +48,9 @@ internal sealed class OfflineCluster : IDisposable
     private IEnumerable<GroupPlace> Places =>
         First.List(Encoding.UTF8.GetBytes(PlaceKeys)).Select(static key => GroupPlace.Decode(key.Value.Span)).OfType<GroupPlace>();
 
-    /// <summary>Takes a state, unless there is a later one of its group.</summary>
+    /// <summary>
+    /// Takes ownership of a group's state. If that group already has one, the later state is kept and the other is disposed.
+    /// </summary>
     public void Add(GroupId id, OfflineGroup group)
     {
         var isLater = !_groups.TryGetValue(id, out var known) || (group.Term, group.Last).CompareTo((known.Term, known.Last)) > 0;
@@ -56,7 +58,7 @@ internal sealed class OfflineCluster : IDisposable
         _groups[id] = isLater ? group : known!;
     }
 
-    /// <summary>Takes the states of another node that are later.</summary>
+    /// <summary>Merges the states of another node, keeping the later state of each group.</summary>
     public void TakeFrom(OfflineCluster other)
     {
         foreach (var (id, group) in other._groups.ToArray())
@@ -66,7 +68,7 @@ internal sealed class OfflineCluster : IDisposable
         }
     }
 
-    /// <summary>Writes all groups to an empty log, with one node as their only voter, and with gaps in their numbers.</summary>
+    /// <summary>Writes all groups to an empty log, with one node as their only voter. Queue numbers and revisions skip ahead.</summary>
     public void Continue(WriteAheadLog log, MemberInfo self, MemberDirectory former, Action<long, long>? progress)
     {
         foreach (var id in Missing)
@@ -98,7 +100,7 @@ internal sealed class OfflineCluster : IDisposable
 
         var done = 0L;
         var total = _groups.Values.Sum(static group => group.State.Bytes);
-        // The first group comes last, so that an interrupted log is not that of a member.
+        // Write the first group last, so that the node does not count as a member if this is interrupted.
         foreach (var (id, group) in _groups.Reverse())
         {
             ConsensusStore.Continue(log, log.Group(id), self, group.State, group.Last, group.Term.Next, former);
@@ -149,7 +151,7 @@ internal sealed class OfflineCluster : IDisposable
                 complete.Insert(0, move);
                 Take(move.From.Group, Transfer.Close([move.From.Value]));
                 Take(move.From.Group, new(TransferStep.Release, move.From.Value));
-                // A group that is behind must not give the number to another queue.
+                // Also retire the queue's number in the source group, which may be behind and would otherwise reuse it.
                 Take(move.From.Group, new(TransferStep.Discard, move.From.Value));
             }
         }
@@ -171,7 +173,9 @@ internal sealed class OfflineCluster : IDisposable
     }
 
     /// <summary>
-    /// Lost offsets and numbers of queues are used again. No cursor may skip the new messages, and no outbox reach a new queue.
+    /// Makes the outboxes and their cursors consistent with the queues. An older state reuses offsets and queue numbers. So a
+    /// cursor is moved back to the end of its outbox, or it would skip new messages, and an outbox whose target is gone is deleted,
+    /// or it would deliver to a new queue with the same number.
     /// </summary>
     private void MendOutboxes(Dictionary<QueueId, QueueInfo> queues, List<QueueMove> moves)
     {

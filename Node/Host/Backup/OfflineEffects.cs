@@ -8,7 +8,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>What a restore and a recovery have in common: a state of some date, on one node, without the other nodes' folders.</summary>
+/// <summary>
+/// The effects that a restore and a recovery share: the cluster continues from an older state, on one node, without the other
+/// nodes' folders.
+/// </summary>
 internal static class OfflineEffects
 {
     private const string ProgramKeys = $"{GrantText.Reserved}{ProgramStore.Service}/{ProgramStore.Specs}";

@@ -23,11 +23,11 @@ internal static class OfflineGaps
         machine.MarkRecovery();
     }
 
-    /// <summary>Skips numbers of crawls, and marks the cluster.</summary>
+    /// <summary>Skips crawl ids, and sets the key that marks the cluster as restored.</summary>
     public static void LeaveInFirst(OfflineGroup first)
     {
         List<QueueOperation> changes = [QueueOperation.Put(NumberGaps.Mark.ToArray(), default)];
-        // Crawls of the older layout are adopted only as long as there is no last number.
+        // Leave the last crawl id unset while crawls of the older layout exist: they are migrated only if it is unset.
         if (first.Machine.Current.Find(OldCrawls.Queue) == QueueId.None)
         {
             var key = Encoding.UTF8.GetBytes(CrawlNames.Last);

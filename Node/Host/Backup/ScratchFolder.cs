@@ -6,7 +6,7 @@ using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>A temporary folder for a machine that has no log. What cannot be written there stays in memory.</summary>
+/// <summary>A temporary folder for a state machine that is loaded without a log. What cannot be written there stays in memory.</summary>
 internal sealed class ScratchFolder : IDisposable
 {
     private readonly DirectoryInfo? _folder;
@@ -31,7 +31,7 @@ internal sealed class ScratchFolder : IDisposable
 
     public PayloadOptions Payloads { get; }
 
-    /// <summary>Why the folder has taken no more files, and what to do; null if it has.</summary>
+    /// <summary>Why writing to the folder has failed, and what to do; null if it has not failed.</summary>
     public string? Trouble =>
         _failure is { } reason
             ? $"the temporary folder {Path.GetTempPath()} is full or unusable ({reason}), so the index stays in memory; "

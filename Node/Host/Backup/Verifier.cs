@@ -236,7 +236,7 @@ public sealed class Verifier
         }
         catch (Exception failure) when (!isSound && failure is IOException or InvalidDataException)
         {
-            // The damage is named, and hides which messages it hits.
+            // The damage is already reported. It keeps the state from loading, so the affected messages cannot be named.
         }
     }
 

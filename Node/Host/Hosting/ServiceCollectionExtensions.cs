@@ -47,7 +47,8 @@ public static class ServiceCollectionExtensions
         var values = section.AsEnumerable().ToHashSet();
         var bound = LateOptions.Bind(services, Bind);
 
-        // Released programs catch errors here. The section need not be of the host's configuration.
+        // Validate at once, because existing programs catch the errors here. Watch the section itself for changes, because it need
+        // not be part of the host's configuration.
         bound().Validate();
         return services.AddWetware((_, _) => values.SetEquals(section.AsEnumerable()) ? bound() : Bind());
 

@@ -15,7 +15,10 @@ namespace Wetware.Host.Migration;
 /// <summary>Writes the commands that create a crawl of format 2 again. It keeps its number and results. A running one continues.</summary>
 internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 {
-    /// <summary>Format 2 knew neither traps nor forbidden networks, and its workers were the only limit for a host.</summary>
+    /// <summary>
+    /// The request with the behaviour of format 2: no detection of crawler traps, no forbidden networks, and no limit per host
+    /// other than the number of workers.
+    /// </summary>
     private readonly CrawlRequest _request = crawl.Request with
     {
         AllowTraps = true,
@@ -128,7 +131,9 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
         );
     }
 
-    /// <summary>Leases and acks all URLs. Each pace removes the delay of a lane, and allows it one more lease at a time.</summary>
+    /// <summary>
+    /// Leases and acks all URLs. To speed that up, each round removes the delay of the leased lanes and raises their limit of leases.
+    /// </summary>
     private void Drain(QueueId urls)
     {
         while (log.Execute(QueueCommand.Lease(urls, QueueLimits.LeaseCountMax, visibilityMilliseconds: 1)).Messages is [_, ..] leased)
@@ -143,7 +148,10 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
         Invariant.Check(log.StatsOf(urls).Open == 0);
     }
 
-    /// <summary>The initial pace of a host, with the counts of its results. The first host gets those of the whole crawl.</summary>
+    /// <summary>
+    /// The initial rate limit of a host's lane, with the counts of its results. The first host also gets the counts that format 2
+    /// kept only for the whole crawl.
+    /// </summary>
     private LaneRateLimit PaceOf(IGrouping<ulong, PageItem> lane, bool isFirst)
     {
         var counts = Count(lane);

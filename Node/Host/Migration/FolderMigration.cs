@@ -34,7 +34,8 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
             return;
         }
 
-        // The node opens the folder again. So a start that fails does not take the new files for its own, and remove them.
+        // Open the folder separately from the node. A failed start removes the files that appeared after it opened the folder, and
+        // these must stay.
         using var folder = DataFolder.Open(dataFolder);
         try
         {
@@ -77,7 +78,7 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The node reports that when it opens the log.
+            // The node reports the error when it opens the log.
             return false;
         }
     }
@@ -107,7 +108,7 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
         }
         catch
         {
-            // It may have filled the disk.
+            // Remove the incomplete log, which may have filled the disk.
             Remove(_log + Incomplete);
             throw;
         }

@@ -95,7 +95,9 @@ internal sealed class LogConverter
         crawls.ForEach(crawl => new CrawlImport(commands, crawl).Write());
     }
 
-    /// <summary>Format 2 had no reserved names. Clients could not reach a queue that kept one.</summary>
+    /// <summary>
+    /// The name of a queue after the migration. A name that is reserved now is changed, because clients could not reach the queue.
+    /// </summary>
     private string NameOf(OldQueue queue)
     {
         if (!queue.Name.StartsWith(GrantText.Reserved, StringComparison.Ordinal))

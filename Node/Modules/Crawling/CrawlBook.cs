@@ -18,11 +18,13 @@ internal sealed class CrawlBook(CrawlStore store)
     public const string FrontierLost = "a part of its frontier is lost";
 
     /// <summary>
-    /// A lease that was lost with its node counts as an attempt, so there are two more than a site's failures would need.
+    /// The retry policy for URLs. It has two extra attempts, because a lease that is lost with its node counts as an attempt.
     /// </summary>
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
-    /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a request that waits.</summary>
+    /// <summary>
+    /// How long the status reports a shortage of file descriptors. It exceeds the pause between a waiting request's retries.
+    /// </summary>
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
     private readonly TaskScheduler _exclusive = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
@@ -194,7 +196,7 @@ internal sealed class CrawlBook(CrawlStore store)
         var isOver = await CrawlEnd.IsReachedAsync(store, seen).ConfigureAwait(false);
         if (await CountAsync(seen, 0, isLinear: true).ConfigureAwait(false) is not { } status)
         {
-            // Unless the crawl has ended meanwhile, a recovery has lost one of its groups.
+            // A partition is missing. Either the crawl has ended meanwhile, or a recovery has lost one of its groups.
             await EndAsync(seen.Id, CrawlState.Failed, FrontierLost, cancellationToken).ConfigureAwait(false);
             return;
         }
@@ -288,7 +290,7 @@ internal sealed class CrawlBook(CrawlStore store)
     public async Task<ReadOnlyMemory<byte>> PartAsync(ulong id, ulong reference)
     {
         var (partition, offset) = CrawlPartition.Resolve(reference);
-        // Most replicas have it, and need not ask their leader.
+        // Try a local read first: the replica usually has the message, which saves asking the leader.
         foreach (var isLinear in (bool[])[false, true])
         {
             if (

@@ -21,7 +21,9 @@ internal sealed class CrawlLayouts(TimeProvider time)
         _running.TryRemove(id, out _);
     }
 
-    /// <summary>Programs take turns at some host. They have no lanes, so they differ from every crawl.</summary>
+    /// <summary>
+    /// Records that programs are fetching too. They have no lanes, so their layout counts as different from every crawl's.
+    /// </summary>
     public void NotePrograms() => _stopped[new(ByDomain: false, Partitions: 0)] = time.GetTimestamp();
 
     /// <summary>The milliseconds since a crawl with other lanes has stopped: 0 while one runs, and infinite if none has.</summary>

@@ -23,7 +23,7 @@ internal sealed record CrawlRenewal(ulong Id, CrawlRequest Request)
                 HostWait = Request.HostWait,
                 Fetch = Request.Fetch,
             },
-            // What the site has set during the old login would take the place of the new cookies.
+            // New credentials get a new cookie jar. Cookies from the old login would otherwise override the given ones.
             CookieJar = LoginOf(Request) == LoginOf(plan.Request) ? "" : LoginOf(Request),
         };
 

@@ -23,7 +23,10 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
     /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
     private const int DescriptorEighthsMax = 5;
 
-    /// <summary>Checks in a row that find no crawl, after which they take the longest interval. The writes are then the application's.</summary>
+    /// <summary>
+    /// After this many checks in a row that find no crawl, checks use the longest interval. The changes that wake the runner are
+    /// then the application's own writes.
+    /// </summary>
     private const int VainChecksMax = 20;
 
     /// <summary>The shortest interval between two checks, unless this node has changed the state of a crawl.</summary>
@@ -118,7 +121,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong
                 book.Layouts.NotePrograms();
             }
 
-            // A replica may be behind, but it never sees a wrong state. If it sees that a crawl has ended, it has.
+            // Stale reads are safe here: a replica may be behind, but if it sees that a crawl has ended, the crawl has.
             var isAwaited = await book.Store.GetAsync(CrawlNames.Loading(id), isLinear: false).ConfigureAwait(false) is not null;
             var (status, _) = await book.FindAsync(id, isLinear: false).ConfigureAwait(false);
             var isAbandoned = status.State == CrawlState.Loading && !isAwaited;

@@ -213,7 +213,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             throw rights.Denied(ServiceNames.Processes);
         }
 
-        // These let the client reach into the network of the nodes.
+        // A proxy or an allowed network would let the client reach the nodes' private network, so both need an operator.
         if ((request.Fetch.AllowedNetworks.Count > 0 || request.Fetch.Proxy.Length > 0) && !rights.IsOperator)
         {
             var denied = rights.Denied($"{ServiceNames.MemberAdmin}.{GrantText.Change}").Message;
@@ -223,7 +223,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
 
     private static List<byte[]> ReadRoms(CrawlService.StartParams.Reader wire)
     {
-        // Read once: each time counts against the limit of what may be read of a message.
+        // Read each field once: every read counts against the message's traversal limit.
         var first = wire.Rom.ToArray();
         var filters = wire.Filters;
         Refuse(filters.Count >= Limits.CrawlRomsMax ? $"a crawl has at most {Limits.CrawlRomsMax} programs" : null);

@@ -46,7 +46,7 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
         }
         catch (WetwareException)
         {
-            // The lease that follows reports why the group does not answer, and pauses.
+            // Ignore the failure. The lease request that follows reports why the group does not answer, and backs off.
         }
     }
 

@@ -23,7 +23,9 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
     private Task _changing = Task.CompletedTask;
     private CrawlStatus? _last;
 
-    /// <summary>Incomplete during a pause. The workers stay, with their requests and with what they know of similar pages.</summary>
+    /// <summary>
+    /// Workers await this task, which is incomplete during a pause. They keep their requests and what they know of similar pages.
+    /// </summary>
     private volatile TaskCompletionSource _running = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The state of which this node has last told the frontier; null if that is not known.</summary>

@@ -12,7 +12,7 @@ namespace Wetware.Host.Modules;
 /// </summary>
 public sealed class CrawlingModule : IWetwareModule
 {
-    // A field of its type would load the crawler's assembly before the first crawl.
+    // Typed as object, because the real type would load the crawler's assembly before the first crawl.
     private readonly object? _pageHandlers;
 
     /// <summary>Creates the module.</summary>

@@ -45,7 +45,7 @@ internal sealed class FirstCrawl(QueueStateMachine replica)
         }
         catch (IOException)
         {
-            // The crawler's own queries report it.
+            // Start the crawler anyway. Its own queries report the read error.
             return true;
         }
     }

@@ -66,7 +66,10 @@ internal sealed class ItemSchema
 
     private static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
 
-    /// <summary>The validator reads a reference as a URI. With spaces or escapes, it could find another part than this class.</summary>
+    /// <summary>
+    /// Whether a $ref is a plain local path. The validator reads it as a URI, so with spaces or escapes it could resolve to another
+    /// part of the schema than this class does.
+    /// </summary>
     private static bool IsPlain(string reference) =>
         reference is ['#', .. var path] && path.All(static one => char.IsAsciiLetterOrDigit(one) || one is '/' or '$' or '_' or '-' or '.');
 
@@ -103,7 +106,9 @@ internal sealed class ItemSchema
         }
     }
 
-    /// <summary>The validator's patterns have no time limit, so each is tried with one first.</summary>
+    /// <summary>
+    /// Runs each pattern of the schema on every name and string of an item, with a time limit. The validator's own matching has none.
+    /// </summary>
     private void Rehearse(JsonNode? node, long started, string name = "")
     {
         foreach (var pattern in _patterns.Values)

@@ -33,7 +33,7 @@ internal static class Metrics
     private static UpDownCounter<long> Hosts { get; } =
         WetwareTelemetry.Meter.CreateUpDownCounter<long>("wetware.crawl.hosts", "{host}", "Hosts in the frontiers.");
 
-    /// <summary>Replaces a crawl's part of the sums; null for none.</summary>
+    /// <summary>Updates the gauges from a crawl's previous status to its new one. Null stands for a crawl that does not count.</summary>
     public static void Move(CrawlStatus? before, CrawlStatus? after)
     {
         Waiting.Add((long)(after?.Waiting ?? 0) - (long)(before?.Waiting ?? 0));

@@ -46,7 +46,10 @@ internal sealed class EphemeralServices : ModuleInstance
             new AnchorsService(_node.Hosts, _node.Options.Budget),
         ];
 
-    /// <summary>In a closed cluster, the sessions of an account share its life, and so one limit. In an open one, accounts cost nothing.</summary>
+    /// <summary>
+    /// Creates the topic service of a session. In a closed cluster, all sessions of an account share one rate limit. In an open
+    /// cluster that would be pointless, because anyone can create accounts.
+    /// </summary>
     private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, TokenBucketLimiter> limiters, SessionContext session)
     {
         var limiter = limiters.GetValue(session.Rights.Life, _ => new(_publishesPerSecond, burst: _publishesPerSecond, _node.Time));

@@ -94,7 +94,8 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         }
         catch (Exception failure) when (StatusOf(failure) is { } status)
         {
-            // A stream just ends. Its client connects again, and then gets the reason if it still applies.
+            // A response that has started, such as an event stream, just ends. Its client reconnects, and then gets the error if it
+            // persists.
             if (!context.Response.HasStarted && !context.RequestAborted.IsCancellationRequested)
             {
                 await RefuseAsync(
@@ -145,7 +146,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             )
         {
             stop.ThrowIfCancellationRequested();
-            // A query that was retried until now knows its reason.
+            // Prefer the last error of a query that was retried until the timeout: it says why.
             throw failure is OperationCanceledException
             && failure.InnerException is WetwareException { Reason: FailureReason.Unavailable } last
                 ? last

@@ -9,7 +9,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>An admitted request.</summary>
+/// <summary>A request that the gate has accepted.</summary>
 /// <param name="context">The request and its response.</param>
 /// <param name="node">The node.</param>
 /// <param name="held">The session of the request's account, which this object owns; null for the node's own.</param>

@@ -37,7 +37,9 @@ internal static class PublicRoutes
         }
     }
 
-    /// <summary>A node that only refuses writes passes, because the requests that free space come through this port.</summary>
+    /// <summary>
+    /// Answers a health probe. A node that only refuses writes passes, because the requests that free space come through this port.
+    /// </summary>
     private static IResult Probe(HttpRequest request, ServedNode? served, Func<HealthReport, IEnumerable<HealthCondition>> findFaults)
     {
         var report = served?.Node.CheckHealth() ?? new([new(ConditionKind.NotRunning, default, "the node starts or stops")]);

@@ -18,7 +18,7 @@ internal static class AssessmentDisplay
             remedy = effect.Remedy,
         });
 
-    /// <summary>It can contain what clients have stored, such as the names of programs.</summary>
+    /// <summary>An effect as one line. The text can contain what clients have stored, such as the names of programs.</summary>
     public static string Line(Effect effect) =>
         $"{Word(effect.Severity)}: {effect.Message}{(effect.Remedy.Length > 0 ? $"; {effect.Remedy}" : "")}";
 

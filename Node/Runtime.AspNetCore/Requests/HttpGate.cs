@@ -22,7 +22,8 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
 
     private readonly string[] _hosts = [.. options.Hosts, "localhost"];
 
-    // A signature takes longer to check than a message to publish. Admission and policy are still asked at each request.
+    // Caches verified tokens, because checking a signature costs more than publishing a message. The account's admission to the
+    // cluster and its rights are still checked on each request.
     private readonly LruCache<string, LoginToken> _verified = new(HttpLimits.TokenCharsMax);
     private readonly Lock _lock = new();
 
@@ -43,7 +44,9 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         }
     }
 
-    /// <summary>Tells the web server that a request is admitted, and how large its body can be; null if the caller checks that.</summary>
+    /// <summary>
+    /// Tells the web server that a request is authorized, and the maximum size of its body; null if the caller checks the size.
+    /// </summary>
     public static void Begin(HttpContext context, long? bodyBytesMax)
     {
         context.Features.Get<IAdmissionFeature>()?.Keep(context.Response);
@@ -86,7 +89,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
             : (served, run, ReadToken(header, run.Options.Namespace, run.Options.Time));
     }
 
-    /// <summary>A plain proxy adds no header that would reveal it, so a request from this machine can be anybody's.</summary>
+    /// <summary>A plain proxy adds no header that would reveal it, so a request from this host can be anybody's.</summary>
     private bool IsAnonymous(NodeRun run, RouteKind kind) =>
         (options.AllowAnonymousDashboard && kind != RouteKind.Api)
         || (options.AllowAnonymous && (run.Services.IsOpen || kind is RouteKind.Status or RouteKind.Metrics));

@@ -2,9 +2,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Wetware.AspNetCore.Requests;
 
-/// <summary>A feature of a connection whose server closes those of strangers first.</summary>
+/// <summary>A feature of an HTTP connection whose server closes unauthenticated connections first when it has too many.</summary>
 internal interface IAdmissionFeature
 {
-    /// <summary>Keeps the connection of an admitted request until its response is complete.</summary>
+    /// <summary>Protects the connection of an authorized request from being closed until its response is complete.</summary>
     void Keep(HttpResponse response);
 }

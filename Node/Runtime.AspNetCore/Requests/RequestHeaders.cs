@@ -59,7 +59,9 @@ internal static class RequestHeaders
         }
     }
 
-    /// <summary>For a route that records no request. Its client would take a repeat for safe.</summary>
+    /// <summary>
+    /// Refuses an idempotency key on a route that does not deduplicate. The client would wrongly assume that a retry is safe.
+    /// </summary>
     /// <exception cref="BadHttpRequestException">A write has an idempotency key.</exception>
     public static void RefuseIdempotencyKey(HttpRequest request)
     {

@@ -65,7 +65,7 @@ internal sealed class AdmissionCopy(
         }
     }
 
-    /// <summary>The replica is up to date, so it decides about the policy again.</summary>
+    /// <summary>Drops the policy that was copied from another node. Called once this node's own replica is up to date.</summary>
     public void Withdraw() => policy.Offer(null);
 
     /// <returns>Whether there may be more.</returns>
@@ -91,7 +91,10 @@ internal sealed class AdmissionCopy(
         }
     }
 
-    /// <summary>Of a stranger, only what a known key of the authority has signed counts.</summary>
+    /// <summary>
+    /// Accepts a page of statements, and returns their number. From a node that is not admitted, it takes no policy, and only
+    /// statements signed by a known key of the authority.
+    /// </summary>
     private int Take(Results.Reader results, bool isMember)
     {
         var count = Math.Min(results.Statements.Count, PageMax);

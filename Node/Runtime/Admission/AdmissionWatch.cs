@@ -35,7 +35,10 @@ internal sealed class AdmissionWatch(
     Pulse pulse
 )
 {
-    /// <summary>The short pauses of a starting node, which refuses peers until it has read their renewals: ten seconds in all.</summary>
+    /// <summary>
+    /// The number of rounds with a short pause, ten seconds in all. A starting node refuses peers until it has read their renewed
+    /// certificates.
+    /// </summary>
     private const int UrgentRoundsMax = 200;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -87,12 +90,12 @@ internal sealed class AdmissionWatch(
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
         {
-            // The consensus of this node is busy or has stopped, which it reports itself. A late read may have brought news.
+            // This node's consensus is busy or has stopped, which it reports itself. Save anyway: an earlier read may have ended late.
             Save();
         }
         finally
         {
-            // Also if the cluster does not answer, or the disk is full: certificates may have expired.
+            // Run this even if the cluster does not answer or the disk is full, because certificates may have expired.
             close(admission);
             EndRights();
             certificates.Follow(stop);
@@ -113,7 +116,10 @@ internal sealed class AdmissionWatch(
         }
     }
 
-    /// <summary>Not a part of <see cref="ReadAsync"/>, which can outlast the node.</summary>
+    /// <summary>
+    /// Saves the policy and new revocations in the data folder. It is separate from <see cref="ReadAsync"/>, which may still run
+    /// after the node has stopped.
+    /// </summary>
     private void Save()
     {
         policy.Save();

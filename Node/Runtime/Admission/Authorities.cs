@@ -102,7 +102,10 @@ internal sealed class Authorities(string ns, PeerId first)
         return applies;
     }
 
-    /// <summary>Once the first key proves to be a successor, it inherits the revocations of the keys before it.</summary>
+    /// <summary>
+    /// Keeps a statement of an unknown key until one proves that the configured first key is a successor. Then it returns the
+    /// successions and revocations of the earlier keys, which now take effect.
+    /// </summary>
     private List<Statement> Inherit(Statement statement)
     {
         var isProof = statement.IsMutual && statement.Peer == first && _keys.Contains(first);

@@ -31,7 +31,8 @@ internal sealed class ClusterAdmission : IAdmission
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
 
     /// <summary>
-    /// Further certificates of these peers, from a key that this node does not know yet. A peer's record is not read a second time.
+    /// Certificates that peers have presented from an issuer that this node does not know yet. They are kept for later, because a
+    /// peer's record is read only once.
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, byte[]> _early = new();
 

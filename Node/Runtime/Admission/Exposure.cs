@@ -9,12 +9,12 @@ namespace Wetware.Host.Admission;
 internal static class Exposure
 {
     /// <summary>
-    /// The address at which others can reach an open node: the first one for other machines. If there is none, but the operator has chosen
+    /// The address at which others can reach an open node: the first one for other hosts. If there is none, but the operator has chosen
     /// an open cluster, the first address. Otherwise null.
     /// </summary>
     public static string? Find(RuntimeOptions options) => FindPublic(options) ?? (options.Open ? options.Listen[0] : null);
 
-    /// <summary>Throws if other machines can reach the node without any access control, unless the options allow it.</summary>
+    /// <summary>Throws if other hosts can reach the node without any access control, unless the options allow it.</summary>
     /// <exception cref="WetwareOptionsException">Says how to decide.</exception>
     public static void Check(RuntimeOptions options)
     {
@@ -33,7 +33,7 @@ internal static class Exposure
     /// <summary>The warning about an address of <see cref="FindPublic"/>.</summary>
     public static string Describe(string address) => $"this cluster is open: every machine that can reach {address} can join it";
 
-    /// <summary>The first address at which other machines can reach a node without access control; null if there is none.</summary>
+    /// <summary>The first address at which other hosts can reach a node without access control; null if there is none.</summary>
     public static string? FindPublic(RuntimeOptions options) =>
         options.Authority is null && options.Allow.Count == 0 && ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
             ? options.Listen.FirstOrDefault(static text =>
@@ -41,7 +41,7 @@ internal static class Exposure
             ) ?? options.Advertise.FirstOrDefault(IsBehindOtherMachine)
             : null;
 
-    /// <summary>A relay opens even a node that listens only on this machine.</summary>
+    /// <summary>A relay opens even a node that listens only on this host.</summary>
     private static bool IsBehindOtherMachine(string advertised) =>
         Endpoints.ParseAdvertised(advertised).TrySplitCircuit(out var relay)
         && !(Endpoints.ToEndPoint(relay) is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address));

@@ -49,7 +49,9 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
         _known.TrySetResult();
     }
 
-    /// <summary>The cluster has never had a policy, as far as this replica knows.</summary>
+    /// <summary>
+    /// Marks the policy as known without setting one. Called when this replica shows that the cluster has never had a policy.
+    /// </summary>
     public void AdoptIfUnknown() => _known.TrySetResult();
 
     /// <summary>Returns the rights of an account. Called for each frame of gossip.</summary>

@@ -38,7 +38,9 @@ internal static class PolicyOpening
     public static string? FindLostSection(ClusterPolicy? before, ClusterPolicy after, IEnumerable<PeerId> listed) =>
         FindLostSection(listed.Where(peer => before?.Names(peer) == true), after);
 
-    /// <summary>The same for the listed peers that have had a section.</summary>
+    /// <summary>
+    /// Says which of the restricted peers would get all rights because the new policy lacks their sections; null if none would.
+    /// </summary>
     public static string? FindLostSection(IEnumerable<PeerId> restricted, ClusterPolicy after)
     {
         var peers = restricted.Where(peer => !after.Names(peer));

@@ -1,9 +1,9 @@
 namespace Wetware.Host.Backup;
 
-/// <summary>Which damaged entries a replay passes. It ends before any other.</summary>
+/// <summary>Which damaged log entries a replay still applies. It stops before any other damaged entry.</summary>
 internal enum DamageTolerance
 {
-    /// <summary>Those in which provably only payloads are damaged.</summary>
+    /// <summary>Entries in which provably only payloads are damaged.</summary>
     Payloads,
 
     /// <summary>Also well-formed transactions, without their payloads. An operator must agree.</summary>

@@ -77,7 +77,7 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
             var payload = isPut ? operation.Put.Value.Span : operation.Enqueue.Payload.Span;
             if (operation.Checksum != 0 && data.Overlaps(payload, out var at))
             {
-                // Zeros fill its last word.
+                // The stored payload is padded with zeros to a multiple of 8 bytes.
                 var stored = data.Slice(at, (payload.Length + 7) & ~7);
                 var original = Crc32C.Append(operation.Checksum, new byte[stored.Length - payload.Length]);
                 syndrome ^= Crc32C.Combine(original ^ Crc32C.Of(stored), 0, data.Length - at - stored.Length);

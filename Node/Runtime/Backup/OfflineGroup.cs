@@ -153,7 +153,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     public void Dispose() => State.Dispose();
 
-    /// <summary>A chunk of a snapshot can have payloads beside its first or last fields. Their damage must not cost the state.</summary>
+    /// <summary>
+    /// Loads the only remaining snapshot. One checksum can cover both payloads and other fields, so if the load fails, it is
+    /// repeated without that check: a damaged payload must not cost the whole state.
+    /// </summary>
     private static OfflineGroup LoadLastCopy(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
     {
         try
@@ -166,7 +169,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         }
     }
 
-    /// <summary>The members have no checksum of their own. They count as sound if they are complete, and payloads explain the damage.</summary>
+    /// <summary>
+    /// Loads a snapshot despite failed checksums; null if it cannot be trusted. The member list has no checksum of its own. It is
+    /// trusted if it has all voters, and damaged payloads explain the failure.
+    /// </summary>
     private static OfflineGroup? TryLoadUnverified(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
     {
         try
@@ -253,7 +259,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         return entries.Count > 0;
     }
 
-    /// <summary>Marks what a damaged entry has just stored. Its messages stay for now, because later entries count on them.</summary>
+    /// <summary>
+    /// Marks the messages and values that a damaged entry has just stored as damaged. The messages stay for now, because later
+    /// entries refer to them.
+    /// </summary>
     private bool TryCondemn(EntryDamage damage, QueueReply reply)
     {
         if (reply.Status != QueueStatus.Ok)

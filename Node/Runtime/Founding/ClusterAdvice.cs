@@ -31,7 +31,7 @@ internal static class ClusterAdvice
     /// <summary>What to do when a majority of the voters has lost their data.</summary>
     /// <param name="lost">How many have lost their data.</param>
     /// <param name="voters">How many voters there are.</param>
-    /// <param name="machines">Where the lost ones were.</param>
+    /// <param name="machines">The hosts of the lost voters.</param>
     /// <param name="survivor">A node that still has its data.</param>
     /// <param name="folder">Its data folder.</param>
     public static string LostMajority(int lost, int voters, string machines, string survivor, string folder) =>

@@ -49,7 +49,7 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition
         return new(Kinship.Same, isUnled ? JudgeVoters(status, members, others, folder) : null);
     }
 
-    /// <summary>Finds the voters whose machines came back without their data.</summary>
+    /// <summary>Finds the voters whose hosts came back without their data.</summary>
     private static HealthCondition? JudgeVoters(
         GroupStatus status,
         MemberDirectory members,

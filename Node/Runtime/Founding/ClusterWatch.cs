@@ -86,14 +86,15 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
                 }
             }
 
-            // A new member announces its data at once. If it died as a voter with an empty record, the others would think its data lost.
+            // A node without a cluster wakes at the next change, so that it announces its data as soon as it is a member. If it
+            // died as a voter before that, the others would think that it has lost its data.
             var pulse = consensus.Loop.Jobs.Pulse.NextAsync(s_interval, stop);
             await (own.Id == 0 ? Task.WhenAny(changed, pulse).Unwrap() : pulse).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
         }
     }
 
-    /// <summary>Waits until a member of a cluster has found this node. Members look for a machine that lost its disk.</summary>
+    /// <summary>Waits until a member of a cluster has found this node. Members look for a host that lost its disk.</summary>
     /// <returns>False if none has done so in this time.</returns>
     public async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
     {
@@ -115,7 +116,10 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
         }
     }
 
-    /// <summary>A lone member that was told to join must get no traffic: its writes would never reach the cluster that was meant.</summary>
+    /// <summary>
+    /// Compares this node's cluster with the others. A rival cluster is critical for a lone member that was told to join: writes to
+    /// this node would never reach the intended cluster.
+    /// </summary>
     private ClusterEvidence Judge(Lineage own)
     {
         var status = _group.Status;

@@ -9,7 +9,7 @@ using Wetware.Host.Net;
 namespace Wetware.Host.Founding;
 
 /// <summary>
-/// Looks for nodes where former voters were. Such a machine may start again without knowing its cluster, because it lost its disk. Members
+/// Looks for nodes where former voters were. Such a host may start again without knowing its cluster, because it lost its disk. Members
 /// already connect to the present voters all the time. The leader does the same with the former ones; without a leader, all voters do. The
 /// pool limits the rate.
 /// </summary>
@@ -48,7 +48,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
 
     private async Task MeetAsync(Multiaddr place)
     {
-        // Otherwise, the pool would not own the connection.
+        // The address must name a peer. Otherwise, the pool would not own the connection, and it would leak.
         Invariant.Check(!place.Peer.IsNone);
         try
         {

@@ -81,7 +81,10 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
         + (unlike > 0 ? $"; {unlike} more have another --expected-nodes, or no vote" : "")
         + (silence is null ? "; --join leads to no further one" : $"; {silence}");
 
-    /// <summary>What an address has said lasts until it says something else, or is no longer listed.</summary>
+    /// <summary>
+    /// Updates which addresses have a cluster, and frees this node's vote if its candidate has another ballot or is no longer
+    /// listed. An address that is merely silent keeps its last answer.
+    /// </summary>
     private void Forget(FoundingSurvey survey)
     {
         _members.RemoveWhere(address => survey.Listed?.Contains(address) == false);

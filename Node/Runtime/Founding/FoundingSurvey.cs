@@ -48,7 +48,7 @@ internal sealed record FoundingSurvey(
             failed.Select(static reply => reply.Failure!).FirstOrDefault(static failure => !IsAbsence(failure))?.Message
         );
 
-        // A machine can have an address of each family, and listen on one.
+        // A host can have an address of each family, and listen on one.
         int CountSilent(Multiaddr[] addresses) =>
             addresses
                 .GroupBy(static address => Endpoints.ToEndPoint(address)?.AddressFamily)
@@ -116,7 +116,7 @@ internal sealed record FoundingSurvey(
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
         {
-            // An earlier release.
+            // The node runs a release without founder elections.
             return default(FoundingState) with { HasCluster = !remote.Directions.Clusters.IsEmpty };
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException)

@@ -20,7 +20,9 @@ internal static class ConditionText
                 .Select(one => NeedsGroup(one) && one.Subject.Group != context ? $"{one.Subject}: {one.Message}" : one.Message)
         );
 
-    /// <summary>One condition as the reason for a verdict. The others may explain why there is no leader.</summary>
+    /// <summary>
+    /// The text of the condition that causes a verdict. If the cause is a missing leader, the other conditions may explain it.
+    /// </summary>
     public static string Reason(HealthCondition cause, IEnumerable<HealthCondition> all) =>
         NeedsGroup(cause) ? $"{cause.Message} ({cause.Subject})"
         : cause.Kind == ConditionKind.NoLeader && WhyNoLeader(all) is { } why ? why

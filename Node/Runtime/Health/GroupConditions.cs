@@ -54,7 +54,9 @@ internal static class GroupConditions
     private static HealthCondition New(GroupStatus status, ConditionKind kind, string message) =>
         new(kind, new(status.Group), message) { Replica = status.Node };
 
-    /// <summary>A node serves nothing without the first group. For another group, it passes calls on.</summary>
+    /// <summary>
+    /// Makes a condition of the first group critical. A node serves nothing without that group, but can forward calls for the others.
+    /// </summary>
     private static HealthCondition? Escalate(HealthCondition? condition) =>
         condition?.Subject.Group == GroupInfo.First ? condition with { Severity = ConditionSeverity.Critical } : condition;
 }

@@ -135,7 +135,10 @@ internal sealed class LinkMonitor(
         HealthCondition New(ConditionKind kind, string what) => new(kind, default, $"{what} ({link.Detail})") { Replica = link.To };
     }
 
-    /// <summary>A link that loses large packets stays one beside a leader: it carries heartbeats, and fails with the next large write.</summary>
+    /// <summary>
+    /// The members to probe. A link that loses large packets is probed even while there is a leader: it carries heartbeats, but
+    /// fails at the next large write.
+    /// </summary>
     private List<NodeId> Suspects()
     {
         var status = first.Topology;

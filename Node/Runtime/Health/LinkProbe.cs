@@ -25,7 +25,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
     /// <summary>More than a jumbo frame holds, so that the message fills packets of any size.</summary>
     public const int LargeBytes = 16 << 10;
 
-    /// <summary>The addresses of a member that are tried. A machine with many interfaces announces each.</summary>
+    /// <summary>The addresses of a member that are tried. A host with many interfaces announces each.</summary>
     private const int AddressesMax = 8;
 
     /// <summary>How many times longer than the small check the full one may take on a sound link: seven round trips against two.</summary>
@@ -116,7 +116,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
             {
                 if (stream is not NetworkStream { Socket: var socket })
                 {
-                    // The links of a test cluster are either whole or cut.
+                    // A test cluster's link has no socket and never loses only large packets, so leave the verdict to the full check.
                     await Task.Delay(Timeout.InfiniteTimeSpan, pool.Time, limit).ConfigureAwait(false);
                     return null;
                 }
@@ -181,7 +181,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
             }
             catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
             {
-                // The request has arrived all the same.
+                // An older release lacks Ping, but its error proves that the large request has arrived.
             }
         }
 

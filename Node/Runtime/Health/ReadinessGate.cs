@@ -12,7 +12,10 @@ namespace Wetware.Host.Health;
 /// </summary>
 internal sealed class ReadinessGate(NodeId self)
 {
-    /// <summary>Surveys in a row that must find a working replica. The command that has stopped this one may be about to stop that one.</summary>
+    /// <summary>
+    /// How many surveys in a row must find a working replica on another node. The command that stopped this node's replica may be
+    /// about to stop the other one too.
+    /// </summary>
     public const int SurveysMin = 3;
 
     private volatile Dictionary<GroupId, Evidence> _evidence = [];
@@ -49,7 +52,10 @@ internal sealed class ReadinessGate(NodeId self)
         condition is { Severity: >= ConditionSeverity.Error, Subject: { Name: not null, Group.Value: > 0 } }
         && condition.Kind is not (ConditionKind.MachineBehind or ConditionKind.ReplicaPending);
 
-    /// <summary>A shared fault stays shared. Otherwise, the first copy with a fix would get all traffic, and the rest could be stopped at once.</summary>
+    /// <summary>
+    /// Adds a survey of the other replicas to the evidence. A fault that all replicas once shared stays marked as shared.
+    /// Otherwise, the first copy with a fix would make all others unready, and get all traffic.
+    /// </summary>
     private static Evidence Weigh(Evidence before, List<GroupStatus> others) =>
         new(
             before.IsShared

@@ -37,7 +37,9 @@ public static class MachineServiceCollectionExtensions
     >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure)
         where TMachine : class, IReplicatedMachine => services.AddMachine<TMachine>(name, configure, hasTrial: false);
 
-    /// <summary>With a trial, the start creates an instance, and requires that its contract has the name.</summary>
+    /// <summary>
+    /// Registers a machine. With <c>hasTrial</c>, the start creates an instance, and checks that its contract has the same name.
+    /// </summary>
     internal static IServiceCollection AddMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure, bool hasTrial)
@@ -68,7 +70,7 @@ public static class MachineServiceCollectionExtensions
                 );
             }
 
-            // The callback can replace the constructor.
+            // Check the constructor's services only if the callback has not replaced the factory.
             var own = new MachineRegistration(name, () => Create(provider));
             var registration = configure(own);
             if (registration.Create == own.Create)

@@ -49,7 +49,7 @@ internal static class SectionCheck
             : isEmpty ? $"'{section.Path}:Join' is empty"
             : null;
 
-        // Two nodes can read the sections NodeA and NodeB of one file.
+        // Refuse only a likely mistake: two nodes may well read the sections NodeA and NodeB of one file.
         if (stray.Key is not null && (!section.Exists() || IsUsual(stray.Path) || IsUsual(section.Path)))
         {
             throw new WetwareOptionsException(
@@ -108,13 +108,19 @@ internal static class SectionCheck
             : null;
     }
 
-    /// <summary>Names that differ only in a number, such as Node1 and Node2, are meant.</summary>
+    /// <summary>
+    /// Whether a section name looks like a misspelling of the one that is read. Names that differ only in a number, such as Node1
+    /// and Node2, are intended.
+    /// </summary>
     private static bool IsMisspelling(string path, string read) =>
         path.Equals(read, StringComparison.OrdinalIgnoreCase)
         || (path.Length > 0 && !Letters(path).SequenceEqual(Letters(read)) && NearestName.Advice(path, [read]).Length > 0);
 
     private static IEnumerable<char> Letters(string path) => path.ToUpperInvariant().Where(static one => !char.IsDigit(one));
 
-    /// <summary>Among the services of a host whose node comes from the builder, which always reads the usual section.</summary>
+    /// <summary>
+    /// A marker service that turns on the strict checks. It is present if the node was added through the builder, which always
+    /// reads the usual section.
+    /// </summary>
     public sealed record Strict(RuntimeOptions Defaults);
 }

@@ -21,7 +21,7 @@ internal sealed class Heap(bool isTrimmed, Guard guard)
     public void Released(long bytes) => Interlocked.Add(ref _released, bytes);
 
     /// <summary>
-    /// The same for memory that a peer can fill again at once. If it is much, the collection starts now, and not at the next look.
+    /// Records garbage that a peer can create again at once. If it is large, the collection starts now instead of at the next check.
     /// </summary>
     public void ReleasedByPeer(long bytes)
     {

@@ -1,6 +1,9 @@
 namespace Wetware.Host.Loops;
 
-/// <summary>Decides when a heap is collected or compacted, from its figures at regular times. It reads no clock.</summary>
+/// <summary>
+/// Decides when the heap is collected or compacted, from figures that are sampled at regular times. Each sample is called a look.
+/// It reads no clock.
+/// </summary>
 internal sealed class HeapRule
 {
     /// <summary>
@@ -25,7 +28,7 @@ internal sealed class HeapRule
     public const long CompactedQuietBytesMax = 512L << 20;
 
     /// <summary>
-    /// Looks from one compaction to the next one of a busy process, so that the pauses take less than a hundredth of its time.
+    /// The fewest looks between two compactions of a busy process, so that the pauses take less than a hundredth of its time.
     /// </summary>
     public const int LooksBetween = 20;
 
@@ -60,7 +63,7 @@ internal sealed class HeapRule
     {
         if (now.Collection != _before.Collection)
         {
-            // What was released before the last look has been collected. Later releases may have come too late.
+            // A collection has run. It covers what was released before the previous look; later releases may have missed it.
             _releasedBefore = _before.Released;
         }
 

@@ -18,8 +18,8 @@ internal sealed class Pulse
     private const long TickingMilliseconds = 500;
 
     /// <summary>
-    /// How long the timer leaves a wait to the tick. The runtime wakes up at the time for which a timer was set, even if it has been put off
-    /// since. So a shorter grace would bring the wake-ups back.
+    /// How long the fallback timer lets a due wait be ended by a tick instead. The runtime wakes up at a timer's original time even
+    /// if the timer was postponed, so a shorter grace would bring those wake-ups back.
     /// </summary>
     private const long GraceMilliseconds = 3_000;
 
@@ -31,7 +31,7 @@ internal sealed class Pulse
     private readonly ITimer _timer;
     private long _tickingUntil;
 
-    // Invariant: the first key of the waits, and then the timer runs. Never, if there is none.
+    // Invariant: this is the earliest key of _waits, and the timer is running; or it is Never, and there are no waits.
     private long _due = Never;
 
     public Pulse(TimeProvider time, Guard guard)

@@ -3,7 +3,7 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Membership;
 
-/// <summary>Detects changes of the machine's addresses, for example after a DHCP lease has expired.</summary>
+/// <summary>Detects changes of the host's addresses, for example after a DHCP lease has expired.</summary>
 /// <param name="announced">Returns the addresses that the node would announce now.</param>
 /// <param name="changed">Called with the new addresses.</param>
 internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Action<IReadOnlyList<Multiaddr>> changed)
@@ -16,7 +16,7 @@ internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Act
         try
         {
             var now = announced();
-            // A machine that changes networks may have no address for a moment. The old addresses stay until there are new ones.
+            // A host that changes networks may have no address for a moment. The old addresses stay until there are new ones.
             if (now.Count > 0 && !now.SequenceEqual(_last))
             {
                 _last = now;

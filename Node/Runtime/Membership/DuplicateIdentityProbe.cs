@@ -47,7 +47,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
             }
         }
 
-        // On a busy machine, the first handshakes of a process can use up the time of the first step.
+        // On a busy host, the first handshakes of a process can use up the time of the first step.
         using var second = cancellationToken.WithTimeout(s_patience, pool.Time);
         foreach (var address in places)
         {

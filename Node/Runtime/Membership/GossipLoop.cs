@@ -192,7 +192,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         Remember(Now);
         if (!Endpoint.Node.HasYielded)
         {
-            // Other members would think that the other process leaves, which continues.
+            // A node that has yielded to a duplicate of its identity must not announce a leave: the duplicate keeps running.
             Endpoint.Leave(Now);
         }
 
@@ -322,12 +322,12 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         {
             if (frame.To is not { } member)
             {
-                // It is not sealed, since nothing is known of who is there.
+                // This frame is an introduction to a bare address. It is not sealed, because the peer there is unknown.
                 _ = MeetAsync(frame.Address!, frame.Bytes.ToArray());
                 continue;
             }
 
-            // Where connections need a relay, datagrams have no way at all.
+            // A peer that is reachable only through a relay cannot receive datagrams.
             var isRelayed = _pool.Find(member.Peer) is { IsRelayed: true };
             if (frame.IsLong || isRelayed || !TrySendDatagram(member, frame.Bytes.Span))
             {

@@ -56,7 +56,7 @@ internal sealed class KeyWatch(GroupReplica replica, QueueStateMachine machine, 
         }
         catch (IOException)
         {
-            // The module's own query reports it.
+            // Count a read error as a change. The module's own query then reports the error.
             return ulong.MaxValue;
         }
     }

@@ -61,7 +61,7 @@ public sealed class ModuleContext
     /// <summary>Carries out commands in the first group, exactly once each, without a check of rights.</summary>
     public IQueueCommands Commands => _node.First.Commands;
 
-    // The types of these follow the wire and the replicated state from release to release, so they cannot be public.
+    // The following members are internal, because their types change with the wire format and the replicated state.
     internal IHosts Hosts { get; }
 
     internal BlobService Blobs { get; }

@@ -92,7 +92,7 @@ internal sealed class ConnectionServer(
     /// <summary>Waits while the process has too few file descriptors. New connections wait in the system until then.</summary>
     private async Task UntilDescriptorsAsync(CancellationToken stop)
     {
-        // The libraries of the node can take all descriptors up to the reserve. Even then, it serves a few connections.
+        // The node's own libraries may use all descriptors up to the reserve. So the first few connections may take half of the reserve.
         while (Descriptors.AreScarce(Descriptors.Reserve / (Open < Descriptors.Reserve / 4 ? 2 : 1)))
         {
             if (_shortages.TryTake(out _))
@@ -210,7 +210,7 @@ internal sealed class ConnectionServer(
 
         bool IsLink() => login.Task is { IsCompletedSuccessfully: true, Result: true } && (secured.Peer.IsNone || IsMember(secured.Peer));
 
-        // The next call may arrive before this method continues, so the quota must be larger by then.
+        // Raise the memory quota inside the login callback: the peer's next call may arrive before this method continues.
         void LogIn(bool isNode)
         {
             memory.BytesMax = Limits.PeerBytesMax;
@@ -222,7 +222,7 @@ internal sealed class ConnectionServer(
     {
         if (stop.IsCancellationRequested)
         {
-            // All connections may have been closed before this one was added.
+            // The stop may have closed all connections just before this one was added.
             connection.Dispose();
         }
 
@@ -238,7 +238,9 @@ internal sealed class ConnectionServer(
             ? new CallPace(earlier) { MayPause = mayPause }
             : new CallPace(Limits.WastedCallsPerSecondMax, time) { MayPause = mayPause };
 
-    /// <summary>Counts a connection that was of no use. Those that this node has dismissed do not count: they may be honest.</summary>
+    /// <summary>
+    /// Counts a failed connection against its address. Connections that this node has dismissed are not counted: they may be honest.
+    /// </summary>
     private void Blame(IPAddress address)
     {
         if (_tarpit.Failed(address))
@@ -253,7 +255,7 @@ internal sealed class ConnectionServer(
 
     private bool MayPause(string remote, bool isMember)
     {
-        // A pause would stop Raft too, and clients could cause it with calls that a member relays.
+        // Never pause a member's connection: that would stop Raft too, and clients could cause it with calls that the member relays.
         if (isMember)
         {
             return false;

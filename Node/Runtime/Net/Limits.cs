@@ -46,7 +46,7 @@ internal static class Limits
 
     /// <summary>
     /// Seconds for a handshake. A connection that takes longer is closed. This is long enough for many nodes that start together on a slow
-    /// machine, and short enough that silent connections do not accumulate.
+    /// host, and short enough that silent connections do not accumulate.
     /// </summary>
     public const int HandshakeSecondsMax = 15;
 
@@ -63,7 +63,7 @@ internal static class Limits
 
     /// <summary>
     /// Seconds for which a client may be silent while calls wait for it, for example calls to a service that it provides. TCP also waits
-    /// this long for a lost machine.
+    /// this long for a lost host.
     /// </summary>
     public const int SilenceSecondsMax = 30;
 

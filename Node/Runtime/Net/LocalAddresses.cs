@@ -7,7 +7,7 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Host.Net;
 
 /// <summary>
-/// Determines the addresses that a listener announces: its own one, or those of the machine if it listens on all of them.
+/// Determines the addresses that a listener announces: its own one, or those of the host if it listens on all of them.
 /// </summary>
 internal static class LocalAddresses
 {

@@ -3,7 +3,7 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Net;
 
 /// <summary>
-/// Limits how often an event is logged that other machines can cause: a few lines at once, then one from time to time, with the number of
+/// Limits how often an event is logged that other hosts can cause: a few lines at once, then one from time to time, with the number of
 /// those that were omitted. Safe for concurrent use.
 /// </summary>
 /// <param name="linesAtOnce">The number of lines that can be logged at once.</param>

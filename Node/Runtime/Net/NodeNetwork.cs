@@ -69,7 +69,7 @@ internal sealed class NodeNetwork(INetwork? links = null)
     /// <summary>The system's table of sockets.</summary>
     public IPGlobalProperties ReadSockets() => IPGlobalProperties.GetIPGlobalProperties();
 
-    /// <summary>The full name of the machine. On Linux, it is read without loading the resolver.</summary>
+    /// <summary>The full name of the host. On Linux, it is read without loading the resolver.</summary>
     public string ReadHostName()
     {
         const string Path = "/proc/sys/kernel/hostname";

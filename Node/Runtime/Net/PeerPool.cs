@@ -123,7 +123,7 @@ internal sealed class PeerPool : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Calls that were under way when the node began to stop may still ask for a connection.</summary>
+    /// <summary>Dials a peer. A call that asks for a connection while the node is stopping fails as unavailable.</summary>
     private async Task<RemoteNode> DialAsync(Multiaddr address, PeerId peer)
     {
         try
@@ -264,8 +264,8 @@ internal sealed class PeerPool : IAsyncDisposable
         }
 
         /// <summary>
-        /// A peer that refuses after its connection has closed has most likely ended. Relays then wait for the next attempt, because they
-        /// would keep the other nodes busy during their election.
+        /// Dials directly, and then through relays. Relays are skipped for this attempt if the last connection was direct and the
+        /// peer now refuses: it has most likely ended, and relaying would load the other nodes during their election.
         /// </summary>
         private async Task<RemoteNode> ConnectAsync(PeerId peer, IEnumerable<Multiaddr> addresses, bool wasDirect)
         {

@@ -5,15 +5,15 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Net;
 
 /// <summary>
-/// The doors of peers that accept no connections, one for each peer. A door belongs to the session that has brought it.
-/// Safe for concurrent use.
+/// The relay reservations of peers that accept no connections, one for each peer. A reservation is a capability through which this
+/// node connects back to the peer. It belongs to the session that made it. Safe for concurrent use.
 /// </summary>
 internal sealed class Reservations
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, (object Session, Relay.Client Door)> _doors = [];
 
-    /// <summary>Keeps a door in the place of an earlier one. Takes over the reference.</summary>
+    /// <summary>Stores a peer's reservation, and releases any earlier one. Takes ownership of the reference.</summary>
     public void Add(PeerId peer, object session, Relay.Client door)
     {
         (object Session, Relay.Client? Door) earlier;
@@ -26,7 +26,7 @@ internal sealed class Reservations
         earlier.Door?.Dispose();
     }
 
-    /// <summary>Releases the door of a peer, unless a later session has replaced it.</summary>
+    /// <summary>Releases a peer's reservation, unless a later session has replaced it.</summary>
     public void Remove(PeerId peer, object session)
     {
         (object Session, Relay.Client Door) found;
@@ -43,7 +43,7 @@ internal sealed class Reservations
         found.Door.Dispose();
     }
 
-    /// <summary>Connects to a peer through its door; null if it has none.</summary>
+    /// <summary>Connects to a peer through its reservation; null if it has none.</summary>
     public async Task<Circuit?> OpenAsync(PeerId peer, CancellationToken cancellationToken)
     {
         Relay.Client door;

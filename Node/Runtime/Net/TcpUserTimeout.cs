@@ -3,15 +3,15 @@ using System.Net.Sockets;
 namespace Wetware.Host.Net;
 
 /// <summary>
-/// Keep-alive probes only an idle connection. With data in flight to a vanished peer, Linux retransmits for 15 minutes, and the programs
-/// of that peer's session would run on for so long.
+/// Sets TCP_USER_TIMEOUT on sockets. Keep-alive probes only an idle connection. With data in flight to a vanished peer, Linux
+/// retransmits for 15 minutes, and the programs of that peer's session would keep running for that long.
 /// </summary>
 internal static class TcpUserTimeout
 {
     // TCP_USER_TIMEOUT of tcp(7).
     private const int Option = 18;
 
-    /// <summary>It also ends the keep-alive probes, so it is as long as they take.</summary>
+    /// <summary>The timeout. It also cuts keep-alive probing short, so it equals the time that the probes take.</summary>
     private const int Milliseconds = 30_000;
 
     public static void Set(Socket socket)

@@ -13,7 +13,7 @@ internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider c
     private readonly long _since = clock.GetTimestamp();
 
     /// <summary>
-    /// The address or network that it comes from. One machine can use all addresses of an IPv6 network (/64, RFC 4291), so they count as
+    /// The address or network that it comes from. One host can use all addresses of an IPv6 network (/64, RFC 4291), so they count as
     /// one.
     /// </summary>
     public IPAddress Address { get; } = NetworkOf(remote);

@@ -34,8 +34,8 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
     private int _waiting;
 
     /// <summary>
-    /// Admits a call about members or groups, or the start of a crawl. These ask other nodes and write to the log. It does not wait, so
-    /// that neither queries nor other accounts can keep an operator out.
+    /// Takes a permit for a call about members or groups, or the start of a crawl. These ask other nodes and write to the log. It
+    /// does not wait, so that neither queries nor other accounts can keep an operator out.
     /// </summary>
     /// <exception cref="WetwareException">The account has too many of them in progress.</exception>
     public Permit ForOrder() =>

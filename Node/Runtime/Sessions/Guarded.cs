@@ -67,7 +67,7 @@ internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapa
 
         for (var i = 0u; i < returned.Count; i++)
         {
-            // Objects of applications and other peers, which anchors and channels return, are not the node's.
+            // Guard only the node's own objects. Anchors and channels also return objects of applications and other peers.
             if (
                 returned[i] is Capability capability
                 && capability.TryGetServer<ICapabilityServer>(out var made)

@@ -63,7 +63,7 @@ public sealed class SessionGrant
     {
         ArgumentNullException.ThrowIfNull(texts);
         var each = texts.Select(From).ToArray();
-        // Names add up. The limits for programs all apply.
+        // The grants are united, but the limits for programs are intersected: each of them applies.
         return each.Aggregate(None, static (all, one) => all.Or(one))
             .Within(each.Aggregate(ProgramLimits.None, static (all, one) => all.And(one.Programs)));
     }

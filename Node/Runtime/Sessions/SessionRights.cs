@@ -86,7 +86,10 @@ internal sealed class SessionRights
     /// <summary>Whether the account can change the policy, and so could grant itself everything.</summary>
     public bool IsOperator => Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
 
-    /// <summary>The number of an account. A search can find a key with the number of another, so only one may be admitted.</summary>
+    /// <summary>
+    /// The 32-bit number of an account. A brute-force search can find a key with another account's number, so only one of the two
+    /// may be admitted.
+    /// </summary>
     public static uint NumberOf(PeerId account) => Math.Max(1, (uint)(account.Tail ^ (account.Tail >> 32)));
 
     /// <summary>The same rights with another explanation.</summary>

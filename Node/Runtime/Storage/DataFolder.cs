@@ -283,7 +283,7 @@ internal sealed class DataFolder : IDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
         {
-            // The folder will not seem to be in use.
+            // Ignore the failure. The next start only takes a few seconds longer.
         }
     }
 
@@ -292,7 +292,7 @@ internal sealed class DataFolder : IDisposable
     public string SetLogAside(DateTimeOffset now)
     {
         var kept = $"{LogFolder}.damaged-{now.UtcDateTime.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture)}";
-        // A start that fails later must not take it for a new folder, and remove it.
+        // Mark the renamed log as old, so that a start that fails later does not remove it as one of its new files.
         _before.Add(kept);
         DiskSync.Rename(LogFolder, kept);
         return kept;

@@ -51,7 +51,7 @@ internal sealed class FolderHistory
                 history.MarkNew();
                 if (folder.WasUsed)
                 {
-                    // A failed start leaves its empty log in a log folder that it has not created.
+                    // Keep the marker after a failed start, which leaves its empty log behind if the log folder existed before.
                     folder.Keep(history.Marker);
                 }
             }

@@ -44,7 +44,7 @@ internal sealed record OldCrawl(ulong Id, CrawlRequest Request, OldQueue? Urls, 
             ),
         ];
 
-        // Clients could use these names too.
+        // Clients could also have queues with these names. They count as the crawler's only if every request in them is a crawl.
         OldQueue?[] shared = crawls.Count > 0 && crawls.Count == requests!.Messages.Count ? [requests, cancelled, programs] : [];
         others =
         [

@@ -130,7 +130,9 @@ internal sealed class AnchorScope : IDisposable
         }
     }
 
-    /// <summary>The other node decides about the rights of the account itself.</summary>
+    /// <summary>
+    /// The session request for another node. It carries the account and its restrictions; that node decides the rights itself.
+    /// </summary>
     private SessionRequest Request() =>
         Rights.Account == Hosts.Self
             ? SessionRequest.Own with

@@ -198,7 +198,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     /// <summary>Empties a register when its process has ended or is lost. Owns both references.</summary>
     private async Task ClearAtEndAsync(AnchorNode node, ulong version, Protocol.Wire.Process.Client process, CancellationToken replaced)
     {
-        // The caller holds the lock.
+        // Yield first, because the caller holds the lock.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         await WaitAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         TryUpdate(node, version, default);

@@ -14,7 +14,7 @@ internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : ISessi
 
     public string Name => ServiceNames.Anchors;
 
-    /// <summary>Anchors contain sessions.</summary>
+    /// <summary>True, because the anchor of a node holds a session with the other services.</summary>
     public bool OpensLast => true;
 
     public SessionPart Open(SessionContext session) => new(AnchorScope.NewRoot(hosts, _tree, session));

@@ -138,7 +138,7 @@ internal sealed class ProviderHub
         return location.Service;
     }
 
-    /// <summary>A small location costs as much as its place in the table, so one limit covers both.</summary>
+    /// <summary>The bytes that a location is charged. The minimum charge makes the byte limit also enforce the limit on entries.</summary>
     private static long Charge(ListedLocation location) => Math.Max(location.Bytes, Limits.ProvidersBytesMax / Limits.ProvidersMax);
 
     private static long Until(uint ttl, long now) => ttl == 0 ? ProviderTable<ListedLocation>.Never : now + ttl;

@@ -332,7 +332,10 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
     }
 
-    /// <summary>Nodes that could not hear each other at their start have founded two clusters. These must meet, also if neither is alone.</summary>
+    /// <summary>
+    /// Periodically asks the multicast groups for other clusters with this name. Nodes that could not hear each other at their
+    /// start may have founded two clusters, which must find each other even if no node is alone.
+    /// </summary>
     private void Probe(ulong now)
     {
         if (now < _probeAt || !_advertises)
@@ -401,7 +404,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
         _founding?.Hear(packet, now);
 
-        // The loopback address of another machine leads to this one.
+        // Skip the loopback addresses of a node on another host, which would lead to this host, unless it has no others.
         var addresses = BootResponder.Addresses(packet, _ns).ToLookup(BootScope.IsLoopback);
         foreach (
             var address in IPAddress.IsLoopback(datagram.From.Address) || !addresses.Contains(false)
@@ -412,7 +415,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             Meet(address, now);
         }
 
-        // A client takes the addresses as soon as this completes. It may be able to reach only the last one of a machine.
+        // Complete only after all addresses are added: a client takes them at once, and may be able to reach only the last one.
         if (_found.Length > 0)
         {
             _met.TrySetResult();
@@ -432,7 +435,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             return true;
         }
 
-        // A new node learns from its cluster that the key which has signed both certificates has succeeded the authority.
+        // Accept a peer whose certificate has the same signer as this node's. A new node learns only from the cluster that this
+        // signer has succeeded the authority.
         if (
             !packet.Certificate.IsEmpty
             && !_key.Certificate.IsEmpty

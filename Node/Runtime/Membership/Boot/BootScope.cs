@@ -15,7 +15,7 @@ internal sealed class BootScope(IReadOnlyList<Socket> sockets, bool isForwarded)
 {
     private readonly IPEndPoint[] _bound = [.. sockets.Select(static socket => (IPEndPoint)socket.LocalEndPoint!)];
 
-    /// <summary>Whether only this machine can reach the node. Then its search sends nothing beyond loopback.</summary>
+    /// <summary>Whether only this host can reach the node. Then its search sends nothing beyond loopback.</summary>
     public bool IsLocal => !isForwarded && Array.TrueForAll(_bound, static one => IPAddress.IsLoopback(one.Address));
 
     public static bool IsLoopback(Multiaddr address) =>

@@ -47,7 +47,7 @@ internal sealed class BootSocket : IDisposable
             var any = AnyAddress(socket);
             if (!answers || target.Kind != BootKind.Crawl || !TryBind(socket, new IPEndPoint(any, endPoint.Port)))
             {
-                // Another node of this machine uses the port, or this node does not answer.
+                // Another node of this host uses the port, or this node does not answer.
                 socket.Bind(new IPEndPoint(any, 0));
             }
 

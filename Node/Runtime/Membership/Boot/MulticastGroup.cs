@@ -69,7 +69,7 @@ internal sealed class MulticastGroup
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
         if (OperatingSystem.IsLinux() && socket.AddressFamily == AddressFamily.InterNetwork)
         {
-            // With IP_MULTICAST_ALL, it would receive what any socket of the machine has joined, on any interface (ip(7)).
+            // With IP_MULTICAST_ALL, the socket would receive the groups that any socket of the host has joined, on any interface (ip(7)).
             const int MulticastAll = 49;
             try
             {
@@ -100,7 +100,7 @@ internal sealed class MulticastGroup
                     : IndexOf(network);
                 _socket.SetSocketOption(Level, SocketOptionName.MulticastInterface, selector);
 
-                // Datagrams without a hop stay on this machine, whichever route the system picks for them (RFC 1112, section 6.1).
+                // A time to live of 0 keeps datagrams on this host, whichever route the system picks for them (RFC 1112, section 6.1).
                 _socket.SetSocketOption(Level, SocketOptionName.MulticastTimeToLive, IsLoopback(network) ? 0 : 1);
                 _socket.SendTo(datagram, SocketFlags.None, EndPoint);
             }
@@ -121,7 +121,7 @@ internal sealed class MulticastGroup
         SharePort(_socket);
         try
         {
-            // Bound to the group, it takes no datagram away from a node at the same port. Windows does not allow that.
+            // Bind to the group's address, so as not to take unicast datagrams from a node at the same port. Windows does not allow that.
             _socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(any, EndPoint.Port) : EndPoint);
             return true;
         }

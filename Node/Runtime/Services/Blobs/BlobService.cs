@@ -58,7 +58,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Also if it was never used, so that a late call writes nothing.
+        // Create and close the store even if it was never used, so that a late call cannot open it and write.
         await _store.Value.Keeper.DisposeAsync().ConfigureAwait(false);
         _store.Value.Blocks.Close();
     }

@@ -73,7 +73,7 @@ internal sealed class CertificateBook(
             _stored = new(revision, all.ToDictionary(static one => one.Peer));
         }
 
-        // Also if nothing has changed: this node may have learned of an issuer since.
+        // Offer the certificates again even if none has changed: this node may have learned of their issuer since.
         foreach (var certificate in _stored.Certificates.Values)
         {
             admission.Learn(certificate);
@@ -168,7 +168,8 @@ internal sealed class CertificateBook(
                 await ReadAsync().ConfigureAwait(false);
                 var stored = _stored;
 
-                // A certificate of a key that this node does not know yet would rank last, and be replaced by one of the key before.
+                // Read the authority's successions first. A certificate from an unknown successor would rank last, and be replaced
+                // by an older one.
                 await revocations.ReadAsync(isLinear: false).ConfigureAwait(false);
                 QueueOperation[] changes = [.. FindChanges(stored).Take(QueueLimits.OperationsMax - 2)];
                 var version = keys.Key(Version);
@@ -205,14 +206,14 @@ internal sealed class CertificateBook(
         var room = CertificateLimits.SeenMax - stored.Certificates.Count;
         foreach (var seen in admission.Certificates.Where(one => one.End > now && !_renewals.ContainsKey(one.Peer) && IsNews(one, stored)))
         {
-            // Nodes present their certificates to each other. One is stored only to replace a renewal.
+            // Nodes present their certificates to each other directly. So a node's certificate is stored only to replace a stored one.
             if (stored.Certificates.ContainsKey(seen.Peer) || (census.HasAccount(seen) && room-- > 0))
             {
                 yield return Put(seen);
             }
         }
 
-        // A follower with a wrong clock must not delete what is valid.
+        // Only the leader deletes expired certificates, so that a follower with a wrong clock cannot delete valid ones.
         foreach (var ended in status().IsLeader ? stored.Certificates.Values.Where(one => HasEnded(one, now)) : [])
         {
             if (!_renewals.ContainsKey(ended.Peer) && !(admission.CertificateOf(ended.Peer) is { } best && !HasEnded(best, now)))

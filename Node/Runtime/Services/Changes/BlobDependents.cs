@@ -43,7 +43,9 @@ internal sealed class BlobDependents(Func<bool, ReservedKeys> pins, BlobService 
             };
     }
 
-    /// <summary>Makes the copies that the next round of the pins would make.</summary>
+    /// <summary>
+    /// Copies the blobs of which a node has the last copy to other nodes, without waiting for the regular check of the pins.
+    /// </summary>
     public async Task DrainAsync(PeerId node, CancellationToken stop)
     {
         var copies = await FindLastCopiesAsync(node, isLinear: true, stop).ConfigureAwait(false);

@@ -78,7 +78,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
             );
             using var answer = request.Send(limit);
             var results = await answer.ConfigureAwait(false);
-            // A machine that has lost its disk answers as another member.
+            // A host that has lost its disk answers as another member.
             return (Release.Read(results.Release), results.Node == member.Value ? Read(results.Known) : []);
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)

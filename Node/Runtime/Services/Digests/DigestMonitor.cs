@@ -54,7 +54,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         {
             if (marked is null && IsAtRest())
             {
-                // The signal is taken before the second look, so that no change is missed.
+                // Take the signal before checking again, so that no change is missed.
                 var changed = loop.Groups.Changed;
                 await (IsAtRest() ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
             }
@@ -115,7 +115,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         }
 
         await AskAsync(asked, stop).ConfigureAwait(false);
-        // Under load, each member answers for another index. A majority needs one for all.
+        // Under load, members answer for different indexes. A majority must agree at one index, so ask again for the latest mismatch.
         var again = asked.Select(one => (one.Group, Index: _replicas[one.Group].LatestMismatch(_round)));
         await AskAsync([.. again.Where(static one => one.Index > LogIndex.Zero)], stop).ConfigureAwait(false);
         foreach (var (group, replica) in _replicas)
@@ -215,7 +215,10 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 
         public DigestComparison[] Comparisons => _latest.Count == 0 ? [] : [.. _latest.Values.Select(static one => one.Result)];
 
-        /// <summary>A member that is behind can agree at an entry before the mismatch, which proves nothing.</summary>
+        /// <summary>
+        /// Records a member's latest comparison. Agreement at an earlier index does not replace a mismatch: a member that is behind
+        /// may simply not have reached it.
+        /// </summary>
         public void Add(DigestComparison result, long round)
         {
             var old = _latest.GetValueOrDefault(result.Member).Result;

@@ -30,14 +30,14 @@ internal sealed record DigestVerdict(DigestState State, string Finding, bool IsR
         }
 
         var found = $"digest mismatch: {string.Join(", ", differing.Select(one => Describe(one, own)))}";
-        // To agree at an entry before the mismatch proves nothing.
+        // Count only members that agree at or after the first mismatch. Agreement before it proves nothing.
         var since = differing.Min(static one => one.Since);
         if (IsMajority(comparisons.Where(one => !one.Differs && one.Theirs.Index >= since).Select(static one => one.Member).Append(self)))
         {
             return new(DigestState.OthersDiffer, $"{found}. A majority of the voters has the state of this node");
         }
 
-        // Only digests of one entry show that the others agree with each other.
+        // The others form a majority only if they have the same digest at the same entry.
         var majority = differing
             .GroupBy(static one => one.Theirs)
             .FirstOrDefault(same => IsMajority(same.Select(static one => one.Member)));

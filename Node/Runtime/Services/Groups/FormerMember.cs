@@ -26,7 +26,7 @@ internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
         }
         catch (WetwareException)
         {
-            // The node says elsewhere that it has no leader.
+            // No answer. The node's health conditions already report that it has no leader.
             return [];
         }
     }

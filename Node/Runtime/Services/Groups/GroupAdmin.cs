@@ -39,7 +39,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             var voters = (leader ?? replicas[id].MaxBy(static replica => replica.Applied))?.Voters ?? wanted;
             // A running node may have lost its replica, or have a diverged one.
             var sound = replicas[id].Where(replica => leader is null || replica.IsReady).Select(static replica => replica.Node).ToHashSet();
-            // A leader that sleeps does not notice the loss of its majority.
+            // Count the running voters too: a quiescent leader does not notice that it has lost its majority.
             var isLed = leader is not null && voters.Count(up.Contains) > voters.Length / 2;
             return new GroupInfo
             {

@@ -96,13 +96,13 @@ internal sealed class GroupController(
     private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)
     {
         var leader = GroupPeers.LeaderAmong(replicas);
-        // Followers that sleep still believe in their leader.
+        // If no leader answers, use a follower that still knows one, as a quiescent follower does. The step wakes it.
         if ((leader ?? replicas.FirstOrDefault(static replica => replica.Leader != NodeId.None)) is not { Node: var node })
         {
             return (LogIndex.Zero, "it has no leader; see 'ww group ls'");
         }
 
-        // A founder may have left the cluster. It is a voter already, so its number is enough.
+        // A wanted member, such as the group's founder, may have left the cluster. It is a voter already, so its id is enough.
         MemberInfo[] wanted =
         [
             .. place.Wanted.Select(id => first.Directory.Find(id) ?? first.Directory.Members.First() with { Node = id, Addresses = [] }),

@@ -72,7 +72,9 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
         }
     }
 
-    /// <summary>Changes the directory. It fails for a deposed controller, which must not judge the queues that clients have used since.</summary>
+    /// <summary>
+    /// Changes the directory if the group's entry is unchanged. So a deposed controller cannot remove queues that clients have used since.
+    /// </summary>
     private async Task CommitAsync(IEnumerable<QueueOperation> changes, CancellationToken stop)
     {
         var isCurrent = QueueOperation.Expect(GroupDirectory.KeyOf(place.Id), place.Revision);

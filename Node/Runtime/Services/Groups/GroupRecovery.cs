@@ -41,11 +41,11 @@ internal sealed class GroupRecovery(
             ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {id}; 'ww group ls' lists them");
         if (place is { IsFounded: false, Epoch: > 0 } && place.IsEmptied == drops && survey.IsUp(place.Wanted[0]))
         {
-            // The order is a repeated one.
+            // This recovery was already ordered.
             return place.Wanted[0];
         }
 
-        // A replica that never elects a leader, as in the middle of a change of its voters, needs a way out too.
+        // Also allow a recovery if a majority is up but elects no leader, as can happen in the middle of a change of voters.
         Require(
             survey.FindLost(place) is not null || !await groups.AnswersAsync(id, 2 * GroupPeers.Patience, stop).ConfigureAwait(false),
             FailureReason.Conflict,

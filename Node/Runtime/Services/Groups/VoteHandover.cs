@@ -97,7 +97,10 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
         }
     }
 
-    /// <summary>A surge from one copy leaves two voters, and a scale-in more voters than copies. Their operator expects no outage.</summary>
+    /// <summary>
+    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens with two voters after a surge
+    /// deployment from one copy, or with more voters than copies after a scale-in.
+    /// </summary>
     private async Task WarnIfNeededAsync(CancellationToken limit)
     {
         if (first.Status is not { IsReady: true, Voters.Length: 2 or > 3 } status || limit.IsCancellationRequested)

@@ -45,7 +45,7 @@ internal sealed class MachineChecks : IDisposable
     private LogIndex _reported;
     private long? _trialAt;
 
-    // The digests that are left to take below level 4: one of the latest state, and one entry that compares it.
+    // Below cluster level 4, the number of digests still to take: one of the latest state, and one for the entry that compares it.
     private int _digestsLeft;
 
     public MachineChecks(RaftLoop loop, GroupReplica replica, MachineSlot slot, OtherReplicas others, ILogger logger)
@@ -119,7 +119,7 @@ internal sealed class MachineChecks : IDisposable
             await retry.DelayAsync(stop).ConfigureAwait(false);
             if (Abstains(runner) && runner.Latest is var now && now.Checkpoint > outcome.Index && now.Decided < outcome.Index)
             {
-                // The other voter's checkpoint has replaced this one, and waits for two reports.
+                // The other voter's checkpoint has replaced this one, and waits for two reports. So propose a new one.
                 await Task.Delay(s_interval, _loop.Time, stop).ConfigureAwait(false);
                 outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
             }
@@ -264,7 +264,10 @@ internal sealed class MachineChecks : IDisposable
             : new MachineRequest(MachineRequestKind.Compare, index.Value, digest).Encode();
     }
 
-    /// <summary>Two voters have no majority if they differ. So one that starts is measured against the other, and does not count.</summary>
+    /// <summary>
+    /// Whether this replica's results are left out of the vote. Two voters that differ have no majority, so the one that is
+    /// starting is measured against the other.
+    /// </summary>
     private bool Abstains(MachineRunner runner) =>
         !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);
 

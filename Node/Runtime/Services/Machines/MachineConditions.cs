@@ -40,7 +40,7 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
                 Remedy =
                     $"roll back, and make the change under a new version; if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
             },
-            // Without a majority, no build is known to be right, and the rollout of a fix must be able to pass.
+            // Only a warning: without a majority no build is known to be right, and the rollout of a fix must be able to proceed.
             var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}')"),
         };
 

@@ -82,7 +82,7 @@ internal sealed class MachinePlacement(
 
     private Func<Task>? NextStep(MachineRecord record, List<GroupPlace> places, List<MachineHost> hosts, CancellationToken stop)
     {
-        // The end of a move changes the directory, which starts another round.
+        // Nothing to do until the group is founded. That changes the directory, which starts another round.
         if (places.Find(place => place.Id == record.Group) is not { IsFounded: true } place)
         {
             return null;

@@ -56,7 +56,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
     private string Behind(MachineRunner runner) =>
         $"{Subject} {(runner.Liveness == MachineLiveness.Hung ? "hangs" : "is slow")}, and has applied only entry {runner.Latest.Applied}";
 
-    // Apart from its caller, which would otherwise allocate the closure for each request.
+    // A separate method, so that the caller does not allocate the closure for every request.
     private Task<Outcome> ValidateAsync(
         IMachineState? state,
         MachineRequest header,
@@ -225,7 +225,8 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         {
             if (isLinear)
             {
-                // Then the loop has passed all entries up to the read index to this runner, or has ended it.
+                // A linearizable read barrier: afterwards, the loop has passed all entries up to the read index to this runner, or
+                // has ended it.
                 await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
             }
             else

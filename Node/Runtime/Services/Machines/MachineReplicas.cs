@@ -71,7 +71,9 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         public bool IsDown =>
             Slot.State is { } state && !(MachineReplica.IsResponsive(state) && state is MachineRunner { IsTrusted: true });
 
-        /// <summary>A learner has a state and a build too.</summary>
+        /// <summary>
+        /// Whether a request asks about this replica itself. A learner answers those too, because it also has a state and a build.
+        /// </summary>
         public bool IsAboutReplica(in GroupRequest request) =>
             MachineRequest.Read(request.Bytes.Span).Kind is MachineRequestKind.Status or MachineRequestKind.Validate;
 

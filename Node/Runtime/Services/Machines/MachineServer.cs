@@ -81,7 +81,10 @@ internal sealed class MachineServer(
         await admin.ChangeAsync(change, name, newName, call.Cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Lets the account repeat its commands over HTTP, and the reverse. Those from HTTP have the key of the account already.</summary>
+    /// <summary>
+    /// Gives each command with an idempotency key the alias that the key has over HTTP, so that a retry over either protocol is
+    /// deduplicated. Commands that came over HTTP already use that form.
+    /// </summary>
     private ReadOnlyMemory<byte> AddAliases(ReadOnlyMemory<byte> request)
     {
         const MachineRequestKind Kind = MachineRequestKind.ExecuteTagged;
@@ -176,7 +179,7 @@ internal sealed class MachineServer(
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {
-            // A command that has reached its group has an outcome instead.
+            // The command was never sent, so a retry is safe. A command that reaches its group gets an outcome instead of an exception.
             return Outcome.Dropped(failure.Message);
         }
     }

@@ -90,16 +90,19 @@ internal sealed class MachineUpkeep : IDisposable
 
     private static bool IsDown(IMachineState? state) => state is { Fault: not null } or MachineRunner { Liveness: MachineLiveness.Hung };
 
-    /// <summary>Its call also lets a sleeping group continue that has held back entries.</summary>
+    /// <summary>
+    /// Proposes a tick for due timers, and sets the alarm for the next one. Its call on the loop also resumes a quiescent group
+    /// that has held back entries.
+    /// </summary>
     private async Task<bool> TimeAsync(CancellationToken stop)
     {
         var state = _slot.State;
         var isLeader = Group.Status.IsLeader;
         var isDown = IsDown(state);
-        // A leader that holds back entries answers no proposal, so it must not wait.
+        // A leader with a backlog answers no proposals, so it transfers the leadership without waiting for the next attempt.
         if (isDown && isLeader && (_loop.Now >= _transferAt || state is MachineRunner { IsBacklogged: true }))
         {
-            // A new member would have to apply all entries since it has stopped.
+            // Hand over the leadership: with this leader's machine stopped, a new member would have to apply all entries since the stop.
             _transferAt = _loop.Now + TransferMilliseconds;
             _ = _loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = (Action)Group.TransferLeadership });
         }

@@ -20,7 +20,7 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     private (MachineReplicaInfo[] States, long At)? _known;
     private Task<MachineReplicaInfo[]>? _reading;
 
-    // Until it has seen that no other build runs. One that starts later asks this one in turn.
+    // True until this replica has seen that no other build runs. A replica that starts later asks this one in turn.
     private volatile bool _mayDiffer = true;
 
     /// <summary>Whether another voter can answer calls in place of this replica.</summary>
@@ -48,7 +48,7 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     {
         foreach (var older in await CompareBuildsAsync(own).ConfigureAwait(false))
         {
-            // It answers only if it still has that version.
+            // Name the version, so that the replica answers only if it still runs that version.
             var question = new MachineRequest(MachineRequestKind.Validate, Number: (ulong)older.Version).Encode(request.Span);
             if (await peers.AskAsync(group.Id, older.Node, question, stop).ConfigureAwait(false) is { Kind: OutcomeKind.Committed } answer)
             {

@@ -13,8 +13,8 @@ internal static class BackupDamage
     private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Reads the payloads that this run has neither written nor scrubbed. New damage fails the checksums of the copy, but a payload that an
-    /// earlier run has given up passes them.
+    /// Verifies the payloads that this run has neither written nor scrubbed, and returns a warning for each damaged one. New damage
+    /// fails the checksums of the copy, but a payload that an earlier run gave up as lost passes them.
     /// </summary>
     public static async Task<List<string>> FindAsync(ReplicaQueues replica)
     {

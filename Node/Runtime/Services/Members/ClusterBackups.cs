@@ -177,7 +177,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             using var cut = new ClusterCut(queues, Own);
             List<GroupId> groups;
 
-            // The hold keeps out splits, whose steps a restore cannot continue, new groups, and other backups.
+            // The hold blocks new groups, other backups, and splits, which a restore could not continue.
             var hold = new DeliveryHold(queues);
             await using (hold.ConfigureAwait(false))
             {
@@ -186,7 +186,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
                 if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
                 {
-                    // Keys and locks are in the first group by default. If it comes last, it has the writes of each acknowledged message.
+                    // No consistent cut is possible, so copy the first group last. It has the keys and locks by default, and then
+                    // contains the writes that belong to each acknowledged message.
                     await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
                     parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
                     await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);

@@ -147,7 +147,7 @@ internal sealed class ClusterCut : IDisposable
         List<GroupStatus> leaders = [];
         foreach (var group in groups)
         {
-            // Members that return after their group was recovered can elect a leader of their own.
+            // Ignore replicas of an older epoch: members that return after their group was recovered can elect a leader of their own.
             var current = replicas[group].Where(replica => GroupEpoch.Of(replica.Term) >= _router.EpochOf(group));
             leaders.Add(
                 GroupPeers.LeaderAmong(current)

@@ -54,7 +54,7 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
             ),
         ];
 
-        // A firewall that rejects connections looks like a closed port.
+        // A firewall that rejects connections looks like a stopped process. If the member is known to run, it is unreachable instead.
         LinkHealth Correct(LinkHealth link) =>
             link.State == LinkState.Stopped && running.Contains(link.To)
                 ? link with
@@ -77,7 +77,8 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
         {
             var direct = AskAsync(member, peer, addresses.Where(PeerPool.IsDialled), limit.Token);
 
-            // The report takes seconds if the member has a bad link, so the state of the link to it decides about a relay.
+            // A member with a bad link takes seconds to report. So use a probe of the link, not the report's delay, to decide about
+            // a relay.
             var link = consensus.LinkMonitor.ProbeAsync(member);
             await ((Task)link.WaitAsync(s_headStart, pool.Time, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var isUp = link.IsCompleted && (await link.ConfigureAwait(false)).State == LinkState.Up;
@@ -118,13 +119,13 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
                 using var answer = remote.Consensus.Health(limit);
                 var report = MemberHealth.Read((await answer.ConfigureAwait(false)).Report);
 
-                // A machine that has lost its disk answers as another member.
+                // A host that has lost its disk answers as another member.
                 return report.Node == member ? report : null;
             }
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException or IOException or Capnp.DecodeException)
         {
-            // The links to it say why. If they are up, it is of a release without reports.
+            // No report. The probes of the links to the member say why; if those are up, its release has no health reports.
             return null;
         }
     }

@@ -51,7 +51,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             return ValueTask.CompletedTask;
         }
 
-        // This node answers a message with another one soon, at the latest after the next heartbeat.
+        // The RPC return need not be sent at once: this node soon sends a Raft message on the same connection, at the latest after
+        // a heartbeat.
         call.Untyped.AnswerCanWait = _route is { } back && consensus.Links.Uses(new NodeId(call.Params.Node), back);
         var arrived = ArrayPool<RaftEvent>.Shared.Rent(messages.Count);
         var count = 0;
@@ -100,7 +101,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
 
         if (metadata.Index <= replica.Status.Commit)
         {
-            // The file of a snapshot in use could be replaced.
+            // Refuse a snapshot that is not newer: receiving it could overwrite the file of a snapshot in use.
             throw new WetwareException(FailureReason.Conflict, $"this member already has the state at {metadata.Index}");
         }
 
@@ -126,7 +127,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             throw new WetwareException(FailureReason.Unavailable, "its state is not that of the cluster");
         }
 
-        // After a restart, this member may not know that the entry is committed, and there may be no leader without the caller.
+        // Learn from the caller that the entry is committed. After a restart this member may not know, and no leader may be elected
+        // until the caller is repaired.
         var from = new LogIndex(call.Params.From);
         var term = new Term(call.Params.Term);
         await consensus.Loop.CallAsync(group, () => consensus.Loop.Find(group)?.LearnCommitted(from, term)).ConfigureAwait(false);
@@ -231,11 +233,15 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     public ValueTask DigestsAsync(CallContext<Wire.Consensus.DigestsParams.Reader, Wire.Consensus.DigestsResults.Builder> call) =>
         handlers.Digests.AnswerAsync(call);
 
-    /// <summary>Whether a message counts. Nodes forward commands and transfers in other ways than by these messages.</summary>
+    /// <summary>
+    /// Whether a Raft message is accepted. Proposals and leadership transfers are not: nodes forward those through other calls.
+    /// </summary>
     private bool IsHeard(GroupId group, in Message message) =>
         message.Type is not (MessageType.MsgProp or MessageType.MsgTransferLeader) && handlers.Senders.Accepts(group, message.From);
 
-    /// <summary>Members forward questions for an index in the name of others.</summary>
+    /// <summary>
+    /// Checks that a message names its real sender. Read index requests are exempt, because members forward them on behalf of others.
+    /// </summary>
     private void RequireOwn(in Message message)
     {
         if (message.Type != MessageType.MsgReadIndex)

@@ -60,7 +60,7 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
             {
                 isTaken = _cut.TryCapture();
 
-                // The group has already looked at its waiting commands in this turn.
+                // Trigger another turn: the group has already looked at its waiting commands in this one.
                 _replica.Post(static () => { });
             })
             .ConfigureAwait(false);
@@ -93,6 +93,8 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
 
     private void End() => _replica.Post(_cut.End);
 
-    /// <summary>A replica that has moved away takes no step. Once it is reserved, it stays until the cut ends.</summary>
+    /// <summary>
+    /// Runs a step on the loop; false if the replica has left this node. A replica that is reserved stays until the cut ends.
+    /// </summary>
     private Task<bool> OnLoopAsync(Func<bool> step) => Loop.CallAsync(Id, () => Loop.Find(Id) == _replica.Group && step());
 }

@@ -18,7 +18,7 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
     /// <summary>How long a request waits for the check. The check then continues, so that the next request may get the result.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a node may be silent before it gets the error. Machines on which many nodes start together are slow.</summary>
+    /// <summary>How long a node may be silent before it gets the error. Hosts on which many nodes start together are slow.</summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(10);
 
     /// <summary>How long an unreachable node is shown after its last request, and how often it is logged. It asks more often.</summary>

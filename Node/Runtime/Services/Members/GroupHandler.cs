@@ -55,7 +55,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
     }
 
-    /// <summary>Also for the first group.</summary>
+    /// <summary>Begins a replica's part in a consistent cut for a backup. Also serves the first group.</summary>
     public ValueTask CutAsync(PeerId peer, CallContext<Wire.Consensus.CutParams.Reader, Wire.Consensus.CutResults.Builder> call)
     {
         RequireMember(peer);
@@ -64,7 +64,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Also for the first group.</summary>
+    /// <summary>Sends a stored payload to another member. Also serves the first group.</summary>
     public async ValueTask PayloadAsync(
         PeerId peer,
         CallContext<Wire.Consensus.PayloadParams.Reader, Wire.Consensus.PayloadResults.Builder> call
@@ -79,7 +79,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         call.Results.SetBytes(await replica.CallAsync(machine => machine.Repair.Read(queue, offset, key)).ConfigureAwait(false));
     }
 
-    /// <summary>Also for the first group.</summary>
+    /// <summary>Sends a stored log entry to another member. Also serves the first group.</summary>
     public async ValueTask StoredEntryAsync(
         PeerId peer,
         CallContext<Wire.Consensus.StoredEntryParams.Reader, Wire.Consensus.StoredEntryResults.Builder> call
@@ -95,7 +95,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         call.Results.Kind = (byte)entry.GetValueOrDefault().Type;
     }
 
-    /// <summary>Also for the first group.</summary>
+    /// <summary>Sends the terms of the stored log to another member. Also serves the first group.</summary>
     public async ValueTask StoredTermsAsync(
         PeerId peer,
         CallContext<Wire.Consensus.StoredTermsParams.Reader, Wire.Consensus.StoredTermsResults.Builder> call
@@ -123,7 +123,10 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         LogTerms? ReadTerms() => log.Groups.FirstOrDefault(group => group.Id == id && !group.ConfState.Voters.IsEmpty)?.ReadTerms();
     }
 
-    /// <summary>After a recovery, the history is another one, and the replicas of former members may be all that is left.</summary>
+    /// <summary>
+    /// Tells a current or former member where the groups are, so that it can delete its other replicas. A caller with another
+    /// history gets nothing: after a recovery, its replicas may be the only ones left.
+    /// </summary>
     public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
     {
         var members = router.First.Group.Directory;

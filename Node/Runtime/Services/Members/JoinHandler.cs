@@ -114,7 +114,7 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
 
         if (status.Leader == NodeId.None)
         {
-            // A node that is no member either knows nothing. A voter may know more than the number of voters.
+            // If this node is not a member either, it knows no reason. A voter may know why there is no leader.
             return status.Voters.IsEmpty
                 ? ""
                 : $"the cluster has {handler.Health.WhyNoLeader ?? QuorumAdvice.NoLeader(status.Voters.Length)}";

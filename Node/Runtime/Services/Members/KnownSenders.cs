@@ -34,20 +34,20 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
 
         if (loop.Find(GroupInfo.First)?.Directory.Find(sender) is not null)
         {
-            // A placement group can move to any member of the cluster while this node is away.
+            // Hear any member of the cluster: a placement group can move to any of them while this node is away.
             return true;
         }
 
         if (status.Leader == sender)
         {
-            // It was heard after a long time without a leader. Its entries will say that it is a member.
+            // This leader was accepted after a long time without one. Its entries will show that it is a member.
             return true;
         }
 
         var isMember = status.Voters.Contains(status.Node) || status.Learners.Contains(status.Node);
         if (id != GroupInfo.First)
         {
-            // A node that has left the cluster leads its groups until they have moved.
+            // A new replica hears anyone: a node that has left the cluster still leads its groups until they have moved.
             return !isMember;
         }
 

@@ -104,7 +104,7 @@ internal sealed class MemberScope(MemberAdminServer members, SessionRights right
         return AmongFewAsync(() => members.PartialBackupAsync(call));
     }
 
-    /// <summary>The authority's signature is the permission.</summary>
+    /// <summary>Needs no right of the session: the authority's signature on the revocation is the permission.</summary>
     public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
         AmongFewAsync(() => members.RevokeAsync(call));
 

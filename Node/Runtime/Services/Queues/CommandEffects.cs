@@ -21,7 +21,7 @@ internal static class CommandEffects
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
                 Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
-                // A consumer opens its queue with the command that would create it.
+                // CreateQueue counts as draining, because a consumer opens an existing queue with it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact => OfTransaction(wire),
                 Wire.Command.Which.Transfer
@@ -37,7 +37,8 @@ internal static class CommandEffects
     }
 
     /// <summary>
-    /// A crawl has one small status, so a change of it adds nothing. Its end and the removal of its keys must pass when acks no longer do.
+    /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as
+    /// clearing, so that they pass even when acks are refused.
     /// </summary>
     private static SpaceEffect OfTransaction(Wire.Command.Reader transaction)
     {
@@ -53,7 +54,7 @@ internal static class CommandEffects
                 case Wire.Operation.Which.Put
                     when operation.Put.Key.Span.StartsWith(QueueLimits.IdempotencyKeys)
                         && operation.Put.Value.Span.Length <= QueueLimits.SmallValueBytesMax:
-                    // The record of an idempotency key must not block an ack or a purge either.
+                    // Such small writes do not count as filling, or they would block the ack or purge in the same transaction.
                     endsCrawl = false;
                     break;
                 case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.Put:
@@ -70,7 +71,10 @@ internal static class CommandEffects
         return endsCrawl ? SpaceEffect.Clears : SpaceEffect.Drains;
     }
 
-    /// <summary>Groups must move and be backed up, and a reader that exists must go on, so that its messages can be removed.</summary>
+    /// <summary>
+    /// Whether a put must pass on a full disk: the keys with which groups are moved and backed up, and the position of an existing
+    /// reader, which must advance so that its messages can be removed.
+    /// </summary>
     private static bool IsBookkeeping(Wire.Operation.Put.Reader put, Wire.Command.Reader transaction)
     {
         const int PositionBytesMax = 64;

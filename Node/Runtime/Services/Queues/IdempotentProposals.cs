@@ -54,7 +54,7 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
         {
-            // The first attempt may be what has used up the room.
+            // The limit may have been reached by an earlier attempt of this same command. If so, return that attempt's result.
             if (await FindAsync(group, key, stop).ConfigureAwait(false) is { } first)
             {
                 return first;
@@ -64,7 +64,10 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
         }
     }
 
-    /// <summary>Keys do not move with a queue. No attempt can succeed in a group that the queue has left, so a read is enough.</summary>
+    /// <summary>
+    /// Looks for the record in the groups that the queue was in before splits, because records do not move with a queue. No new
+    /// attempt can succeed there, so a read is enough.
+    /// </summary>
     private async Task<Outcome?> FindBeforeSplitsAsync(GroupId group, Idempotency key, CancellationToken stop)
     {
         try

@@ -75,7 +75,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
                 group = await FindAsync(create.Opened, stop).ConfigureAwait(false)
                     ?? await ChooseAsync(create, wanted, failed, stop).ConfigureAwait(false);
 
-                // A queue without its key would take a place, and no list would show it. So these steps are not cancelled.
+                // Do not cancel these steps: a queue without its directory key would count towards the limit, but appear in no list.
                 var reply = GroupCalls.ReplyOf(
                     group,
                     await queues.SendAsync(new(group, RequestKind.Command, create.Bytes), CancellationToken.None).ConfigureAwait(false)
@@ -159,7 +159,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             return;
         }
 
-        // A split records a move before it deletes the queue in its former group.
+        // Follow moves before and after the check: a split records a move before it deletes the queue in its former group.
         var now = await QueueMove.FollowAsync(queues, queue, isStale: false, stop).ConfigureAwait(false);
         if (
             await FindStaleAsync(name, stop).ConfigureAwait(false) != now
@@ -253,7 +253,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         var split = await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false);
         var all = await ListAllAsync(stop).ConfigureAwait(false);
         wanted = BesideDeadLetters(create, wanted, all, split);
-        // The queues of a split keep their numbers, so the new group must not give them to others.
+        // Avoid the target of a split: the moving queues keep their numbers, so that group must not give them to new queues.
         var filling = split?.Target;
         if (wanted is not null && wanted == filling)
         {

@@ -355,7 +355,10 @@ internal sealed class QueueServer(
             ? queues.RequestAsync(RequestOf(group, command), recipient, stop)
             : new(command.Targets is null ? SendWithDirectoryAsync(group, command, stop) : SendAcrossAsync(group, command, stop));
 
-    /// <summary>Sends a request during a permit. A cancellation would end the permit, but the answer would still be made.</summary>
+    /// <summary>
+    /// Sends a request while a permit is held, without cancellation. Cancelling would release the permit while the answer is still
+    /// being built.
+    /// </summary>
     private ValueTask<Outcome> FinishAsync(GroupRequest request, Recipient recipient = default) =>
         queues.RequestAsync(request, recipient, CancellationToken.None);
 
@@ -431,7 +434,7 @@ internal sealed class QueueServer(
         }
         else if (outcome.Kind == OutcomeKind.Committed && deleted is not null)
         {
-            // This frees the name. If it fails, the next creation does.
+            // The lookup removes the deleted queue's directory key, which frees the name. If it fails, the next creation does that.
             await ((Task)homes.FindAsync(deleted, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

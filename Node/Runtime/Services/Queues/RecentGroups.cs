@@ -16,7 +16,10 @@ internal static class RecentGroups
     /// <summary>The name of the queue, a slash and the group follow.</summary>
     private static ReadOnlySpan<byte> Tombstones => "ww/groups/left/"u8;
 
-    /// <summary>It outlives the records, although each group has its own clock.</summary>
+    /// <summary>
+    /// Records that a queue has left a group. The tombstone lives twice as long as idempotency records by default, because each
+    /// group has its own clock.
+    /// </summary>
     public static QueueOperation Tombstone(string name, QueueId former) =>
         QueueOperation.Put(
             KeyOf($"{name}/{former.Group}"),
@@ -32,7 +35,7 @@ internal static class RecentGroups
         CancellationToken stop
     )
     {
-        // In this order, a queue that leaves its group meanwhile is not missed.
+        // Read the directory before the tombstones, so that a queue that leaves its group meanwhile is not missed.
         var homes = await queues.ListAsync(GroupInfo.First, QueueDirectory.KeyOf(prefix), stop).ConfigureAwait(false);
         var left = await queues.ListAsync(GroupInfo.First, KeyOf(prefix), stop).ConfigureAwait(false);
         return homes

@@ -59,7 +59,7 @@ internal sealed class RelayedCircuit(Stream peer, Relay.Bytes.Client back, Relay
         }
         finally
         {
-            // Without its place, the connection must not use the rate of the others.
+            // Cancel first: a connection that has left the budget must not keep using the shared rate limit.
             await _end.CancelAsync().ConfigureAwait(false);
             await peer.DisposeAsync().ConfigureAwait(false);
             back.Dispose();

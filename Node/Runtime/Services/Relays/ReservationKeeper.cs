@@ -9,8 +9,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>
-/// Keeps a reservation at each relay that this node advertises. The door that it gives them is a relay too, which leads only to the
-/// listeners of this node. So a connection through it is accepted like any other.
+/// Keeps a reservation at each relay that this node advertises. The capability that it gives the relay is a relay service too,
+/// which leads only to this node's listeners. So a connection through it is accepted like any other.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="bound">Returns the addresses on which it listens.</param>
@@ -31,7 +31,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     private async Task KeepAsync(Multiaddr relay, CancellationToken stop)
     {
         var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, pool.Time);
-        // The relay asks for all its clients, and has given each its share.
+        // Allow the relay's account all circuits: it connects on behalf of all its clients, and limits each of them itself.
         var doors = new RelayService(
             peer => peer == self ? [.. bound()] : [],
             timeout,

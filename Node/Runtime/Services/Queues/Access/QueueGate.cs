@@ -110,7 +110,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
         else if (!IsKnown(name))
         {
-            // Any right would do, and the client may need another one than that to consume.
+            // Name no action in the error: any right to the queue would do, and the client may not need the one to consume.
             throw rights.Denied($"{ServiceNames.Queues}={name}");
         }
     }
@@ -328,7 +328,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             CheckKey(key.Span, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
             if (operation.Queue != 0)
             {
-                // The keys of a reader name its queue, and the machine then leaves that out of automatic splits.
+                // A reader's keys name its queue, which keeps the queue out of automatic splits. That needs the right to consume it.
                 uses.Add((new QueueId(operation.Queue) { Group = group }, GrantText.Consume));
             }
         }

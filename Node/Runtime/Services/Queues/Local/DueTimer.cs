@@ -36,7 +36,7 @@ internal sealed class DueTimer : IDisposable
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
     private ulong _due;
 
-    /// <summary>The replicated clock at the start of the loop's clock. It is too low from a restart until the first command.</summary>
+    /// <summary>The replicated clock minus the loop's clock. It is too low from a restart until the first command.</summary>
     private ulong _zero;
 
     /// <summary>The time for which the timer is set; 0 for none.</summary>
@@ -63,7 +63,7 @@ internal sealed class DueTimer : IDisposable
     /// <summary>Sets the timer after a command. Must be called on the machine's thread.</summary>
     public void Observe(QueueMachine machine)
     {
-        // A whole number of periods, so that it does not change with each command.
+        // Round the latest deadline to a whole number of periods, so that it does not change with each command.
         const ulong Period = Consensus.Proposals.DateKeeper.QuietMillisecondsMax;
         var due = Math.Min(machine.NextDue, ((machine.Clock / Period) + 2) * Period);
         Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);
@@ -129,7 +129,7 @@ internal sealed class DueTimer : IDisposable
         {
             if (status.IsLeader)
             {
-                // The timer may have fired meanwhile, without effect.
+                // Mark the timer as not set: it may have fired during the command, which had no effect.
                 _isSending = false;
                 _set = 0;
             }
@@ -146,7 +146,7 @@ internal sealed class DueTimer : IDisposable
                 return;
             }
 
-            // This node can become the leader. A timer that a command has set meanwhile stays.
+            // Check again later, because this node may become the leader. Keep a timer that a command has set meanwhile.
             if (_set == 0)
             {
                 _timer.Change(s_retry, Timeout.InfiniteTimeSpan);

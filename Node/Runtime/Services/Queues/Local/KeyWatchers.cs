@@ -18,7 +18,7 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachin
 
     private readonly QueuedTickets _queued = new();
 
-    /// <summary>The lengths of the prefixes since there was no waiter.</summary>
+    /// <summary>Which prefix lengths have been watched since the last time that there was no waiter.</summary>
     private readonly BitArray _lengths = new(QueueLimits.KeyNameBytesMax + 1);
 
     /// <summary>Invariant: each waiter has been checked for the changes up to this revision.</summary>

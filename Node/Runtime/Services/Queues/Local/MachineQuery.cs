@@ -8,7 +8,9 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <summary>A query on its way to the loop, which writes the answer to the caller's buffer. Reused.</summary>
 internal sealed class MachineQuery
 {
-    /// <summary>Each attempt starts again, so a long list or scan is cheaper if it waits for the rest.</summary>
+    /// <summary>
+    /// The most background disk reads for one query. Each restarts the query, so after this many, the machine reads the rest itself.
+    /// </summary>
     private const int FetchesMax = 16;
 
     private readonly List<ColdRead> _fetched = [];
@@ -27,7 +29,10 @@ internal sealed class MachineQuery
     /// <summary>What must be read from the disk before there is an answer.</summary>
     public ColdRead? Missing { get; private set; }
 
-    /// <summary>Ends the read of <see cref="Missing"/>. After a failure the machine reads it, and so learns of damage or a hung disk.</summary>
+    /// <summary>
+    /// Ends the background read of <see cref="Missing"/>. After a failure, the machine reads the data itself, and so learns of
+    /// damage or a hung disk.
+    /// </summary>
     public void EndFetch(bool isRead)
     {
         if (isRead)

@@ -149,7 +149,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
     {
         if (memory?.LacksRoomBeside(_charged) == true)
         {
-            // Its checksums must do. The load still compares its digest.
+            // No memory for a trial load, so rely on the snapshot's checksums. The real load still compares its digest.
             snapshot.Dispose();
             return;
         }
@@ -165,7 +165,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? me
         }
         finally
         {
-            // The check has filled a cache of its own.
+            // The trial load has filled a cache of its own, which is garbage now.
             var held = loaded.BytesHeld;
             loaded.Dispose();
             heap?.Released(held);

@@ -193,7 +193,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
                 await AskLocallyAsync(asked).ConfigureAwait(false);
             }
 
-            // A later state is as linearizable as the confirmed one.
+            // Asking again after the fetch needs no new confirmation: a later state is as linearizable as the confirmed one.
             while (asked.Missing is { } missing)
             {
                 asked.EndFetch(await replica.Loop.Readers.TryQueryAsync(missing.TryFetch, replica.Loop.Time).ConfigureAwait(false));
@@ -234,7 +234,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
             return await QueryAsync(request.Bytes, isLinear: false).ConfigureAwait(false);
         }
 
-        // The reply is the query without the revisions that cannot match.
+        // Reply with a narrowed query, which starts at the first revision that can match.
         var first = await _polls.Keys.WaitAsync(changes, request.Wait, stop).ConfigureAwait(false);
         var narrowed = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(QueueQuery.Changes(changes.Key, first, changes.BytesMax) with { Window = changes.Window }, narrowed);

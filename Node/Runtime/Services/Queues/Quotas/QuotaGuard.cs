@@ -12,11 +12,12 @@ namespace Wetware.Host.Services.Queues.Quotas;
 internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long quota) : IGroupRouter
 {
     /// <summary>
-    /// The keys of readers and consumers must go on in order to make room. They can take the quota again, but at least so many bytes.
+    /// The smallest reserve. The keys of readers and consumers may exceed the quota by a reserve as large as the quota itself,
+    /// because they must advance to make room.
     /// </summary>
     private const long ReserveBytesMin = 1L << 20;
 
-    /// <summary>The same at most.</summary>
+    /// <summary>The largest reserve.</summary>
     private const long ReserveBytesMax = 1L << 30;
 
     /// <summary>Completes when the last command has been sent or refused. One that waits for a measurement must not be overtaken.</summary>
@@ -24,7 +25,10 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
 
     public TimeProvider Time => queues.Time;
 
-    /// <summary>There is no hint for the leader: this node's count of the session's bytes would not follow it there.</summary>
+    /// <summary>
+    /// The cluster level of a group. This router gives clients no leader hint, because this node's count of the session's bytes
+    /// would not follow them to the leader.
+    /// </summary>
     public int LevelOf(GroupId group) => queues.LevelOf(group);
 
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
@@ -37,7 +41,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)
         {
-            // So the first messages need not wait, and keep their order.
+            // Measure when the session opens, so that its first messages need not wait, and keep their order.
             await usage.MeasureAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -106,7 +110,9 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         return (wire.Which == Wire.Command.Which.OpenSession, bytes, hasReserve);
     }
 
-    /// <summary>About what the record of an idempotency key adds. That of acks always passes, because each message has only one.</summary>
+    /// <summary>
+    /// The approximate size of the record of a command's idempotency key. Acks are free, because each message is acked only once.
+    /// </summary>
     private static long RecordBytes(Wire.Command.Reader wire)
     {
         const int FixedBytes = 128;
@@ -128,7 +134,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         return isAck ? 0 : QueueLimits.KeyOverheadBytes + FixedBytes + note + ((long)operations.Count * OutcomeBytes);
     }
 
-    /// <summary>A request over HTTP can write the record of its idempotency key.</summary>
+    /// <summary>Whether a key may use the reserve. That includes idempotency records, which a consumer's HTTP request writes.</summary>
     private static bool IsOfConsumer(ReadOnlySpan<byte> key) =>
         key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8) || key.StartsWith(QueueLimits.IdempotencyKeys);
 }

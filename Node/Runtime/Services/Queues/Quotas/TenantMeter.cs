@@ -64,7 +64,7 @@ internal sealed class TenantMeter(
         }
         catch (WetwareException) when (_searchedAt is not null)
         {
-            // The known groups can work without the directory.
+            // The directory does not answer. Measure the groups that are known from the last time.
         }
 
         HashSet<GroupId> expected = [GroupInfo.First, .. written, .. _shares.Keys, .. _placed.Select(static queue => queue.Group)];

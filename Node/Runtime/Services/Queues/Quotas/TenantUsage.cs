@@ -4,7 +4,7 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
-/// The bytes that a tenant stores, in all groups: the last measurement, and what this node has admitted for an account since. It is
+/// The bytes that a tenant stores, in all groups: the last measurement, and what this node has accepted from an account since. It is
 /// measured only while the account gives commands. Safe for concurrent use.
 /// </summary>
 /// <param name="measure">Asks the groups, like <see cref="TenantMeter.MeasureAsync"/>.</param>
@@ -13,7 +13,9 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
 {
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this time without a measurement, commands wait as long for one. A group may not answer.</summary>
+    /// <summary>
+    /// If the last measurement is older than this, commands wait for a new one, but at most this long: a group may not answer.
+    /// </summary>
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -114,7 +116,8 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
         {
             from = _measuredFrom;
 
-            // Queues can be far beyond the quota, because it was lowered or others publish too. They do not use up the reserve.
+            // A consumer's write also fits if the keys alone stay within the reserve. Queues can be far beyond the quota, because
+            // it was lowered or others publish too, and must not use up the reserve.
             used = _measured?.All + _ended + _inProgress;
             var fits = used + bytes - reserve <= quota || _measured?.Keys + _ended + _inProgress + bytes <= reserve;
             _inProgress += fits ? bytes : 0;

@@ -43,7 +43,7 @@ internal static class CronText
             RequireField(text, fields, i);
         }
 
-        // Each month and each day are valid by themselves, as in February 30.
+        // Each field is valid by itself, but the combination may never occur, such as February 30.
         return
             TryParse([.. fields.Select(static field => field.Text)]) is { } whole && whole.GetNextOccurrence(DateTime.UnixEpoch) is not null
             ? whole

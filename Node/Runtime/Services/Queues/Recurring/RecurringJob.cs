@@ -36,7 +36,9 @@ internal sealed class RecurringJob : IAsyncDisposable
     private PartitionedQueue? _queue;
     private volatile string? _problem;
 
-    /// <summary>One after a failure, because the queue may have room for no more. It doubles with each success.</summary>
+    /// <summary>
+    /// The current batch size. It drops to one after a failure, because the queue may be almost full, and doubles with each success.
+    /// </summary>
     private int _batch = BatchMax;
 
     public RecurringJob(string name, RecurringStore store, QueueClient queues, JobSupervisor jobs, ILogger logger)
@@ -112,7 +114,7 @@ internal sealed class RecurringJob : IAsyncDisposable
         var (due, cursor, skips) = schedule.Plan(status.Cursor, now, _batch);
         if (cursor != status.Cursor || status.Problem is not null)
         {
-            // A problem lasts at least as long as the queue is missing, also if its occurrences are skipped.
+            // Look the queue up even if nothing is due, so that the problem stays reported while the queue is missing.
             if (_queue?.Name != definition.Queue)
             {
                 _queue = await _queues.FindPartitionedAsync(definition.Queue, limit).ConfigureAwait(false);
@@ -144,7 +146,9 @@ internal sealed class RecurringJob : IAsyncDisposable
             : TimeSpan.Zero;
     }
 
-    /// <summary>The other queues of the account are not known without its session, so only this one counts.</summary>
+    /// <summary>
+    /// Checks the account's quota against this queue alone. The account's other queues are not known without its session.
+    /// </summary>
     private async Task RequireQuotaAsync(PartitionedQueue queue, long? quota, CancellationToken limit)
     {
         var bytes = 0L;

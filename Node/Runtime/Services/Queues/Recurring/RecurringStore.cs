@@ -30,7 +30,7 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// <summary>Completes when the last change through this node has ended. Concurrent ones would conflict over the count.</summary>
     private Task _last = Task.CompletedTask;
 
-    /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong machine cannot move it.</summary>
+    /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong host cannot move it.</summary>
     public Task<DateTimeOffset> ReadDateAsync() => loop.CallAsync(first.Id, () =>
         {
             var time = first.ReadClock(loop.Now);

@@ -16,7 +16,7 @@ internal sealed class Schedule
     private readonly RecurringPublish _definition;
     private readonly CronExpression? _cron;
 
-    /// <exception cref="WetwareException">The cron expression is invalid, or this machine does not know the time zone.</exception>
+    /// <exception cref="WetwareException">The cron expression is invalid, or this host does not know the time zone.</exception>
     public Schedule(RecurringPublish definition)
     {
         _definition = definition;
@@ -74,7 +74,7 @@ internal sealed class Schedule
         return (due, end, After(cursor) <= from);
     }
 
-    /// <summary>The name "localtime" is a file among the zones of Linux, which differs from machine to machine.</summary>
+    /// <summary>The name "localtime" is a file among the zones of Linux, which differs from host to host.</summary>
     private static TimeZoneInfo FindZone(string name) =>
         (
             name.Equals("UTC", StringComparison.OrdinalIgnoreCase) ? TimeZoneInfo.Utc

@@ -84,7 +84,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
     public async Task<QueueStatus> DeleteAsync(IGroupRouter queues, ILogger logger, CancellationToken stop)
     {
-        // A split records a move before it deletes the queue in its former group.
+        // The queue may have moved rather than been deleted: a split records a move before it deletes the queue in its former group.
         if (await QueueMove.FollowAsync(queues, Target, isStale: false, stop).ConfigureAwait(false) != Target)
         {
             return QueueStatus.QueueMoving;
@@ -120,12 +120,12 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
                     && found.Count > 1
                 )
                 {
-                    // The first messages may be acceptable by themselves.
+                    // Retry with a smaller batch: the target may accept the first messages alone.
                     count = (found.Count + 7) / 8;
                     continue;
                 }
 
-                // No option of the queue could let it in. Clients check both before they commit.
+                // Skip a message that the queue can never accept, whatever its options. Clients check for both errors before they commit.
                 if (reply.Status is QueueStatus.Malformed or QueueStatus.KeyMismatch)
                 {
                     Log.MessageUndeliverable(logger, Id.Group.Value, NameFor(Target), reply.Status);

@@ -47,7 +47,9 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
         return redirected;
     }
 
-    /// <summary>Makes room: an empty outbox does not notice that its queue was deleted.</summary>
+    /// <summary>
+    /// Deletes the outboxes of deleted queues, to make room. An empty outbox does not notice by itself that its queue is gone.
+    /// </summary>
     public async Task SweepAsync(GroupId group, CancellationToken stop)
     {
         foreach (var outbox in Outbox.Among(group, (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues))
@@ -96,7 +98,7 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
     private static byte[] Wrap(Wire.Operation.Reader operation)
     {
         Invariant.Check(operation.Which == Wire.Operation.Which.Enqueue);
-        // Reading them checks their types. A malformed message would block the outbox.
+        // Reading the fields validates their types. A malformed message would block the outbox.
         var payload = operation.Enqueue.Payload.Span.Length;
         var headers = operation.Enqueue.Headers.Span.Length;
         PeerText.Require("a message", payload + (headers == 0 ? 0 : sizeof(int) + headers), ExceededLimit.Of(QueueLimits.PayloadBytesMax));

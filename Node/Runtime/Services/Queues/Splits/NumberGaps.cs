@@ -57,7 +57,7 @@ internal static class NumberGaps
         CancellationToken stop
     )
     {
-        // The queues of a split bring their numbers, which the new group must still have free.
+        // Skip no queue numbers in the target of a split: the moving queues keep their numbers, which must still be free.
         var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
         var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));
         return

@@ -38,7 +38,7 @@ internal static class SplitRecovery
         var isPaused = QueueOperation.Expect(SplitPlan.Closed, plan.Stage.Revision);
         if (plan.Target == lost)
         {
-            // With a new revision, a node that has seen the lost copy open cannot end the pause.
+            // Give the stage a new revision, so that a node that saw the lost copies open cannot complete the split.
             return [isPaused, QueueOperation.Put(SplitPlan.Closed, default)];
         }
 

@@ -120,7 +120,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
         await TakeAsync(plan.Source, Transfer.Close(plan.Queues)).ConfigureAwait(false);
         var moving = await ListAsync().ConfigureAwait(false);
 
-        // A recovered group can lack some copies, and takes them only in the order of their numbers.
+        // After a recovery, the target may lack some copies. Create them in the order of their numbers, the only order that it accepts.
         foreach (var queue in _epochs.Target > 0 ? moving : [])
         {
             if (await StatusAfterAsync(queue).ConfigureAwait(false) == QueueStatus.QueueUnknown)
@@ -175,7 +175,10 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
         await CopyKeysAsync(await ReadersAsync(queue).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    /// <summary>What the consumers of the queues have published should arrive before what they will publish from the new group.</summary>
+    /// <summary>
+    /// Waits a limited time for the source's outboxes to deliver their current messages. What consumers of the moving queues have
+    /// published should arrive before what they publish from the new group.
+    /// </summary>
     private async Task AwaitOutboxesAsync()
     {
         var before = await OutboxesAsync().ConfigureAwait(false);
@@ -210,7 +213,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
 
         if (!isMoved && _epochs.Source > 0)
         {
-            // The copies may have opened just as a recovery of the source cancelled the split.
+            // Close stray copies in the target: they may have opened just as a recovery of the source cancelled the split.
             var copies = await plan.ListInAsync(plan.Target, queues, stop).ConfigureAwait(false);
             var homes = await queues.ListAsync(GroupInfo.First, QueueLimits.HomeKeys.ToArray(), stop).ConfigureAwait(false);
             var strays = copies
@@ -281,7 +284,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
             stop.ThrowIfCancellationRequested();
             if (_epochs != (queues.EpochOf(plan.Source), queues.EpochOf(plan.Target)))
             {
-                // The earlier steps may be lost, or the split may be cancelled.
+                // A recovery may have lost earlier steps, or cancelled the split.
                 throw new WetwareException(FailureReason.Unavailable, "a group of the split was recovered");
             }
 
