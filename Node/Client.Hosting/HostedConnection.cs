@@ -76,7 +76,10 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// <summary>Checks also whether a rollout may stop the next copy.</summary>
     protected virtual HealthCheckResult CheckRollout() => CheckTraffic();
 
-    /// <summary>An application can register the client of another placement group, or a fake.</summary>
+    /// <summary>
+    /// Registers the client interfaces as defaults. An application can register its own first: a client of another placement group,
+    /// or a fake.
+    /// </summary>
     private static void AddClients(IServiceCollection services)
     {
         services.TryAddSingleton<IQueueClient>(static provider => provider.GetService<QueueClient>() ?? SessionOf(provider).Queues);

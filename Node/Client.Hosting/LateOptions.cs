@@ -6,8 +6,9 @@ using Microsoft.Extensions.Primitives;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Binds a callback for options late that released programs expect to run at once: they catch its errors, and it can count ports or
-/// capture variables that change. So it runs again only if a part of the host's configuration that it has read has changed.
+/// Lets an options callback see the host's final configuration. The callback runs at once, because existing programs catch its
+/// errors there. It may have side effects, such as counting ports, so it runs again only if configuration that it has read has
+/// changed.
 /// </summary>
 internal static class LateOptions
 {
@@ -17,12 +18,13 @@ internal static class LateOptions
         var host = services.FirstOrDefault(static one => one.ServiceType == typeof(HostBuilderContext))?.ImplementationInstance;
         if (host is not HostBuilderContext { Configuration: IConfigurationManager configuration })
         {
-            // Other builders complete their configuration before they add services.
+            // Other builders complete their configuration before they add services, so one call is enough.
             var only = create();
             return () => only;
         }
 
-        // The last source is asked first. It stays, because a removal would reload the others, and lose the values that were set in them.
+        // The last source is asked first, so the recorder sees every read. It is never removed: that would reload the other
+        // sources, and lose the values that were set in them.
         var recorder = new ReadRecorder();
         configuration.Add(recorder);
         var paths = new HashSet<string>(StringComparer.OrdinalIgnoreCase);

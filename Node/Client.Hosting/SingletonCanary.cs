@@ -97,7 +97,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
         {
-            // A copy that asks in vain reports its build as unchecked.
+            // Ignore the request. The copy that made it then reports its build as unchecked.
         }
 
         return false;
@@ -120,7 +120,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
         {
-            // A copy that asks in vain reports its build as unchecked.
+            // Ignore requests. A copy that made one then reports its build as unchecked.
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
                 return;
             }
 
-            // Without a build that works, there is none to protect, and none that would pass the lock on.
+            // If no build is known to work, readiness need not wait: there is no build to protect, and none that would pass the lock on.
             _isOver |= entry is null;
             if (!_isOver && health.AwaitsLock && (_askedAt is not { } asked || TimeProvider.System.GetElapsedTime(asked) >= _pause))
             {
@@ -169,7 +169,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         _askedAt = TimeProvider.System.GetTimestamp();
         if (!health.AwaitsLock)
         {
-            // It has got the lock meanwhile, perhaps before the request existed.
+            // This copy has got the lock meanwhile, perhaps before the request existed. So remove the request.
             await MustYieldAsync(stop).ConfigureAwait(false);
         }
     }

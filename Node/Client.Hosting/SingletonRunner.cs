@@ -127,7 +127,8 @@ internal sealed partial class SingletonRunner(
         {
             try
             {
-                // A refusal comes at once. A copy that still waits after that has been let in.
+                // A refusal comes at once. If the call is still waiting after that time, this copy may take the lock, so clear the
+                // obstacle.
                 var acquiring = AcquireAsync(stop);
                 await ((Task)acquiring).WaitAsync(s_refusalMax, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!acquiring.IsFaulted)

@@ -26,7 +26,10 @@ public static class SingletonServiceCollectionExtensions
     >(this IServiceCollection services, string? name = null, LockOptions? options = null)
         where TService : class, IHostedService => services.AddSingletonRunner<TService>(name, options, hasTrial: false);
 
-    /// <summary>With a trial, each copy creates the service at its start, and disposes of it unstarted. A new build also runs it.</summary>
+    /// <summary>
+    /// Registers a singleton. With <c>hasTrial</c>, each copy creates and disposes the service at its start without running it, and
+    /// the first copy of a new build takes the service over.
+    /// </summary>
     internal static IServiceCollection AddSingletonRunner<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
     >(this IServiceCollection services, string? name, LockOptions? options, bool hasTrial)
@@ -93,7 +96,7 @@ public static class SingletonServiceCollectionExtensions
             }
             catch (InvalidOperationException) when (current.IsMissed)
             {
-                // It takes its lock, so only the holder can create it.
+                // The service's constructor takes the lock handle, so only the lock's holder can create it.
             }
         }
     }

@@ -56,7 +56,7 @@ public sealed record WetwareClientOptions
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
         {
-            // If the old one has ended, the node's refusal says so.
+            // Keep the old certificate. If it has expired, the node's refusal says so.
         }
     }
 }

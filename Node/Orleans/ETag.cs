@@ -15,7 +15,9 @@ internal static class ETag
             ? (ToRevision(revision), (int)further)
             : (ToRevision(etag), 0);
 
-    /// <summary>The ETag of another provider gives a revision that no key has.</summary>
+    /// <summary>
+    /// The revision that an ETag names. An ETag of another provider gives a revision that no key has, so a write with it fails.
+    /// </summary>
     public static ulong ToRevision(string? etag) =>
         string.IsNullOrEmpty(etag) ? 0
         : ulong.TryParse(etag, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) ? revision

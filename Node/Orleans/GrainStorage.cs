@@ -28,7 +28,7 @@ internal sealed class GrainStorage(KeyStore store, IGrainStorageSerializer seria
                     : await Task.WhenAll(PartKeys(key, further).Select(part => store.GetAsync(part, cancellationToken)))
                         .ConfigureAwait(false);
 
-            // The keys of one transaction share its revision.
+            // The parts belong to one write only if they have the same revision, as all keys of a transaction do.
             if (
                 Array.TrueForAll(parts, part => part?.Revision == entry.Revision)
                 && LargeState.Join([entry.Value, .. parts.Select(static part => part!.Value)]) is { } value

@@ -33,7 +33,10 @@ internal sealed record SiloRow(
             [.. (entry.SuspectTimes ?? []).Select(static vote => new Vote(vote.Item1.ToParsableString(), vote.Item2))]
         );
 
-    /// <summary>A row from a backup names a silo of the original cluster, which may still run. For this one, it is dead.</summary>
+    /// <summary>
+    /// The row as a cluster with this lineage sees it. A row restored from a backup counts as dead: it names a silo of the original
+    /// cluster, which may still run.
+    /// </summary>
     public SiloRow SeenFrom(IReadOnlyList<ulong> lineage) =>
         Incarnation == 0 || lineage.Count == 0 || lineage.Contains(Incarnation) ? this : this with { Status = SiloStatus.Dead };
 

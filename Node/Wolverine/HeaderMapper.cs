@@ -74,7 +74,7 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         envelope.Id = envelope.Id == Guid.Empty ? Guid.CreateVersion7() : envelope.Id;
         envelope.SentAt = envelope.SentAt == default ? DateTimeOffset.UtcNow : envelope.SentAt;
 
-        // Wolverine counts the present attempt when it runs the handler.
+        // Subtract one, because Wolverine counts the present attempt itself when it runs the handler.
         envelope.Attempts += (int)message.Attempts - 1;
     }
 

@@ -120,7 +120,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
                 var queue = await endpoint.PrepareAsync(stop).ConfigureAwait(false);
                 maintenance ??= endpoint.MaintainAsync(_disposed.Token);
 
-                // A read needs the right to consume. Without this one, a listener that lacks it would fail only after the host's start.
+                // Read once to check the right to consume. Otherwise, a listener that lacks it would fail only after the host's start.
                 await queue.Partitions[0].ScanAsync(cancellationToken: stop).AnyAsync(stop).ConfigureAwait(false);
                 ReceiveLoopStatus = ReceiveLoopStatus.Running;
                 _prepared.TrySetResult();
@@ -167,7 +167,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
         if (delivery is { ScheduledTime: not null, GroupId.Length: > 0 })
         {
-            // It has waited outside its group, and now joins it at the end.
+            // A scheduled message has waited outside its group. Now that it is due, publish it again at the end of that group.
             delivery.ScheduledTime = null;
             await endpoint.ReplaceAsync(message.Lease, endpoint.Mapper.Write(delivery) with { IsRepeat = true }).ConfigureAwait(false);
             return;

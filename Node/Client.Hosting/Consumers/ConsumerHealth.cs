@@ -25,7 +25,7 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
 
     public void OnHandlerCreated()
     {
-        // All handlers share the field, so each write would take its cache line from the others.
+        // Write only once: all handlers share the field, so each write would take its cache line from the others.
         if (!_hasCreatedHandler)
         {
             _hasCreatedHandler = true;

@@ -68,7 +68,8 @@ internal sealed partial class HostedConsumer : BackgroundService
         {
             if (_plan.IsDeclared)
             {
-                // Its own queue must have its limit on attempts, and a transaction of the handler can use the others.
+                // Wait for all declared queues: this consumer's queue must have its limit on attempts, and the handler may use the
+                // others in a transaction.
                 var opened = _services.GetServices<QueueReconciler>().Select(static queue => queue.Opened);
                 await Task.WhenAll(opened).WaitAsync(stop.Token).ConfigureAwait(false);
             }
@@ -77,7 +78,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // It had not opened its queue.
+            // The host stopped before the consumer had opened its queue.
         }
         catch (ObjectDisposedException failure)
         {
@@ -156,7 +157,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             var scope = _scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                // One that can be shared has nothing from the scope.
+                // A shareable handler may outlive this scope, because it takes nothing from it.
                 var handler = scope.ServiceProvider.GetRequiredService(_plan.Handler);
                 _shared = _plan.IsShared ? handler : null;
             }

@@ -3,7 +3,10 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Makes one copy's declaration in a <see cref="DeclarationRecord"/>, and has it carried out while it holds. Not safe for concurrent use.</summary>
+/// <summary>
+/// Records this copy's declaration in a <see cref="DeclarationRecord"/>, and applies it while it is the one in force. Not safe for
+/// concurrent use.
+/// </summary>
 /// <param name="key">The key of the record.</param>
 /// <param name="subject">What is declared, for people.</param>
 /// <param name="declared">The settings of this build.</param>
@@ -38,7 +41,8 @@ internal sealed partial class DeclarationKeeper(
     /// <exception cref="WetwareException">Another copy has changed the record meanwhile (a conflict), or the cluster has refused.</exception>
     public async Task<bool> ReconcileAsync(string queue, Func<string[], Task> check, Func<string[], Task> apply, CancellationToken stop)
     {
-        // Time in which this copy could not reach the cluster may have been an outage for the others too.
+        // Clear the claim until this round succeeds, so that a failure restarts its timer. While this copy could not reach the
+        // cluster, the other copies may have been unable to answer the claim too.
         var claim = _claim;
         _claim = null;
         var entry = await keys.GetAsync(key, stop).ConfigureAwait(false);

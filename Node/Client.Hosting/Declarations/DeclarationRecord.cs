@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Which declaration of a queue or a recurring publish holds. It is stored as JSON, in a key.</summary>
+/// <summary>Which declaration of a queue or a recurring publish is in force. It is stored as JSON, in a key.</summary>
 /// <remarks>
 /// Build A declares 5 attempts, and build B 2. The first copy of B is new to the record, so it takes over. A copy of A that restarts
 /// during the rollout finds itself among the former ones, and must not set 5 again. But after a rollback it must. So it marks the record as

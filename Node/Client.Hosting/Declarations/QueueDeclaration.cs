@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Gives a queue the options of this build while they hold. Not safe for concurrent use.</summary>
+/// <summary>Gives a queue the options that this build declares, while that declaration is in force. Not safe for concurrent use.</summary>
 internal sealed class QueueDeclaration(string name, QueueOptions options, QueueClient queues, KeyClient keys, ILogger logger)
 {
     private readonly DeclarationKeeper _keeper = new(QueueOwners.KeyOf(name), $"queue '{name}'", DeclaredOptions.Of(options), keys, logger);
@@ -24,7 +24,8 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
         catch (WetwareException failure) when (!QueueProcessor.IsOutage(failure))
         {
-            // Another copy was faster, or the key is refused. A producer then gets a conflict that names the options.
+            // Another copy wrote the key first, or this client may not. In the second case, a producer gets a conflict that names
+            // the options.
         }
     }
 
@@ -55,7 +56,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Denied && Has(first, DeclaredOptions.Of(options).Keys))
         {
-            // It needs no right to change what is as it wants it.
+            // A missing right is no error if the queue already has the declared options.
             return false;
         }
 
@@ -79,7 +80,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
     /// <exception cref="WetwareException">It has been deleted since, or the cluster has refused or not answered.</exception>
     public async Task RequireDeadLettersAsync(MessageQueue first, CancellationToken stop)
     {
-        // Another name comes from a later build or an operator.
+        // Skip this if the queue names another dead-letter queue: a later build or an operator has set it.
         var letters = options.DeadLetters;
         if (letters.Length == 0 || letters != first.Options.DeadLetters)
         {
@@ -92,7 +93,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
         {
-            // The cluster moves the letters, so this client needs no right there.
+            // The cluster moves the dead letters, so this client needs no right to that queue.
         }
         catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound)
         {

@@ -166,7 +166,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
         catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound)
         {
-            // It may have another number of partitions now.
+            // The queue may have been created again with another number of partitions, so look it up by name.
         }
 
         try
@@ -186,7 +186,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         _opened.TrySetResult();
     }
 
-    /// <summary>A queue that exists is used as it is.</summary>
+    /// <summary>Reports that the queue is not as declared. If the queue exists, it is opened and used as it is.</summary>
     private void Fail(WetwareException failure, PartitionedQueue? found)
     {
         var message = $"queue '{_name}' is not as declared: {failure.Message}";
@@ -195,7 +195,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             NotAsDeclared(_logger, message);
         }
 
-        // The level can be raised only after the rollout.
+        // A missing cluster level is only a warning: the level can be raised only after the rollout, which an error would block.
         var awaitsLevel = found is not null && failure.Reason == FailureReason.Unsupported;
         _condition = new(ConditionKind.QueueNotAsDeclared, new(default, _name), message)
         {

@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Gives a recurring publish the definition of this build while that holds. Not safe for concurrent use.</summary>
+/// <summary>Gives a recurring publish this build's definition, while that declaration is in force. Not safe for concurrent use.</summary>
 internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareSession session, ILogger logger)
 {
     private readonly DeclarationKeeper _keeper = new(
@@ -33,12 +33,12 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
         _hasExisted = true;
         try
         {
-            // Only a node can check it, and it does so when it sets it.
+            // Setting the definition is also its check: only a node can validate it.
             await _keeper.ReconcileAsync(definition.Queue, check: SetAsync, apply: SetAsync, stop).ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
         {
-            // It needs no right to change what is as it wants it.
+            // A missing right is no error if the recurring publish already has this definition.
             var actual = await session.Recurring.GetAsync(definition.Name, stop).ConfigureAwait(false);
             if (actual is null || HashOf(actual.Definition) != HashOf(definition))
             {

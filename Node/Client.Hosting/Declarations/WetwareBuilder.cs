@@ -67,7 +67,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
         Services.TryAddKeyedSingleton<IMessageQueue<T>>(name, (provider, _) => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name));
         Services.TryAddSingleton(static provider => provider.GetRequiredKeyedService<IMessageQueue<T>>(OnlyName(provider, typeof(T))));
 
-        // Through the handle, so that a type without JSON fails the start.
+        // Resolve the reconciler through the typed handle, so that a type without JSON metadata fails the start.
         Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
         return new(Services, name, SerializerOf);
 

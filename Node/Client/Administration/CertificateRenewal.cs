@@ -25,7 +25,9 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     private static readonly TimeSpan s_refusalMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The first node, whose addresses as a member the operator's machine may not reach.</summary>
+    /// <summary>
+    /// The first node, with the address at which this client reached it. The operator's host may not reach its member addresses.
+    /// </summary>
     private readonly (Multiaddr Address, PeerId Peer) _entry = (client.Address, client.Session.Peer);
 
     /// <summary>Options with which the authority logs in as an operator. The certificates of all operators may have expired.</summary>

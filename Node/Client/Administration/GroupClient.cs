@@ -187,7 +187,7 @@ public sealed class GroupClient
             )
             .ConfigureAwait(false);
 
-        // It gets further members only once it serves.
+        // Wait until the recovered group serves: only then does it get further members.
         await WaitAsync(one => !isDry && one.Id == group && one is { IsMoving: true, Wanted.Length: 1 } ? 1 : 0, timeout, stop)
             .ConfigureAwait(false);
         return founder;

@@ -17,6 +17,6 @@ internal enum LinkState : byte
     /// <summary>Small packets pass, and large ones do not.</summary>
     LosingLargePackets = 4,
 
-    /// <summary>The machine answers, but the member does not run there, or is frozen.</summary>
+    /// <summary>The host answers, but the member does not run there, or is frozen.</summary>
     Stopped = 5,
 }

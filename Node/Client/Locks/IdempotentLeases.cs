@@ -6,8 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Acquires or renews the lease of a lock once for all attempts of a request. They wait with one ticket, and the renewal that starts its
-/// time to live records the result. That needs the ticket, and a withdrawal has the same key, so only one of the two happens.
+/// Acquires or renews the lease of a lock once for all attempts of a request. All attempts wait with the same ticket. When it is
+/// granted, the renewal that starts its time to live also records the result. That renewal and the withdrawal of the ticket use the
+/// same idempotency key, so only one of them takes effect.
 /// </summary>
 internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupId group, string name, string key)
 {
@@ -71,7 +72,9 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
             ?? throw LockConditions.Lost(name);
     }
 
-    /// <summary>Takes the ticket of the request. The renewal of an existing one keeps earlier attempts from withdrawing it.</summary>
+    /// <summary>
+    /// Creates the request's ticket, or renews the one of an earlier attempt. The renewal keeps that attempt from withdrawing it.
+    /// </summary>
     private async Task<Ticket> JoinAsync(Idempotency request, LockOptions options)
     {
         var joining = request with { Key = SHA256.HashData(request.Key.Span).AsMemory(0, Idempotency.HashBytes) };
@@ -117,7 +120,7 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     {
         var (isInDoubt, ticket) = (keeper.IsInDoubt, keeper.Ticket);
 
-        // A holder can outlive its record, so a ticket that may have been confirmed so long ago stays.
+        // Keep an earlier attempt's ticket if it holds the lock: it may have been confirmed so long ago that its record has expired.
         if (
             !_hasCreated
             && Ticket

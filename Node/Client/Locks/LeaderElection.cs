@@ -91,7 +91,7 @@ public sealed class LeaderElection
                 }
                 else if (ticket.Token >= from)
                 {
-                    // An older ticket is in the list, or has left while that was read.
+                    // Add only new tickets. An older one is in the listing already, or was removed while the listing was read.
                     tickets[key] = ticket;
                 }
 

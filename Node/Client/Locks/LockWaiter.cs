@@ -11,7 +11,10 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     /// <summary>Whether a new ticket is on its way. Its removal must not overtake it.</summary>
     private bool _isAdding;
 
-    /// <summary>Made only by a removal that has to wait. Each side writes its field with a fence, and then reads the other.</summary>
+    /// <summary>
+    /// Created only by a removal that must wait for the new ticket. The two sides each write their own field with a memory fence
+    /// and then read the other's, so at least one sees the other.
+    /// </summary>
     private TaskCompletionSource? _added;
 
     public TicketStore Store => store;
@@ -157,8 +160,8 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>
-    /// Waits until the node ends the watch, because a permit is free. One that cannot do that sends all changes, and no grant is possible before
-    /// a removal among as many nearest predecessors as there are permits.
+    /// Waits until a permit may be free. A node that can filter ends the watch at that moment. Any other node sends all changes;
+    /// then the wait ends when one of the nearest predecessors is removed, since no grant is possible before that.
     /// </summary>
     private async Task AwaitTurnAsync(Ticket own, Dictionary<string, Ticket> nearest, ulong from, CancellationToken stop)
     {

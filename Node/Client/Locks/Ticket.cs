@@ -90,7 +90,7 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
     }
 
     /// <summary>Returns null if a key with the prefix of the lock is not one of its tickets.</summary>
-    /// <exception cref="WetwareException">The value is malformed. To ignore the ticket could admit a second holder.</exception>
+    /// <exception cref="WetwareException">The value is malformed. To ignore the ticket could allow a second holder.</exception>
     public static Ticket? Decode(GroupId group, string name, string key, ReadOnlySpan<byte> value, ulong revision)
     {
         var id = key[PrefixOf(name).Length..];
@@ -105,7 +105,7 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
             : throw new WetwareException(FailureReason.Invalid, $"key '{key}' is not valid for lock '{name}'; delete it");
     }
 
-    /// <summary>The tickets that hold their lock, the oldest first. None of them has more company than it permits.</summary>
+    /// <summary>The tickets that hold the lock, the oldest first. Their number exceeds the permits of none of them.</summary>
     public static List<Ticket> HoldersOf(IEnumerable<Ticket> tickets)
     {
         var (holders, permits) = (new List<Ticket>(), int.MaxValue);

@@ -52,7 +52,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         }
         catch (WetwareException)
         {
-            // The caller lists the tickets, and retries or reports that.
+            // The caller then lists the tickets, and retries or reports the failure.
             return false;
         }
     }
@@ -154,7 +154,9 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         }
     }
 
-    /// <summary>A list has its first key whatever its limit.</summary>
+    /// <summary>
+    /// Encodes a query for only the first key with a prefix. A listing returns its first key even with a limit of one byte.
+    /// </summary>
     private static PooledBuffer EncodeFirst(ReadOnlySpan<byte> prefix)
     {
         using var message = ScratchBuilder.Begin();

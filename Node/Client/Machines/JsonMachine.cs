@@ -140,7 +140,9 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
         public JsonTypeInfo<TState> State { get; }
 
-        /// <summary>It is subtracted, so that a new property of the state with an initial value does not change the digest.</summary>
+        /// <summary>
+        /// The digest of the initial state. It is subtracted, so that a new property with an initial value does not change the digest.
+        /// </summary>
         public ulong InitialDigest { get; }
 
         public override TReply Apply(MachineContext context, TCommand command) => _machine.Apply(context, command);

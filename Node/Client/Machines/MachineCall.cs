@@ -26,7 +26,9 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     /// <summary>A command whose caller has chosen its session and number can be repeated too.</summary>
     public override bool IsIdempotent => !_header.HasCommands || _header.Session != 0;
 
-    /// <summary>The kind of a batch with this command. Older clusters refuse one with tags, so other commands do not share it.</summary>
+    /// <summary>
+    /// The kind of batch that this command needs. Older clusters refuse tagged batches, so untagged commands are kept out of them.
+    /// </summary>
     public MachineRequestKind BatchKind => Tag.HasFields ? MachineRequestKind.ExecuteTagged : MachineRequestKind.Execute;
 
     /// <summary>A request with a copy of a body.</summary>

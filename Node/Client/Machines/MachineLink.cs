@@ -17,7 +17,7 @@ internal sealed class MachineLink(ISessionSource source, string name, bool isSta
         {
             if (Volatile.Read(ref _sender) is not { HasEnded: false } sender)
             {
-                // Of two that are made at once, one serves only its own call.
+                // A race is harmless: if two senders are created at once, one of them serves only its own call.
                 Volatile.Write(ref _sender, sender = new(new(source), name, isStale) { OutageMax = source.OutageMax });
             }
 
@@ -27,7 +27,7 @@ internal sealed class MachineLink(ISessionSource source, string name, bool isSta
             }
             catch (IncarnationException) when (sender.HasEnded)
             {
-                // The name means the same in the next incarnation.
+                // The cluster was restored or recovered. Retry, because the machine has the same name in the new incarnation.
             }
         }
     }

@@ -27,7 +27,7 @@ internal sealed class MachineSender(PinnedSession source, string name, bool isSt
 
     protected override bool IsSessionUnknown(MachineStatus status) => status == MachineStatus.SessionUnknown;
 
-    /// <summary>If there is room, the machine has most often stopped.</summary>
+    /// <summary>The error for a refused command. Unless space has run out, the usual cause is a stopped machine.</summary>
     protected override WetwareException Refuse(in Protocol.Outcome outcome) =>
         outcome.IsFull ? outcome.ToRefusal() : new(FailureReason.Unavailable, outcome.Reason);
 }

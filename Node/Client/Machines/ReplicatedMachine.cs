@@ -62,7 +62,7 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         var result = Apply(context, typed);
         if (typed is IReturns declared && declared.FindMismatch(result) is { } mismatch)
         {
-            // The caller would misread it, and a serializer that does not know it would stop the machine.
+            // Do not send a reply of the wrong type: the caller would misread it, and a serializer that fails on it would stop the machine.
             context.RejectReply($"it took effect, but {mismatch}");
             return;
         }

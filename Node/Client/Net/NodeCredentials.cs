@@ -32,7 +32,7 @@ internal static class NodeCredentials
         {
             later = MembershipCertificate.TryOpenSuccession(credentials[i].Span, ns, later, out var next, out _) ? next : later;
 
-            // Any key can name a successor, so a step back needs the signature of the trusted one.
+            // Any key can name a successor, so a predecessor is trusted only if the trusted key has signed the succession too.
             var back = credentials[^i].Span;
             var signer = MembershipCertificate.SignerOf(back);
             var precedes = MembershipCertificate.TryOpenSuccession(back, ns, signer, out next, out var isMutual) && isMutual;

@@ -41,7 +41,7 @@ internal sealed class OpenedQueues(TimeProvider time)
             _queues[queue.Name] = cached;
         }
 
-        // Only a lookup notices when a warning ends.
+        // Never serve a queue with warnings from the cache: only a lookup notices when a warning ends.
         cached.Lookups = queue.Warnings.Count == 0 ? cached.Lookups + 1 : 0;
         cached.OpensByDefault |= opensByDefault;
         cached.SeenAt = time.GetTimestamp();

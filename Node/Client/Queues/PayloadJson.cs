@@ -43,7 +43,10 @@ internal sealed class PayloadJson
             new JsonPayloadSerializer<TReply>(TypeOf<TReply>()) { AllowsNull = true }
         );
 
-    /// <summary>With the defaults of System.Text.Json, each of these cases would give a value with nulls or without data.</summary>
+    /// <summary>
+    /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, another casing, a field or a missing value
+    /// would give an object with nulls or without data.
+    /// </summary>
     private static PayloadJson Strict(JsonSerializerOptions options, IJsonTypeInfoResolver types)
     {
         options.PropertyNameCaseInsensitive = true;
@@ -105,7 +108,7 @@ internal sealed class PayloadJson
         }
         catch (Exception)
         {
-            // It is computed from what the sample lacks.
+            // The getter throws on an empty sample, so the property is computed from other members.
             return false;
         }
     }

@@ -68,7 +68,8 @@ internal static class Publishing
         var id = binding.Id;
         for (var i = 0; i < payloads.Count; i++)
         {
-            // A split must not separate them. Without results, the caller would not notice one that is left out.
+            // Beside keeps the messages together during a split. Without results the caller would not notice a message that is left
+            // out, so each is then required.
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 
@@ -91,7 +92,7 @@ internal static class Publishing
     )
     {
         var queue = binding.Queue;
-        // The publish itself confirms a handle from the cache, which saves a read.
+        // Try a cached handle without looking it up first: the publish itself confirms it, which saves a read.
         for (var isGuess = queue.IsUnconfirmed; ; isGuess = false)
         {
             if (!isGuess && await queue.BindAsync(cancellationToken).ConfigureAwait(false) is var current && current != binding)

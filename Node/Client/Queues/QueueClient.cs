@@ -353,7 +353,10 @@ public sealed class QueueClient : IQueueClient
         }
     }
 
-    /// <summary>Returns null also if only a creation would wait for a quorum, or name the missing right.</summary>
+    /// <summary>
+    /// Looks a queue up; null if it does not exist. Most failures give null too: the creation that follows then waits for a quorum,
+    /// or names the missing right.
+    /// </summary>
     private static async Task<QueueInfo?> LookUpAsync(PinnedCommands commands, string name, CancellationToken cancellationToken)
     {
         try
@@ -413,7 +416,7 @@ public sealed class QueueClient : IQueueClient
 
         if (reply.Status == QueueStatus.QueueDiffers)
         {
-            // Its owner may have created it since the lookup.
+            // The queue's owner may have created it with its own options since the lookup.
             var found = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
             return await acceptsOtherOptions().ConfigureAwait(false)
                 ? await CheckAsync(commands, name, found.Id, found.Options, cancellationToken).ConfigureAwait(false)
@@ -442,7 +445,10 @@ public sealed class QueueClient : IQueueClient
             (await commands.QueryAsync(QueueQuery.Find(other).In(id.Group), stop).ConfigureAwait(false)).Queue;
     }
 
-    /// <summary>Finds partitions. For one that does not answer, the directory has the number, and another one the options.</summary>
+    /// <summary>
+    /// Finds the partitions of a queue. For one that does not answer, it takes the id from the directory and the options from
+    /// another partition.
+    /// </summary>
     private async Task<PartitionedQueue> FindAllAsync(string name, string[] names, CancellationToken stop)
     {
         var asked = Array.ConvertAll(names, partition => FindAsync(partition, stop));

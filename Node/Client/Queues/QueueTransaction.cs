@@ -306,7 +306,7 @@ public sealed class QueueTransaction : IQueueTransaction
         using var hash = new RequestHash();
         for (var i = 0; i < _operations.Count; i++)
         {
-            // A queue that is created again has another number.
+            // Hash a queue by its name, not its id, which changes if the queue is created again.
             var (operation, condition) = (_operations[i], _derived?.GetValueOrDefault(i));
             var queue = operation.Kind is OperationKind.Enqueue or OperationKind.ExpectOffset ? _queues[i]!.Queue.Name : null;
             hash.Add(condition ?? queue ?? "");
@@ -451,7 +451,7 @@ public sealed class QueueTransaction : IQueueTransaction
             }
             catch (IncarnationException) when (commands.Session.HasEnded)
             {
-                // It had no effect, and may be valid in the next incarnation.
+                // The transaction had no effect, and may be valid in the cluster's next incarnation.
             }
             catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
             {
@@ -479,7 +479,7 @@ public sealed class QueueTransaction : IQueueTransaction
         }
     }
 
-    /// <summary>An outbox would take a message that is larger than its whole queue, and then wait with it.</summary>
+    /// <summary>Refuses a message that is larger than its whole queue. An outbox would accept it, and then be blocked by it.</summary>
     private async ValueTask RequireFitAsync(PinnedCommands commands, CancellationToken cancellationToken)
     {
         for (var i = 0; i < _queues.Count; i++)

@@ -164,7 +164,7 @@ public sealed class ReplicatedLog
         );
         await foreach (var entry in entries.ConfigureAwait(false))
         {
-            // The oldest entry can have changed since it was looked up.
+            // When reading from the oldest entry, start at the first one that arrives: the log may have been trimmed since the lookup.
             (next, isFirst) = (isFirst && from is null ? entry.Offset : next, false);
             if (!follows && next >= end)
             {

@@ -330,7 +330,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
                 return found;
             }
 
-            // A busy machine may answer late, so each round has a longer timeout.
+            // A busy host may answer late, so each round has a longer timeout.
             patience = timeout * 2;
             await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
         }
@@ -396,7 +396,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             }
             else if (found.Directions.Clusters.IsEmpty && Current.Incarnation.Id != 0)
             {
-                // It may join another incarnation while a command waits there.
+                // Skip a node without a cluster: it may join another incarnation while a command waits there.
                 _trouble = $"{node.Address} has not joined a cluster yet";
             }
             else if (suits(found))

@@ -146,7 +146,7 @@ internal sealed class SessionSwitch : ISessionSource
         _state switch
         {
             { Target: { } target } when target.Current == unavailable => target.LeavesAsync(unavailable, cancellationToken),
-            // A call that has waited in vain does not wait again.
+            // A call that has already waited in vain for a source does not wait again.
             { Target: null } state => Task.FromResult(!state.HasEnded && unavailable.Session != _standIn),
             _ => Task.FromResult(true),
         };

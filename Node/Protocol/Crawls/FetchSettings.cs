@@ -60,7 +60,7 @@ public sealed record FetchSettings
     /// </summary>
     public IReadOnlyList<string> AllowedNetworks { get; init; } = [];
 
-    /// <summary>Root certificates in PEM, which are trusted instead of the machine's; empty for the machine's.</summary>
+    /// <summary>Root certificates in PEM, which are trusted instead of the operating system's; empty for the system's.</summary>
     public string TrustedRoots { get; init; } = "";
 
     /// <summary>Headers and credentials, each for one site. The cluster keeps them until the crawl ends. Needs cluster level 2.</summary>

@@ -114,7 +114,7 @@ public sealed record PageItem
     /// <summary>The start URL with which a later crawl asks whether this page has changed.</summary>
     public CrawlSeed ToSeed()
     {
-        // A 304 would not repeat what the page asks of crawlers.
+        // Request conditionally only if the page was read whole and has no robots directives, which a 304 would not repeat.
         var isWhole =
             Outcome is PageOutcome.Page or PageOutcome.Unchanged && !IsBodyCut && LinksCut == 0 && !(NoIndex || NoFollow || NoArchive);
         var version = new PageVersion(ETag, LastModified, UnchangedSince > 0 ? UnchangedSince : FetchedAt);

@@ -72,7 +72,7 @@ public enum ConditionKind
     /// <summary>Two processes have the same identity.</summary>
     DuplicateMember = 22,
 
-    /// <summary>Every machine that can reach the node can join.</summary>
+    /// <summary>Every host that can reach the node can join.</summary>
     OpenAccess = 23,
 
     /// <summary>A background job has died, or keeps failing.</summary>
@@ -171,7 +171,7 @@ public enum ConditionKind
     /// <summary>The link to a member carries small packets, but not large ones.</summary>
     LinkLosesLargePackets = 92,
 
-    /// <summary>The machine of a voter that a group lacks answers, but its process does not run, or is frozen.</summary>
+    /// <summary>The host of a voter that a group lacks answers, but its process does not run, or is frozen.</summary>
     MemberStopped = 93,
 
     /// <summary>The disk of another member is full or hangs.</summary>

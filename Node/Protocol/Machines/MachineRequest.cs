@@ -24,7 +24,7 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     /// <summary>Whether the body has commands.</summary>
     internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
 
-    /// <summary>The account with which a tick or a checkpoint shows a cluster level.</summary>
+    /// <summary>The value for the account field of a tick or a checkpoint, which carries the cluster level from level 8 on.</summary>
     internal static uint MarkOf(int level) => level >= ClusterLevel.Eighth ? (uint)level : 0;
 
     /// <summary>Whether some bytes start with such a header.</summary>

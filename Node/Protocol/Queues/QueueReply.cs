@@ -6,7 +6,10 @@ namespace Wetware.Protocol.Queues;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueReply
 {
-    /// <summary>The value of <see cref="Failed"/> for <see cref="NeedsIdleConsumer"/>. Level 1 fixes the size of replies.</summary>
+    /// <summary>
+    /// The value of <see cref="Failed"/> that means <see cref="NeedsIdleConsumer"/>. The field is reused because level 1 fixes the
+    /// size of replies.
+    /// </summary>
     internal const int NeedsIdleMark = 2;
 
     /// <summary>The status.</summary>

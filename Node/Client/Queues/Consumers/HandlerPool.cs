@@ -103,7 +103,8 @@ internal sealed class HandlerPool : IDisposable
         {
             lock (_gate)
             {
-                // As many can wait for their acks, unless the consumer takes one message after another.
+                // Also limit the messages whose ack is in flight: as many again as the capacity, or none if messages are taken one
+                // at a time.
                 var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
                 var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
                 return _isStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);

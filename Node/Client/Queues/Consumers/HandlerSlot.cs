@@ -16,7 +16,8 @@ internal sealed class HandlerSlot
     private volatile int _version;
     private bool _isGivenBack;
 
-    // Both are used only with a timeout. The exchanges of the phase decide between a handler that returns and the sweep that gives it up.
+    // These two fields are used only with a timeout. An atomic exchange of the phase decides the race between a handler that
+    // returns and the sweep that gives it up.
     private volatile Phase _phase;
     private long _startedAt;
 

@@ -19,7 +19,10 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 {
     private readonly Lock _gate = new();
 
-    /// <summary>Invariant: the timer exists while this has entries. It frees the handles of those that nobody removes.</summary>
+    /// <summary>
+    /// The leases that are being extended. Invariant: the timer exists while there are any. It also frees the weak handles of
+    /// leases that nobody removes.
+    /// </summary>
     private readonly Dictionary<LeaseToken, Entry> _leases = [];
     private ITimer? _timer;
     private CancellationTokenRegistration _closing;
@@ -162,7 +165,10 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         Forget(token);
     }
 
-    /// <summary>The collector may need hours to find a forgotten lease that has reached its oldest generation.</summary>
+    /// <summary>
+    /// Tells the holders of leases that are still held a visibility timeout after their loop has ended. The garbage collector may
+    /// need hours to find a forgotten lease in its oldest generation.
+    /// </summary>
     private void TellOutlived()
     {
         ILeaseHolder?[] holders = [];

@@ -36,7 +36,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         await Waiting.ReleaseAsync().ConfigureAwait(false);
         if (Renewer?.Leave() == true)
         {
-            // The caller continues in a new stack frame. A dead slot of its old one would keep a forgotten lease from the collector.
+            // Make the caller resume in a new stack frame. A dead slot in its old frame could keep a forgotten lease from being collected.
             await Task.Delay(1).ConfigureAwait(false);
         }
     }
@@ -86,7 +86,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
             }
             catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
             {
-                // Whatever it has leased is void.
+                // The cluster was restored or recovered, so whatever the command has leased is void. Try again.
             }
         }
     }

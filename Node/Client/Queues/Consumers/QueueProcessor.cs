@@ -9,8 +9,9 @@ namespace Wetware.Client;
 internal static class QueueProcessor
 {
     /// <summary>
-    /// After a lease that got nothing, so many that get less than they ask for are followed by a wait instead of another lease. A consumer
-    /// that keeps up with its queue would otherwise commit an empty lease for each batch. For one that does not, the wait costs a round trip.
+    /// After an empty lease, this many partly filled leases are followed by a wait for messages instead of another lease. A
+    /// consumer that keeps up with its queue would otherwise commit an empty lease after each batch. For a consumer that is behind,
+    /// the wait costs a round trip.
     /// </summary>
     private const int EarlyWaitsMax = 16;
 
@@ -45,7 +46,7 @@ internal static class QueueProcessor
         Validate(handler, options);
         var count = Math.Min(options.Concurrency + options.Prefetch, QueueLimits.LeaseCountMax);
 
-        // The prefetched messages wait with their partitions.
+        // The pool prefetches nothing itself: prefetched messages wait in the feeds of their partitions.
         var owner = queue.Partitions[0].Binding.Commands.Session.Owner;
         return RunAsync(new(handler, options with { Prefetch = 0 }, owner, stop), pool => FeedAsync(queue, pool, count));
     }
@@ -113,7 +114,7 @@ internal static class QueueProcessor
                 continue;
             }
 
-            // A handler that hangs must not stop the queue.
+            // After being blocked for a visibility timeout, lease as if idle, so that a hung handler cannot stop the queue.
             var sharing =
                 pool.Capacity == 1 ? LeaseSharing.Batch
                 : pool.Held == 0 || (blocked >= visibility && pool.CanStartAlone) ? LeaseSharing.Idle

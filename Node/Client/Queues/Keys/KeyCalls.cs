@@ -63,7 +63,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             }
             catch (IncarnationException) when (pinned.Session.HasEnded)
             {
-                // It had no effect, and may be valid in the next incarnation.
+                // The cluster was restored or recovered, and the command had no effect. Try it in the new incarnation.
                 continue;
             }
 
@@ -93,7 +93,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             value,
             static (value, found) =>
             {
-                // This caller cannot see that a grace period keeps the key.
+                // Treat an expired key as missing: this overload cannot tell its caller that only a grace period keeps the key.
                 var valid = found is { IsOverdue: false } key ? key : default;
                 value.Write(valid.Value.Span);
                 return valid.Revision;
@@ -148,7 +148,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             }
             catch (WetwareException failure) when (pinned.Session.HasEnded && IncarnationException.HasCaused(failure))
             {
-                // The key means the same in the next incarnation.
+                // The cluster was restored or recovered. Read the same key in the new incarnation.
                 continue;
             }
 

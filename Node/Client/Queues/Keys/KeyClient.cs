@@ -258,7 +258,9 @@ public sealed class KeyClient : IKeyClient
         }
     }
 
-    /// <summary>A replica that no leader reaches looks like one without changes. So a quorum must confirm each silence.</summary>
+    /// <summary>
+    /// Waits for the next changes. An empty answer is confirmed by a quorum, because a replica that no leader reaches also sees no changes.
+    /// </summary>
     private async Task<QueueAnswer> NextChangesAsync(PinnedCommands commands, byte[] prefix, ulong from, CancellationToken stop)
     {
         var local = await commands

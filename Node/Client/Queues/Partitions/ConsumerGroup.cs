@@ -147,7 +147,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             }
             else if (change.Key.Length == _own.Length)
             {
-                // Longer keys belong to queues whose name starts with this one and a slash.
+                // Longer keys belong to another queue, whose name is this queue's name followed by a slash and more.
                 _ = change.Kind == KeyChangeKind.Put ? _members.Add(change.Key) : _members.Remove(change.Key);
             }
 

@@ -54,7 +54,9 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
         return _source.Waiting;
     }
 
-    /// <summary>It cancels no lease, because that would cost an attempt. A late one is given back when it arrives.</summary>
+    /// <summary>
+    /// Stops the feed. A lease in progress is not cancelled, which would cost its messages an attempt; it is given back when it arrives.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _rest.CancelAsync().ConfigureAwait(false);

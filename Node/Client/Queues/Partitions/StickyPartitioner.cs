@@ -35,7 +35,8 @@ internal sealed class StickyPartitioner(int count, Func<bool> isSpread, TimeProv
             if (_taken == _run * count || (_run > 1 && took > 2 * s_round))
             {
                 _first = (_first + ((_taken + _run - 1) / _run)) % count;
-                // A round is at most a quarter of all earlier ones, so that the partitions stay about equal wherever it ends.
+                // Keep a round to at most a quarter of all earlier messages, so that the partitions are about equal whenever
+                // publishing stops.
                 _total += _taken;
                 var most = Math.Min(_total / 4, _taken * (s_round / (took + TimeSpan.FromTicks(1)))) / count;
                 (_run, _taken, _roundAt) = (isSpread() ? (int)Math.Clamp(most, 1, RunMax) : 1, 0, time.GetTimestamp());
